@@ -10,7 +10,7 @@
   <packaging>pom</packaging>
 
   <name>Skerry</name>
-  <description>A distributed file system. This file holds every version and every quality gate; the modules hold code.</description>
+  <description>A distributed file system. This parent POM defines all dependency versions and quality checks.</description>
   <inceptionYear>2026</inceptionYear>
   <licenses>
     <license>
@@ -37,25 +37,27 @@
     <!-- The compiler and the tests always run on JDK 25; proto and client/core lower the release to 17. -->
     <maven.compiler.release>25</maven.compiler.release>
 
-    <!-- check fails on unformatted files, apply (profile "format") rewrites them; root narrows either to one module. -->
+    <!-- format.mode: "check" fails on unformatted files; "apply" (profile "format") rewrites them. format.root
+         restricts either mode to one module. -->
     <format.mode>check</format.mode>
     <format.root>${project.basedir}</format.root>
     <format.skip>true</format.skip>
     <shade.skip>false</shade.skip>
 
-    <!-- A module that ships as a process of its own sets this to package; its runtime class path goes to target/lib. -->
+    <!-- Executable modules set this to "package" to copy their runtime dependencies to target/lib. -->
     <class-path.phase>none</class-path.phase>
 
-    <!-- Options of Maven's Java, and of the others that live for a minute or so. Code is compiled in small pieces, which
-         pays within seconds; memory comes in huge pages where Java knows them. -->
-    <short.lived>${maven.multiModuleProjectDirectory}/.mvn/jvm.config</short.lived>
+    <!-- Options for Maven and other short-lived JVMs: reduced inlining for faster JIT warm-up, and transparent huge
+         pages where supported. -->
+    <jvm.options.file>${maven.multiModuleProjectDirectory}/.mvn/jvm.config</jvm.options.file>
     <test.heap>-Xms512m -Xmx768m</test.heap>
-    <test.jvm>"-XX:VMOptionsFile=${short.lived}" ${test.heap} -XX:+UseParallelGC</test.jvm>
+    <test.jvm>"-XX:VMOptionsFile=${jvm.options.file}" ${test.heap} -XX:+UseParallelGC</test.jvm>
 
-    <!-- What RocksDB, Netty and JRaft need from a current JVM; shipped launchers use the same flags. What tests give to
-         the common pool waits for servers: by default it has one thread on two cores, for all classes together. -->
+    <!-- JVM flags required by RocksDB, Netty and JRaft; the launcher uses the same ones. The common pool is
+         enlarged because tests submit blocking tasks to it, and on two cores it defaults to one thread for all test
+         classes. -->
     <test.flags>${test.jvm} -Dio.netty.jfr.enabled=false --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Dcom.google.protobuf.use_unsafe_pre22_gencode=true -Djava.util.concurrent.ForkJoinPool.common.parallelism=32</test.flags>
-    <!-- They would lead the commands that tests start to the developer's own cluster. -->
+    <!-- These variables would direct commands started by tests to the developer's own cluster. -->
     <surefire.excludedEnvironmentVariables>SKERRY_AS,SKERRY_CLUSTER,SKERRY_CONFIG,SKERRY_DELEGATION_TOKEN,SKERRY_DIR,SKERRY_TOKEN</surefire.excludedEnvironmentVariables>
     <failsafe.excludedEnvironmentVariables>${surefire.excludedEnvironmentVariables}</failsafe.excludedEnvironmentVariables>
 
@@ -73,7 +75,7 @@
     <checkstyle.skip>true</checkstyle.skip>
 
     <version.archunit>1.5.0</version.archunit>
-    <!-- The one that the contract tests of Hadoop were compiled with. -->
+    <!-- The version that Hadoop's contract tests were compiled against. -->
     <version.assertj>3.12.2</version.assertj>
     <version.awaitility>4.3.0</version.awaitility>
     <version.bouncycastle>1.87</version.bouncycastle>
@@ -86,7 +88,7 @@
     <version.error-prone>2.52.0</version.error-prone>
     <version.google-java-format>1.36.1</version.google-java-format>
     <version.grpc>1.85.1</version.grpc>
-    <!-- The generator is published less often than the runtime it generates for. -->
+    <!-- The gRPC code generator is released less often than the runtime. -->
     <version.grpc-generator>1.83.0</version.grpc-generator>
     <version.guava>33.6.0-jre</version.guava>
     <version.hadoop>3.5.0</version.hadoop>
@@ -291,7 +293,7 @@
         <artifactId>hadoop-client-runtime</artifactId>
         <version>${version.hadoop}</version>
         <exclusions>
-          <!-- A second logging back end. -->
+          <!-- Would add a second logging back end. -->
           <exclusion>
             <groupId>ch.qos.reload4j</groupId>
             <artifactId>reload4j</artifactId>
@@ -304,7 +306,7 @@
         <version>${version.hadoop}</version>
         <classifier>tests</classifier>
         <exclusions>
-          <!-- Its tests run with the client's own jars, which hold everything. -->
+          <!-- The Hadoop client jars already contain everything that these tests need. -->
           <exclusion>
             <groupId>*</groupId>
             <artifactId>*</artifactId>
@@ -316,7 +318,7 @@
         <artifactId>hadoop-distcp</artifactId>
         <version>${version.hadoop}</version>
         <exclusions>
-          <!-- As above, but for the library that it reads its arguments with. -->
+          <!-- As above. The only additional dependency is commons-cli, declared below. -->
           <exclusion>
             <groupId>*</groupId>
             <artifactId>*</artifactId>
@@ -334,20 +336,21 @@
         <version>${version.parquet}</version>
       </dependency>
       <dependency>
-        <!-- Parquet's bundle needs it and does not say so. -->
+        <!-- An undeclared dependency of the Parquet bundle. -->
         <groupId>org.locationtech.jts</groupId>
         <artifactId>jts-core</artifactId>
         <version>${version.jts}</version>
       </dependency>
       <dependency>
-        <!-- With the libraries for Linux on x86-64 and AArch64 and for macOS on AArch64: a sixth of all. -->
+        <!-- The "cloud" variant is a sixth of the full size. It supports Linux on x86-64 and AArch64, and macOS on
+             AArch64. -->
         <groupId>com.github.luben</groupId>
         <artifactId>zstd-jni</artifactId>
         <version>${version.zstd}</version>
         <classifier>cloud</classifier>
       </dependency>
       <dependency>
-        <!-- The one that jackson-dataformat-yaml brings. -->
+        <!-- Matches the version used by jackson-dataformat-yaml. -->
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
         <version>${version.snakeyaml}</version>
@@ -358,7 +361,7 @@
         <artifactId>archunit</artifactId>
         <version>${version.archunit}</version>
       </dependency>
-      <!-- What the contract tests of Hadoop are written with. -->
+      <!-- Required by Hadoop's contract tests. -->
       <dependency>
         <groupId>org.assertj</groupId>
         <artifactId>assertj-core</artifactId>
@@ -390,7 +393,7 @@
         <version>${version.awaitility}</version>
       </dependency>
 
-      <!-- Not ours: one version where libraries disagree. -->
+      <!-- Transitive dependencies, pinned to resolve version conflicts. -->
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
@@ -498,7 +501,7 @@
         <inherited>false</inherited>
         <executions>
           <execution>
-            <id>say-how-to-get-jdk-25</id>
+            <id>require-jdk-25</id>
             <phase>validate</phase>
             <goals>
               <goal>run</goal>
@@ -524,7 +527,7 @@
                     </resourcecount>
                   </or>
                 </condition>
-                <fail unless="jdk25.present" message="Skerry is compiled with JDK 25 and none was found (JAVA_HOME, /usr/lib/jvm, /opt, ~/.jdks, ~/.sdkman, ~/.m2/toolchains.xml): install one, for example Eclipse Temurin 25 from https://adoptium.net, and run the build again."/>
+                <fail unless="jdk25.present" message="Building Skerry requires JDK 25, but none was found (searched JAVA_HOME, /usr/lib/jvm, /opt, ~/.jdks, ~/.sdkman, ~/.m2/toolchains.xml). Install one, for example Eclipse Temurin 25 from https://adoptium.net, and run the build again."/>
               </target>
             </configuration>
           </execution>
@@ -550,7 +553,7 @@
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
-            <id>drop-old-class-path</id>
+            <id>clean-class-path</id>
             <phase>${class-path.phase}</phase>
             <goals>
               <goal>clean</goal>
@@ -611,7 +614,7 @@
         <inherited>false</inherited>
         <executions>
           <execution>
-            <!-- A process of its own: the formatter parses with the compiler of the JDK it runs on. -->
+            <!-- Runs in a separate process because the formatter uses the parser of the JDK that it runs on. -->
             <id>format</id>
             <phase>validate</phase>
             <goals>
@@ -728,7 +731,7 @@
           <compilerArgs>
             <arg>-Xlint:all,-classfile,-path,-processing,-serial</arg>
             <arg>-Werror</arg>
-            <arg>-J-XX:VMOptionsFile=${short.lived}</arg>
+            <arg>-J-XX:VMOptionsFile=${jvm.options.file}</arg>
             <arg>-J-XX:+UseParallelGC</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -754,9 +757,9 @@
         <configuration>
           <argLine>${test.flags}</argLine>
           <properties>
-            <!-- Most of the time servers are waited for: several classes at a time, the tests of each in turn. This executor
-                 never begins another test on a thread that waits within one. Classes that take a minute begin first
-                 (@Order), so that none of them runs alone at the end. -->
+            <!-- Tests mostly wait for servers, so classes run concurrently, each running its methods sequentially.
+                 This executor never starts another test on a thread that is blocked in one. Slow classes start
+                 first (@Order) so that they do not run alone at the end. -->
             <configurationParameters>
               junit.jupiter.execution.parallel.enabled=true
               junit.jupiter.execution.parallel.mode.default=same_thread

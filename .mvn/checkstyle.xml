@@ -1,7 +1,7 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!DOCTYPE module PUBLIC "-//Checkstyle//DTD Checkstyle Configuration 1.3//EN"
     "https://checkstyle.org/dtds/configuration_1_3.dtd">
-<!-- The limits of the house style. Layout belongs to google-java-format, correctness to Error Prone. -->
+<!-- Size limits and naming rules. google-java-format checks formatting; Error Prone checks correctness. -->
 <module name="Checker">
   <property name="charset" value="UTF-8"/>
   <property name="severity" value="error"/>
@@ -12,7 +12,7 @@
     <property name="ignorePattern" value="^(package|import) .*|https?://"/>
   </module>
   <module name="FileTabCharacter"/>
-  <!-- A sentence for every package; test packages are described by what they test. -->
+  <!-- Every package needs a package-info.java; test packages are exempt. -->
   <module name="JavadocPackage"/>
 
   <module name="TreeWalker">
@@ -32,14 +32,14 @@
       <property name="format"
           value="^(?!.*(Util|Utils|Helper|Manager|Impl|Base|Common|Info)$)[A-Z][a-zA-Z0-9]*$"/>
       <message key="name.invalidPattern"
-          value="Type name ''{0}'' says nothing about its task (Util, Helper, Manager, Impl, Base, Common, Info) or is not in camel case."/>
+          value="Type name ''{0}'' is too generic (Util, Helper, Manager, Impl, Base, Common, Info) or is not in camel case."/>
     </module>
-    <!-- Libraries and servers log; only the command line writes to the terminal. -->
+    <!-- Libraries and servers must use the logger; only the CLI writes to the terminal. -->
     <module name="RegexpSinglelineJava">
       <property name="id" value="terminal"/>
       <property name="format" value="System\.(out|err)\b"/>
       <property name="ignoreComments" value="true"/>
-      <property name="message" value="Only the command line writes to System.out and System.err."/>
+      <property name="message" value="Use a logger; only the CLI may write to System.out and System.err."/>
     </module>
   </module>
 

@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- What tests log; Surefire writes it to target/*-reports/*-output.txt. -->
+<!-- Logging configuration for tests. Surefire writes the output to target/*-reports/*-output.txt. -->
 <configuration>
   <appender name="CONSOLE" class="ch.qos.logback.core.ConsoleAppender">
     <encoder>

@@ -15,7 +15,7 @@
   <packaging>pom</packaging>
 
   <name>Skerry Clients</name>
-  <description>Everything that talks to a cluster: the Java client and the doors built on it.</description>
+  <description>The Java client library and the front ends built on it.</description>
 
   <modules>
     <module>core</module>

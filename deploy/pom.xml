@@ -15,7 +15,7 @@
   <packaging>pom</packaging>
 
   <name>Skerry Distribution</name>
-  <description>Assembles what is shipped: launcher, one folder of jars for each role, units, licence.</description>
+  <description>Assembles the distribution: launcher, jars for each role, systemd units and licence.</description>
 
   <properties>
     <cli.lib>${maven.multiModuleProjectDirectory}/client/cli/target/lib</cli.lib>
@@ -56,7 +56,7 @@
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
-            <id>drop-old-distribution</id>
+            <id>clean-distribution</id>
             <phase>prepare-package</phase>
             <goals>
               <goal>clean</goal>
@@ -76,9 +76,9 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Java checks the signature of every class of a signed jar at each start, which takes a metadata
-                 server most of a second, and keeps such classes out of start-up caches. Nothing else checks or
-                 needs the signature: whoever can replace one jar of a class path can replace all. -->
+            <!-- Strip jar signatures. The JVM verifies signed classes at every start, which costs a metadata server
+                 almost a second, and excludes them from AOT caches. The signatures add no protection: an attacker
+                 who can replace one jar on the class path can replace all of them. -->
             <id>unpack-and-unsign</id>
             <phase>prepare-package</phase>
             <goals>
@@ -148,7 +148,7 @@
   </build>
 
   <profiles>
-    <!-- Whoever runs the distribution from the source tree needs no archive of it. -->
+    <!-- -Dquick skips the archive, which is not needed to run from the source tree. -->
     <profile>
       <id>quick</id>
       <activation>

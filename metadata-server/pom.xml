@@ -14,11 +14,11 @@
   <artifactId>skerry-metadata-server</artifactId>
 
   <name>Skerry Metadata Server</name>
-  <description>Namespace, placement, membership and keys, replicated by Raft. One jar, one main.</description>
+  <description>Manages namespaces, placement, membership and keys, replicated with Raft.</description>
 
   <properties>
     <class-path.phase>package</class-path.phase>
-    <!-- Raft groups share the process with simulations, and a full collection takes longer than an election. -->
+    <!-- Avoid full GCs: Raft tests share the JVM with simulations, and a full GC exceeds the election timeout. -->
     <test.heap>-Xms2g -Xmx2g -Xmn256m -XX:MetaspaceSize=256m</test.heap>
   </properties>
 

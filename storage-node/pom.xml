@@ -14,7 +14,7 @@
   <artifactId>skerry-storage-node</artifactId>
 
   <name>Skerry Storage Node</name>
-  <description>Keeps sealed chunks and proves that it has them. One jar, one main.</description>
+  <description>Stores encrypted chunks and issues signed receipts for them.</description>
 
   <properties>
     <class-path.phase>package</class-path.phase>

@@ -14,7 +14,7 @@
   <artifactId>skerry-testkit</artifactId>
 
   <name>Skerry Testkit</name>
-  <description>Clusters, faults and contract suites for tests. Never shipped.</description>
+  <description>Test clusters, fault injection and contract suites. Not part of the distribution.</description>
 
   <properties>
     <startCaches>false</startCaches>
@@ -81,7 +81,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- programs that know java.nio.file and nothing of Skerry -->
+    <!-- Third-party libraries that exercise Skerry through java.nio.file. -->
     <dependency>
       <groupId>commons-io</groupId>
       <artifactId>commons-io</artifactId>
@@ -108,7 +108,8 @@
             </configuration>
           </execution>
           <execution>
-            <!-- Doors whose tests run on an older Java keep the contract, too. It knows nothing of the rest. -->
+            <!-- Compile the self-contained contract suite for Java 17, so that front ends tested on that version
+                 can run it. -->
             <id>contract</id>
             <goals>
               <goal>compile</goal>

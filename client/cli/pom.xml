@@ -14,7 +14,7 @@
   <artifactId>skerry-cli</artifactId>
 
   <name>Skerry Command Line</name>
-  <description>The skerry command.</description>
+  <description>The skerry command-line tool.</description>
 
   <properties>
     <class-path.phase>package</class-path.phase>

@@ -14,7 +14,7 @@
   <artifactId>skerry-client</artifactId>
 
   <name>Skerry Client</name>
-  <description>The Java client; every other door uses it.</description>
+  <description>The Java client library, on which all front ends are built.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -39,7 +39,7 @@
       <artifactId>jspecify</artifactId>
     </dependency>
     <dependency>
-      <!-- A plain parser: binding data would cost every short process a tenth of a second. -->
+      <!-- Parser only: a data binding library would add about 100 ms to process startup. -->
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
     </dependency>

@@ -13,8 +13,8 @@
 
   <artifactId>skerry-fuse</artifactId>
 
-  <name>Skerry Mount</name>
-  <description>A namespace as a folder of a Linux machine, by the kernel's FUSE protocol.</description>
+  <name>Skerry FUSE Client</name>
+  <description>Mounts a namespace on Linux using the kernel's FUSE protocol.</description>
 
   <dependencies>
     <dependency>

@@ -14,12 +14,12 @@
   <artifactId>skerry-client-hadoop</artifactId>
 
   <name>Skerry for Hadoop</name>
-  <description>The file system of Hadoop's interface, skerry://; also as one jar that clashes with nothing.</description>
+  <description>Hadoop FileSystem implementation for skerry:// URIs, also packaged as a shaded jar.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <hadoop.test.java>${java.home}/bin/java</hadoop.test.java>
-    <!-- That of Spark 3.5. -->
+    <!-- The Hadoop version bundled with Spark 3.5. -->
     <hadoop.oldest>3.3.4</hadoop.oldest>
     <shade.prefix>io.skerry.hadoop.shaded</shade.prefix>
   </properties>
@@ -108,7 +108,7 @@
         <artifactId>maven-shade-plugin</artifactId>
         <executions>
           <execution>
-            <id>one-jar</id>
+            <id>shaded-jar</id>
             <phase>package</phase>
             <goals>
               <goal>shade</goal>
@@ -120,9 +120,9 @@
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
                 <excludes>
-                  <!-- Hadoop has the interface itself, of a version of its own. -->
+                  <!-- Hadoop provides its own version of SLF4J. -->
                   <exclude>org.slf4j:*</exclude>
-                  <!-- Annotations that nothing reads while it runs. -->
+                  <!-- Annotations that are not needed at run time. -->
                   <exclude>com.google.android:annotations</exclude>
                   <exclude>com.google.code.findbugs:jsr305</exclude>
                   <exclude>com.google.errorprone:*</exclude>
@@ -148,7 +148,7 @@
                   <pattern>io.netty</pattern>
                   <shadedPattern>${shade.prefix}.io.netty</shadedPattern>
                 </relocation>
-                <!-- Netty looks for native libraries under the name of its package. -->
+                <!-- Netty derives native library names from its relocated package name. -->
                 <relocation>
                   <pattern>META-INF/native/libnetty</pattern>
                   <shadedPattern>META-INF/native/libio_skerry_hadoop_shaded_netty</shadedPattern>
@@ -178,7 +178,8 @@
                     <exclude>META-INF/proguard/**</exclude>
                     <exclude>META-INF/versions/*/OSGI-INF/**</exclude>
                     <exclude>META-INF/versions/*/module-info.class</exclude>
-                    <!-- A logger for newer Java that would stay where it is; there is one for all. -->
+                    <!-- SnakeYAML's multi-release logger would not be relocated; the base version works on every
+                         JDK. -->
                     <exclude>META-INF/versions/*/org/yaml/**</exclude>
                     <exclude>module-info.class</exclude>
                     <exclude>**/*.proto</exclude>
@@ -226,7 +227,8 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- On Maven's Java unless another is named; .ci/run names 17. The servers, which need 25, run in another JVM. -->
+        <!-- Tests run on Maven's JDK unless hadoop.test.java is set; .ci/run selects JDK 17. The servers need JDK
+             25 and run in a separate JVM. -->
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <jvm>${hadoop.test.java}</jvm>
@@ -241,7 +243,7 @@
   </build>
 
   <profiles>
-    <!-- -Dquick: nobody who tries something needs the one jar. -->
+    <!-- -Dquick skips the shaded jar. -->
     <profile>
       <id>quick</id>
       <activation>

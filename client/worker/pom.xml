@@ -14,7 +14,7 @@
   <artifactId>skerry-worker</artifactId>
 
   <name>Skerry Worker</name>
-  <description>A server process on the client library that carries out tasks of the metadata service.</description>
+  <description>Runs background tasks, such as compaction and erasure coding, for the metadata service.</description>
 
   <properties>
     <class-path.phase>package</class-path.phase>

@@ -29,8 +29,7 @@
       <groupId>io.grpc</groupId>
       <artifactId>grpc-netty</artifactId>
     </dependency>
-    <!-- TLS in native code: fast from the first byte, while Java's own must first be compiled. Where there is no
-         library for the machine, Java's is used. -->
+    <!-- Native TLS needs no JIT warm-up. Platforms without the native library fall back to the JDK implementation. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-tcnative-classes</artifactId>
@@ -60,7 +59,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- Connections by Linux's own interface. Where there is no library for the machine, Java's is used. -->
+    <!-- Native epoll transport. Platforms without the native library fall back to NIO. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-classes-epoll</artifactId>

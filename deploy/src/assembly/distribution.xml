@@ -9,7 +9,7 @@
   </formats>
   <includeBaseDirectory>false</includeBaseDirectory>
   <dependencySets>
-    <!-- Mapped from here by all processes, rather than unpacked by each at every start. -->
+    <!-- Ship native libraries unpacked, so that processes do not extract them at every start. -->
     <dependencySet>
       <outputDirectory>lib/native</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>

@@ -10,8 +10,8 @@ import java.util.Optional;
 import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 
-/// Runs one command line from arguments to exit code. Whatever goes wrong becomes one line on
-/// standard error.
+/// Parses and runs one command line and returns its exit code. Reports any failure as a single line
+/// on standard error.
 public final class CommandLineRunner {
   private static final int WIDTH = 100;
 
@@ -26,7 +26,7 @@ public final class CommandLineRunner {
     CommandLine line = table.commandLine(arguments);
     line.setOut(new PrintWriter(shell.terminal().out(), true, StandardCharsets.UTF_8));
     line.setUsageHelpWidth(WIDTH);
-    line.setExpandAtFiles(false); // names may begin with @
+    line.setExpandAtFiles(false); // file names may start with @
     line.setPosixClusteredShortOptionsAllowed(true);
     line.setAllowOptionsAsOptionParameters(false);
     line.setParameterExceptionHandler((failure, words) -> misused(failure));
@@ -45,9 +45,9 @@ public final class CommandLineRunner {
     }
     CommandLine command = failure.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    String what = Optional.ofNullable(failure.getMessage()).orElse("wrong arguments");
+    String what = Optional.ofNullable(failure.getMessage()).orElse("invalid arguments");
     if (failure instanceof CommandLine.UnmatchedArgumentException && command.getParent() == null) {
-      what = "no such command: " + String.join(" ", command.getUnmatchedArguments());
+      what = "unknown command: " + String.join(" ", command.getUnmatchedArguments());
     }
     String oneLine = what.replaceAll("\\s*\\n\\s*", " ");
     String where = name.equals("skerry") ? "" : name.substring("skerry ".length()) + ": ";

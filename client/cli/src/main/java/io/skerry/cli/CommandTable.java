@@ -39,7 +39,7 @@ import io.skerry.cli.file.WatchCommand;
 import io.skerry.cli.mount.MountCommand;
 import io.skerry.cli.mount.UnmountCommand;
 import io.skerry.cli.quickstart.QuickstartCommand;
-import io.skerry.cli.setup.CertifyCommand;
+import io.skerry.cli.setup.CertCommand;
 import io.skerry.cli.setup.InitCommand;
 import io.skerry.cli.setup.JoinCommand;
 import io.skerry.cli.setup.ServerCommand;
@@ -61,7 +61,7 @@ import picocli.CommandLine.Model.UsageMessageSpec;
 ///
 /// Only the requested command is instantiated, because reading the annotations of all commands
 /// takes longer than most commands run. A command declares its subcommands in its `@Command`
-/// annotation; each of them needs a public constructor that takes the {@link Shell}.
+/// annotation; each needs a public constructor that takes the [CommandContext].
 final class CommandTable {
   private static final String VERSION = "skerry 0.1.0";
 
@@ -134,7 +134,7 @@ final class CommandTable {
                   new Entry("init", InitCommand::new),
                   new Entry("join", JoinCommand::new),
                   new Entry("server", ServerCommand::new),
-                  new Entry("certify", CertifyCommand::new),
+                  new Entry("cert", _ -> new CertCommand()),
                   new Entry("warm", CommandTable::warm))),
           new Group(
               "Development",

@@ -25,7 +25,7 @@ final class CompletionCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    // Asked for no command in particular, the table loads all of them.
+    // An empty command name loads all commands.
     CommandLine all = new CommandTable(shell).commandLine("");
     shell.terminal().line(AutoComplete.bash("skerry", all));
     return ExitCode.DONE;

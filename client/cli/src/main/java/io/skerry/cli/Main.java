@@ -2,7 +2,7 @@ package io.skerry.cli;
 
 import io.skerry.cli.shell.CommandContext;
 
-/// The entry of the `skerry` command.
+/// Entry point of the `skerry` command.
 public final class Main {
   private Main() {}
 
@@ -11,11 +11,10 @@ public final class Main {
     int exitCode = new CommandLineRunner(shell).run(arguments);
     shell.terminal().flush();
     if (Boolean.getBoolean("skerry.training")) {
-      // What was learnt is written by an ordinary end only.
+      // The JVM writes the AOT cache only on a normal exit.
       System.exit(exitCode);
     }
-    // Not System.exit: shutdown hooks of libraries would cost a tenth of a second, and all is
-    // written.
+    // Output is flushed, so skip the libraries' shutdown hooks, which take about 100 ms.
     Runtime.getRuntime().halt(exitCode);
   }
 }

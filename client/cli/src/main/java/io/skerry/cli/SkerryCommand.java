@@ -7,17 +7,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// The root of all commands.
+/// The top-level command.
 @Command(
     name = "skerry",
-    header = "A distributed file system for data that lives at several sites.",
+    header = "A distributed file system for data that spans multiple sites.",
     synopsisSubcommandLabel = "COMMAND",
     footerHeading = "%nExamples:%n",
     footer = {
-      "  skerry quickstart              a guided tour on this machine",
-      "  skerry put -r photos /demo     store a directory",
+      "  skerry quickstart              start a local server and run a demo",
+      "  skerry put -r photos /demo     upload a directory",
       "  skerry ls -l /demo/photos",
-      "  skerry COMMAND --help          everything about one command"
+      "  skerry COMMAND --help          show help for a command"
     })
 final class SkerryCommand implements Callable<Integer> {
   @Mixin private final GlobalOptions globals;
@@ -32,6 +32,6 @@ final class SkerryCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw CommandException.usage(
-        version || globals.help() ? "nothing to do" : "which command? (skerry --help lists them)");
+        version || globals.help() ? "nothing to do" : "missing command (see: skerry --help)");
   }
 }

@@ -1,6 +1,6 @@
-/// The `skerry` command: arguments in, text out, no file-system rule. Only {@link
-/// io.skerry.cli.Main} and the table of commands live here; each group of commands has a package of
-/// its own and knows nothing of the others but `dev`, which `quickstart` and `bench` use.
+/// Entry point and command table of the `skerry` CLI. Commands are grouped into subpackages. They
+/// parse arguments and format output; file system semantics belong in the client library and
+/// servers.
 @NullMarked
 package io.skerry.cli;
 

@@ -1,11 +1,12 @@
 package io.skerry.client;
 
-/// The rights that an access control list gives one user, group or class.
+/// One entry of a POSIX access control list (ACL).
 ///
-/// @param name of the user or group; empty for the others. A number where nobody has a name.
-/// @param rights read 4, write 2, execute 1
+/// @param tag the kind of principal that the entry applies to
+/// @param name user or group name, or the numeric ID if it has no name; empty for other tags
+/// @param permissions bit mask: read 4, write 2, execute 1
 public record AclEntry(Tag tag, String name, int rights) {
-  /// Whom an entry is for, in the order in which lists show them.
+  /// The kinds of ACL entries, in listing order.
   public enum Tag {
     OWNER,
     USER,
@@ -14,7 +15,7 @@ public record AclEntry(Tag tag, String name, int rights) {
     MASK,
     OTHER;
 
-    /// Whether an entry names somebody.
+    /// Returns whether entries with this tag name a specific user or group.
     public boolean named() {
       return this == USER || this == GROUP;
     }

@@ -4,16 +4,16 @@ import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.Optional;
 
-/// One change of a name or a file, as the reader of a {@link ChangeFeed} may know of it.
+/// One change reported by a [ChangeFeed], limited to what the watcher is permitted to see.
 ///
-/// @param number of the event in its namespace, whose events are numbered in the order of the
-///   changes; who watches a part of it does not see all
-/// @param path where it happened, as it was called then
-/// @param from of what was moved inside what is watched, where it was before
-/// @param subject what it is about
-/// @param time when, by the service's clock
-/// @param who made the change, "user/alice"
-/// @param place to go on behind this event: {@link FileSystem#watch(String, String)}
+/// @param sequence position in the namespace's order of changes; watchers of a subtree see gaps
+/// @param kind the kind of change
+/// @param path the affected path at the time of the change
+/// @param from the previous location, for a move within the watched tree
+/// @param subject the affected file or directory
+/// @param time time of the change, by the server's clock
+/// @param principal the identity that made the change, such as `user/alice`
+/// @param cursor resumes after this event when passed to [FileSystem#watch(String, String)]
 public record ChangeEvent(
     long number,
     Kind kind,
@@ -23,39 +23,41 @@ public record ChangeEvent(
     Instant time,
     String who,
     String place) {
-  /// What happened.
+  /// The kinds of changes.
   public enum Kind {
-    /// Something is there that was not. If something else had the name, that is gone. What was
-    /// moved in from where the reader does not see counts as created, too.
+    /// An entry was created, replacing any entry of that name. Also reported for a move from a
+    /// location that the watcher cannot see.
     CREATED,
-    /// A file that exists has one more name.
+    /// A hard link to an existing file was created.
     LINKED,
-    /// The name is gone, of a directory with everything below it; or it was moved to where the
-    /// reader does not see.
+    /// An entry was removed, including its subtree, or moved to a location that the watcher cannot
+    /// see.
     REMOVED,
-    /// It has another name or directory. If something else had the name, that was removed before.
+    /// An entry was renamed or moved. Any entry at the target was removed first.
     MOVED,
-    /// Two names have changed what they stand for; told once for each of the two.
+    /// Two entries were swapped; reported once for each.
     EXCHANGED,
-    /// A file has other content or another size.
+    /// The data or size of a file changed.
     CONTENT,
     /// Permissions, owner, times, ACLs or extended attributes have changed.
     ATTRIBUTES
   }
 
-  /// Where something was before it was moved.
+  /// The location of an entry before a move.
   ///
-  /// @param parent number of the directory that had the name
+  /// @param path the previous path
+  /// @param parent inode ID of the previous parent directory
   public record Origin(String path, long parent) {}
 
-  /// The file or directory that an event is about.
+  /// The file or directory that an event affects.
   ///
-  /// @param inode its number, which stays whatever it is called
-  /// @param parent number of the directory that has the name
-  /// @param size in bytes after the change; 0 of what is gone
-  /// @param version of the content after the change; 0 of what is gone
-  /// @param filled whether it is a directory that has entries: of one that was moved in nothing
-  ///   else is told, so list it
+  /// @param inode its inode ID, which is stable across renames
+  /// @param parent inode ID of the parent directory
+  /// @param type the file type
+  /// @param size size in bytes after the change; 0 if removed
+  /// @param version data version after the change; 0 if removed
+  /// @param hasChildren whether it is a non-empty directory. The entries of a directory that was
+  ///   moved in produce no events, so the watcher must list it.
   public record Subject(
       long inode, long parent, FileType type, long size, long version, boolean filled) {}
 }

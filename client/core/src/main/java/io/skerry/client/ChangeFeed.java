@@ -5,38 +5,41 @@ import java.io.Closeable;
 import java.time.Duration;
 import java.util.List;
 
-/// The changes below a directory, or of one file, in the order in which they were made; none is
-/// missing and none comes twice, whatever becomes of the servers meanwhile. Got from {@link
-/// FileSystem#watch(String)}. One thread reads at a time; any may close.
+/// The ordered changes to a directory tree or a file, opened by [FileSystem#watch(String)]. Each
+/// event is delivered exactly once, even across server failures. Only one thread may read at a
+/// time; any thread may close the feed.
 ///
-/// To mirror a tree: open its feed, then list the tree, then apply the events; some of them are in
-/// the listing already, which their inodes and versions show. The service keeps nothing for a
-/// reader and waits for none: who is too slow, or was away for too long, is told so with PLACE_LOST
-/// and begins again. Whoever may not list a directory does not learn what happens in it, and when
-/// rights are given nothing is told of what was there before: list it.
+/// To mirror a tree, open its feed, list the tree, then apply the events. Use inode IDs and
+/// versions to recognize events that the listing already reflects. Servers do not retain events for
+/// individual watchers: a watcher that falls too far behind gets CURSOR_EXPIRED and must start
+/// over.
+///
+/// Events in directories that the caller may not list are omitted. They are not replayed when
+/// permission is granted later; list the directory instead.
 public interface ChangeFeed extends Closeable {
-  /// The next events; waits for some.
+  /// Waits for the next events.
   ///
-  /// @return empty if there were none in this time
-  /// @throws SkerryException PLACE_LOST if the next ones are no longer kept, or the access list
-  ///   that says whether he may see them is not; STALE if what is watched is gone and everything
-  ///   was told; PERMISSION_DENIED if the caller may not go there any more; UNAVAILABLE if no
-  ///   server answers: then the next call goes on where this one was
-  /// @throws InterruptedException if the thread was interrupted; no event is lost by that
-  /// @throws IllegalStateException if the feed is closed, also while this waits
+  /// @param timeout maximum time to wait
+  /// @return the events in order; empty on timeout
+  /// @throws SkerryException CURSOR_EXPIRED if the next events, or the ACL needed to authorize
+  ///   them, are no longer retained; STALE if the watched path was removed and all events were
+  ///   delivered; PERMISSION_DENIED if the caller lost access; UNAVAILABLE if no server responds,
+  ///   in which case the next call resumes at the same position
+  /// @throws InterruptedException if interrupted; no event is lost
+  /// @throws IllegalStateException if the feed is closed before or during the call
   List<ChangeEvent> next(Duration timeout) throws SkerryException, InterruptedException;
 
-  /// Where the next call goes on: give it to {@link FileSystem#watch(String, String)} to do so in
-  /// another process, even weeks later.
+  /// Returns the current position. Pass it to [FileSystem#watch(String, String)] to resume later,
+  /// in any process.
   String place();
 
-  /// Number of the last event of the namespace that was looked at, for whomever it was.
+  /// Returns the sequence number of the last event scanned, even if it was filtered out.
   long number();
 
-  /// Events of the namespace that were waiting when the service answered last.
+  /// Returns the number of unscanned events in the namespace as of the last response.
   long behind();
 
-  /// Ends the feed, and a call that waits.
+  /// Closes the feed and aborts a blocked call to [#next].
   @Override
   void close();
 }

@@ -2,12 +2,13 @@ package io.skerry.client;
 
 import java.util.List;
 
-/// Where a run of a file's bytes is kept.
+/// The storage location of a byte range of a file.
 ///
-/// @param position of its first byte, in the file
-/// @param nodes that are to hold a copy, in no order; none for small files, which the metadata
-///   service keeps itself, and for holes
-/// @param hole whether it is stored nowhere and reads as zeros
+/// @param position byte offset in the file
+/// @param length length in bytes
+/// @param nodes the nodes assigned a replica, unordered; empty for holes and for inline files,
+///   which are stored by the metadata service
+/// @param hole whether the range is unallocated and reads as zeros
 public record ContentLocation(long position, long length, List<Holder> nodes, boolean hole) {
   public ContentLocation {
     nodes = List.copyOf(nodes);

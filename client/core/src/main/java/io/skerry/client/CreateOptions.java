@@ -3,18 +3,18 @@ package io.skerry.client;
 import java.time.Instant;
 import java.util.Optional;
 
-/// How a file is created.
+/// Options for opening a file for writing. Immutable; start from [#defaults].
 ///
-/// @param mode permission bits of a new file; an existing one keeps its own
-/// @param existing what becomes of a file that is there
-/// @param mtime modification time to set with the commit; empty: the time of the commit
-/// @param allReceipts a commit waits for every copy the policy asks for, not only for enough of
-///   them and shortly for the rest; a node that is silent for long is still given up
-/// @param mustExist no file is made: one that is not there is an error
-/// @param umask bits that a new file does not get, unless its directory has a default ACL
-/// @param seen the file must still be this one, with this content, at the first commit
-/// @param links whether a symbolic link that has the name leads to the file that is written
-/// @param needsName see {@link #failingIfRemoved}
+/// @param mode permission bits of a new file; an existing file keeps its own
+/// @param ifExists how to treat an existing file
+/// @param mtime modification time to set on commit; empty for the commit time
+/// @param waitForAllReplicas whether a commit waits for every replica, instead of the write quorum
+///   plus a short grace period. A node that stays unresponsive is still skipped.
+/// @param mustExist whether to fail with NOT_FOUND instead of creating the file
+/// @param umask bits to clear from `mode`, unless the directory has a default ACL
+/// @param expected the inode and version that the file must still have at the first commit
+/// @param links whether to follow a symbolic link in the last path component
+/// @param failIfRemoved see [#failingIfRemoved]
 public record CreateOptions(
     int mode,
     Existing existing,
@@ -27,24 +27,23 @@ public record CreateOptions(
     boolean needsName) {
   private static final int MODE = 0644;
 
-  /// What becomes of a file that is there, and when a new one appears.
+  /// How to treat an existing file, and when a new file becomes visible.
   public enum Existing {
-    /// It is an error, when the file is created.
+    /// Fail with ALREADY_EXISTS on open.
     REFUSED,
-    /// It is an error, at the first sync or at close; before that the new file has no name. Saves
-    /// the service half of its work, so it is for small files and for those that nobody must see
-    /// before they are whole.
+    /// Fail with ALREADY_EXISTS on the first sync or close; until then the new file is invisible.
+    /// This halves the metadata work and suits small files and files that must appear complete.
     REFUSED_AT_COMMIT,
-    /// Its content is replaced, at sync or close and all at once.
+    /// Replace the data atomically on sync or close.
     REPLACED,
-    /// Its content stays but for what is written over it.
+    /// Keep the existing data except where it is overwritten.
     UPDATED,
-    /// What is written goes to its end: the bytes of each commit, at sync or close, all at once and
-    /// behind whatever other writers have appended before.
+    /// Append. Each sync or close atomically adds its bytes after those that other writers have
+    /// committed.
     EXTENDED
   }
 
-  /// Mode 0644, fails when the file exists.
+  /// Returns options that create a file with mode 0644 and fail if it exists.
   public static CreateOptions defaults() {
     return new CreateOptions(
         MODE,
@@ -58,22 +57,25 @@ public record CreateOptions(
         false);
   }
 
+  /// Returns options with these permission bits for a new file.
   public CreateOptions withMode(int value) {
     return new CreateOptions(
         value, existing, mtime, allReceipts, mustExist, umask, seen, links, needsName);
   }
 
+  /// Returns options with this umask for a new file.
   public CreateOptions withUmask(int value) {
     return new CreateOptions(
         mode, existing, mtime, allReceipts, mustExist, value, seen, links, needsName);
   }
 
+  /// Returns options that atomically replace the data of an existing file or create a new one.
   public CreateOptions overwriting() {
     return with(Existing.REPLACED);
   }
 
-  /// Replaces the content if nobody has changed it since this status was asked for; else opening or
-  /// the first commit fails with VERSION_CONFLICT, and the file stays as the other writer left it.
+  /// Returns options that replace the data only if it is unchanged since `status` was read.
+  /// Otherwise the open or the first commit fails with VERSION_CONFLICT and changes nothing.
   public CreateOptions replacing(FileStatus status) {
     return new CreateOptions(
         mode,
@@ -87,36 +89,38 @@ public record CreateOptions(
         needsName);
   }
 
-  /// Adds to an existing file, or makes a new one.
+  /// Returns options that append to an existing file or create a new one.
   public CreateOptions appending() {
     return with(Existing.EXTENDED);
   }
 
-  /// Writes into an existing file, or makes a new one.
+  /// Returns options that update an existing file in place or create a new one.
   public CreateOptions updating() {
     return with(Existing.UPDATED);
   }
 
-  /// Opens only what is there.
+  /// Returns options that fail with NOT_FOUND if the file does not exist.
   public CreateOptions withoutCreating() {
     return new CreateOptions(
         mode, existing, mtime, allReceipts, true, umask, seen, links, needsName);
   }
 
-  /// A symbolic link that has the name is refused with SYMBOLIC_LINK_LOOP, as by `O_NOFOLLOW`.
+  /// Returns options that fail with SYMBOLIC_LINK_LOOP if the path is a symbolic link, like
+  /// `O_NOFOLLOW`.
   public CreateOptions withoutFollowing() {
     return new CreateOptions(
         mode, existing, mtime, allReceipts, mustExist, umask, seen, LinkPolicy.KEEP, needsName);
   }
 
-  /// A commit fails with STALE if the file, or a directory above it, has been removed. Otherwise a
-  /// writer goes on with a file that nobody will find, as POSIX wants it.
+  /// Returns options under which a commit fails with STALE if the file or an ancestor was removed.
+  /// By default, writes to an unlinked file succeed, as POSIX requires.
   public CreateOptions failingIfRemoved() {
     return new CreateOptions(
         mode, existing, mtime, allReceipts, mustExist, umask, seen, links, true);
   }
 
-  /// The file gets its name with its first content.
+  /// Returns options that make the file visible only with its first commit; see
+  /// [IfExists#FAIL_AT_COMMIT].
   public CreateOptions appearingAtCommit() {
     return with(Existing.REFUSED_AT_COMMIT);
   }
@@ -126,7 +130,7 @@ public record CreateOptions(
         mode, value, mtime, allReceipts, mustExist, umask, seen, links, needsName);
   }
 
-  /// Whether a file that is there is opened.
+  /// Returns whether these options accept an existing file.
   public boolean mayExist() {
     return switch (existing) {
       case REPLACED, UPDATED, EXTENDED -> true;
@@ -134,11 +138,13 @@ public record CreateOptions(
     };
   }
 
+  /// Returns options that set this modification time on commit.
   public CreateOptions withMtime(Instant value) {
     return new CreateOptions(
         mode, existing, Optional.of(value), allReceipts, mustExist, umask, seen, links, needsName);
   }
 
+  /// Returns options under which a commit waits for all responsive replicas.
   public CreateOptions withAllReceipts() {
     return new CreateOptions(mode, existing, mtime, true, mustExist, umask, seen, links, needsName);
   }

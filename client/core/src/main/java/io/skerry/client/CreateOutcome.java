@@ -2,11 +2,11 @@ package io.skerry.client;
 
 import io.skerry.client.error.SkerryException;
 
-/// What has become of one file of {@link FileSystem#createAll}.
+/// The result for one file of [FileSystem#createAll].
 public sealed interface CreateOutcome {
-  /// It is durable and visible, with all its content.
+  /// The file and all its data are durable and visible.
   record Created(FileStatus status) implements CreateOutcome {}
 
-  /// It was not made. With OUTCOME_UNKNOWN it may have been, and then with all its content.
+  /// The file was not created. With OUTCOME_UNKNOWN it may exist, and is then complete.
   record Failed(SkerryException failure) implements CreateOutcome {}
 }

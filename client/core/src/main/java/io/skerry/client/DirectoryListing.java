@@ -5,14 +5,16 @@ import java.io.UncheckedIOException;
 import java.util.Iterator;
 import java.util.List;
 
-/// The entries of a directory in byte order of their names, fetched page by page. An entry that is
-/// there from the first page to the last is seen exactly once.
+/// The entries of a directory, sorted by the bytes of their names and fetched page by page. An
+/// entry that exists throughout the iteration is returned exactly once.
 public interface DirectoryListing extends Iterable<FileStatus> {
-  /// A failure to fetch a further page is an {@link UncheckedIOException} around a {@link
-  /// SkerryException}.
+  /// Returns an iterator, which is not thread-safe. If a page cannot be fetched, it throws an
+  /// {@link UncheckedIOException} that wraps a [SkerryException].
   @Override
   Iterator<FileStatus> iterator();
 
-  /// All entries at once, for directories known to be of moderate size.
+  /// Loads all entries into memory. Intended for directories of moderate size.
+  ///
+  /// @throws SkerryException if a page cannot be fetched
   List<FileStatus> toList() throws SkerryException;
 }

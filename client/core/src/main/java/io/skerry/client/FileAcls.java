@@ -5,11 +5,12 @@ import io.skerry.client.admin.UserAccount;
 import java.util.List;
 import java.util.Optional;
 
-/// The access control lists of a file or directory.
+/// The POSIX ACLs of a file or directory.
 ///
-/// @param access who may do what; at least the three classes of the permission bits, or empty where
-///   these say it all
-/// @param defaults what new entries of a directory start with; empty if it has none
+/// @param status the file's attributes
+/// @param access the access ACL, including the owner, group and other entries; empty if the mode
+///   bits alone apply
+/// @param defaults the default ACL that new entries of a directory inherit; empty if there is none
 public record FileAcls(FileStatus status, List<AclEntry> access, List<AclEntry> defaults) {
   private static final String SUPERUSER = "admin";
 
@@ -18,13 +19,15 @@ public record FileAcls(FileStatus status, List<AclEntry> access, List<AclEntry> 
     defaults = List.copyOf(defaults);
   }
 
-  /// Whether somebody may do something, from the bits and the access list, by the rules of the
-  /// service. The answer holds for the moment only; the service decides anew when it is done.
+  /// Evaluates the mode bits and access ACL locally, by the server's rules. The result is advisory:
+  /// the server checks each operation again.
   ///
-  /// @param rights read 4, write 2, execute 1
+  /// @param caller the user to check
+  /// @param permissions bit mask: read 4, write 2, execute 1
+  /// @return whether all requested permissions are granted
   public boolean allow(UserAccount caller, int rights) {
     if (caller.role().equals(SUPERUSER)) {
-      // Even a superuser executes only what somebody may execute.
+      // Even a superuser needs at least one execute bit to execute a file.
       return (rights & 1) == 0 || status.isDirectory() || (status.mode() & 0111) != 0;
     }
     if (caller.uid() == status.uid()) {
@@ -37,8 +40,8 @@ public record FileAcls(FileStatus status, List<AclEntry> access, List<AclEntry> 
     return (granted & rights) == rights;
   }
 
-  /// Permission bits for a copy that gets no list. Its group has what it has here by itself: {@link
-  /// FileStatus#mode} shows in its place the most that the list gives anybody but the owner.
+  /// Returns the permission bits to use when copying the file without its ACL. The group bits are
+  /// the owning group's effective permissions, whereas [FileStatus#mode] shows the ACL mask there.
   public int modeAlone() {
     int group = rights(Tag.OWNING_GROUP).orElse(7);
     return status.mode() & (~070 | group << 3);

@@ -6,26 +6,30 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// What stands beside files: extended attributes and access control lists. Symbolic links are
-/// followed.
+/// Extended attributes and POSIX ACLs. Thread-safe. All methods follow symbolic links and may fail
+/// with the errors listed in [FileSystem].
 ///
-/// Names of attributes begin with "user." and have at most 255 bytes, values at most 64 KiB, all of
-/// a file together 128 KiB, each counting its name, its value and 64 bytes.
+/// Attribute names start with `user.` and are limited to 255 bytes, values to 64 KiB. The
+/// attributes of one file may total 128 KiB, counting name, value and 64 bytes of overhead for
+/// each.
 public interface FileAttributes {
-  /// What setting an attribute does about one that is there.
+  /// Precondition for [#set], like the flags of `setxattr(2)`.
   enum Existing {
     ANY,
     MUST_NOT_EXIST,
     MUST_EXIST
   }
 
-  /// Names of all extended attributes, in byte order.
+  /// Returns the names of all extended attributes, in byte order.
   List<String> list(String path) throws SkerryException;
 
-  /// The value of one; fails with NO_DATA if it is not there.
+  /// Returns the value of an extended attribute.
+  ///
+  /// @throws SkerryException NO_DATA if the attribute does not exist
   byte[] get(String path, String name) throws SkerryException;
 
-  /// All by their names, in byte order. Each takes a call; what goes meanwhile is left out.
+  /// Returns all extended attributes, in byte order of their names. Takes one request per attribute
+  /// and omits those that are removed concurrently.
   default Map<String, byte[]> all(String path) throws SkerryException {
     Map<String, byte[]> values = new LinkedHashMap<>();
     for (String name : list(path)) {
@@ -40,22 +44,29 @@ public interface FileAttributes {
     return values;
   }
 
+  /// Sets an extended attribute. Fails with ALREADY_EXISTS or NO_DATA if `mode` is not satisfied.
   void set(String path, String name, byte[] value, Existing existing) throws SkerryException;
 
+  /// Removes an extended attribute. Fails with NO_DATA if it does not exist.
   void remove(String path, String name) throws SkerryException;
 
+  /// Returns the access ACL and the default ACL.
   FileAcls acl(String path) throws SkerryException;
 
-  /// Permission bits for a copy that gets no access list: {@link FileAcls#modeAlone}. Asks the
-  /// service only if the file has a list.
+  /// Returns [FileAcls#modeWithoutAcl] for a file. Sends a request only if the file has an ACL.
   default int modeAlone(FileStatus file) throws SkerryException {
     return file.hasAcl() ? acl(file.path()).modeAlone() : file.mode();
   }
 
-  /// Replaces who may do what. An empty list removes the named entries and leaves the permission
-  /// bits as they are.
+  /// Replaces the access ACL.
+  ///
+  /// @param entries the new ACL; empty removes the named entries and leaves the mode bits unchanged
+  /// @throws SkerryException INVALID_ARGUMENT if the ACL is malformed; NOT_PERMITTED unless the
+  ///   caller is the owner or an administrator
   void setAcl(String path, List<AclEntry> entries) throws SkerryException;
 
-  /// Replaces what new entries of a directory start with; an empty list removes it.
+  /// Replaces the default ACL that new entries of a directory inherit. Fails like [#setAcl].
+  ///
+  /// @param entries the new ACL; empty removes it
   void setDefaultAcl(String path, List<AclEntry> entries) throws SkerryException;
 }

@@ -6,65 +6,76 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
 
-/// A file open for reading and writing at any position. What is written is durable and visible to
-/// others when {@link #sync} or {@link #close} returns; the editor itself sees it at once, because
-/// it commits before it reads those bytes, or behind the end. Where two editors write the same
-/// bytes, the later commit wins. Safe from any thread; readers do not wait for each other.
+/// A file open for random reads and writes. Thread-safe; reads run concurrently.
+///
+/// Writes are durable and visible to other clients once [#sync] or [#close] returns. The editor
+/// always sees its own writes, because it commits before reading a modified range or past the end.
+/// If two editors write the same bytes, the later commit wins. Any method that writes or commits
+/// may fail with the errors listed in [FileWriter].
 public interface FileEditor extends Closeable {
-  /// Takes a lock if nobody else's stands against it. What is read from then on is what was
-  /// committed before.
+  /// Acquires an advisory lock without waiting. Subsequent reads see all data committed before the
+  /// lock was granted.
   ///
-  /// @return empty if somebody else's stands against it
-  /// @throws SkerryException TOO_MANY_LOCKS, or LOCK_LOST if an earlier lock on the file was lost
+  /// @return the lock, or empty if another owner holds a conflicting one
+  /// @throws SkerryException TOO_MANY_LOCKS; LOCK_LOST if an earlier lock on the file was lost
   Optional<FileLock> tryLock(LockSpec wanted) throws SkerryException;
 
-  /// The same, waiting for it.
+  /// Like [#tryLock], but waits up to `timeout` for conflicting locks to be released.
   ///
-  /// @return empty if it could not be had in this time
-  /// @throws SkerryException DEADLOCK if those who have it wait for this file
-  /// @throws InterruptedException if the thread was interrupted; then the lock was not taken
+  /// @return the lock, or empty on timeout
+  /// @throws SkerryException DEADLOCK if waiting would deadlock
+  /// @throws InterruptedException if interrupted; the lock is not acquired
   Optional<FileLock> lock(LockSpec wanted, Duration timeout)
       throws SkerryException, InterruptedException;
 
-  /// Reads from any position.
+  /// Reads up to `length` bytes into `bytes`, starting at array index `offset`.
   ///
-  /// @return how many bytes were read: all that were asked for, fewer at the end, -1 behind it
+  /// @param position byte offset in the file
+  /// @return the number of bytes read, which is short only at the end of the file; -1 at or past
+  ///   the end
   int read(long position, byte[] bytes, int offset, int length) throws SkerryException;
 
-  /// The content as it is now from a position on, in order, fetched ahead; what can be had no more
-  /// of that, as it is later. A later write ends it.
+  /// Returns a sequential stream with read-ahead over the current data. If that version becomes
+  /// unavailable, the stream continues with a newer one. A later write invalidates the stream.
+  ///
+  /// @param from byte offset at which to start
   InputStream stream(long from) throws SkerryException;
 
-  /// Writes at any position; a gap behind the end reads as zeros. An editor that appends writes to
-  /// the end of the file as it is at the commit, whatever the position.
+  /// Writes `length` bytes from `bytes`, starting at array index `offset`. Writing past the end
+  /// leaves a hole.
+  ///
+  /// @param position byte offset in the file; ignored in append mode, where data goes to the end of
+  ///   the file at commit time
   void write(long position, byte[] bytes, int offset, int length) throws SkerryException;
 
-  /// The size with everything that was written here. Appending editors commit to know it.
+  /// Returns the size in bytes, including uncommitted writes. In append mode this commits first.
   long size() throws SkerryException;
 
-  /// Commits, then cuts the file or extends it by zeros.
+  /// Commits, then shrinks or zero-extends the file to `size` bytes.
   void truncate(long size) throws SkerryException;
 
-  /// The same only if the file is longer, with what others have committed until now.
+  /// Like [#truncate], but only if the file, including other clients' commits, is longer than
+  /// `size`.
   void cut(long size) throws SkerryException;
 
   /// Makes everything written so far durable and visible, like fsync.
   void sync() throws SkerryException;
 
-  /// The same; the file gets these attributes in the same step, if something was written and the
-  /// caller owns it: {@link #status} tells.
+  /// Like [#sync()], and sets attributes in the same commit. They apply only if there are
+  /// uncommitted writes and the caller owns the file; check [#status].
   void sync(CommitAttributes given) throws SkerryException;
 
-  /// A path that leads to the file for as long as it is open here, whatever becomes of its names.
+  /// Returns an inode-based path that stays valid while the file is open, even after a rename or
+  /// unlink.
   String byNumber();
 
-  /// The file as of its opening or the last commit, or as it was looked at since.
+  /// Returns the attributes as of the most recent open, commit or refresh.
   FileStatus status();
 
-  /// Commits the rest and gives back the locks. Closing again does nothing.
+  /// Commits pending writes and releases all locks. Idempotent.
   @Override
   void close() throws SkerryException;
 
-  /// Ends without a commit and gives back the locks.
+  /// Closes the file, discards uncommitted writes and releases all locks.
   void abort();
 }

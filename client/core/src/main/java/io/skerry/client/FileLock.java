@@ -3,26 +3,27 @@ package io.skerry.client;
 import io.skerry.client.error.SkerryException;
 import java.io.Closeable;
 
-/// A lock that was taken through an open file. It ends when it is closed, with the open file, or
-/// when this client cannot reach the service for the lease of its session: then others may have it,
-/// and everything that is done to the file by this client fails with LOCK_LOST until the lock or
-/// the file is closed.
+/// An advisory lock acquired through an open file. Thread-safe.
+///
+/// Closing the lock or the file releases it. The lock is lost if the client cannot reach the
+/// metadata service before its session lease expires. Other clients may then acquire it, and this
+/// client's operations on the file fail with LOCK_LOST until the lock or the file is closed.
 public interface FileLock extends Closeable {
-  /// What was locked.
+  /// Returns the locked range and mode.
   LockSpec spec();
 
-  /// A number that is larger than that of every lock which anybody was granted before on the file:
-  /// who is told of it outside of the cluster can refuse whoever comes with a smaller one.
+  /// Returns a token greater than that of every earlier lock on this file. External systems can
+  /// fence off former holders by rejecting smaller tokens.
   long fence();
 
-  /// Whether this client may still rely on it. Asks the service if it has not answered for half the
-  /// lease.
+  /// Returns whether the lock is still held. Contacts the server if it has not responded for half
+  /// the session lease.
   boolean isValid();
 
-  /// Commits what was written, then gives the lock back. Does nothing the second time.
+  /// Commits pending writes, then releases the lock. Idempotent.
   ///
-  /// @throws SkerryException if either failed; the lock is given back as soon as the service can be
-  ///   reached
+  /// @throws SkerryException if either step fails; the lock is still released once the server is
+  ///   reachable
   @Override
   void close() throws SkerryException;
 }

@@ -5,45 +5,45 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// Advisory locks by path and owner, for doors that keep track of owners themselves; programs lock
-/// through {@link FileEditor} or {@link FileReader}. Locks belong to this client: they end with it,
-/// or when it cannot reach the service for the lease of its session.
+/// Advisory locks by path and owner, for front ends that track lock owners themselves. Applications
+/// should lock through [FileEditor] or [FileReader]. Thread-safe.
 ///
-/// Waiting holds no thread of the service. First come is first served as far as the service lives;
-/// a circle of waiting owners is answered with DEADLOCK to the one who closes it, for ranges.
+/// Locks are released when the client closes or its session lease expires. Waiters occupy no server
+/// thread and are served in arrival order, except across a failover. A byte-range request that
+/// would complete a wait cycle fails with DEADLOCK.
 public interface FileLocks {
-  /// Who keeps an owner from having a lock; empty if nobody does.
+  /// Returns a lock that conflicts with `spec`, if any, like `F_GETLK`.
   Optional<LockHolder> find(String path, LockSpec wanted) throws SkerryException;
 
-  /// Takes a lock if nobody else's stands against it. What the owner has of the range is replaced.
+  /// Acquires a lock without waiting, replacing the owner's existing locks in the range.
   ///
-  /// @return its fence; empty if somebody else's stands against it
-  /// @throws SkerryException TOO_MANY_LOCKS, or LOCK_LOST if an earlier lock on the file was lost
+  /// @return the fencing token, or empty if another owner holds a conflicting lock
+  /// @throws SkerryException TOO_MANY_LOCKS; LOCK_LOST if an earlier lock on the file was lost
   OptionalLong tryTake(String path, LockSpec wanted) throws SkerryException;
 
-  /// The same, waiting for it. A whole file that is locked in another way already is given back
-  /// before waiting, as flock(2) does.
+  /// Like [#tryAcquire], but waits up to `timeout`. As with `flock(2)`, converting a whole-file
+  /// lock releases the existing lock before waiting.
   ///
-  /// @return empty if it could not be had in this time
-  /// @throws InterruptedException if the thread was interrupted; then the lock was not taken
+  /// @return the fencing token, or empty on timeout
+  /// @throws InterruptedException if interrupted; the lock is not acquired
   OptionalLong take(String path, LockSpec wanted, Duration timeout)
       throws SkerryException, InterruptedException;
 
-  /// Gives back whatever an owner has of a range. If the service cannot be reached now, it is done
-  /// as soon as it can.
+  /// Releases the owner's locks in a range. If the server is unreachable, the release is retried in
+  /// the background.
   void release(String path, LockSpec given) throws SkerryException;
 
-  /// Whether an owner has, or may have, locks of a kind on a file; asks nobody.
+  /// Returns whether the owner may hold locks of this kind on a file. Uses only local state.
   ///
-  /// @param path one by number
+  /// @param path an inode-based path; see [FileReader#inodePath]
   boolean has(String path, LockSpec.Kind kind, long owner) throws SkerryException;
 
-  /// Returns if this client has all locks on the file that it believes to have.
+  /// Verifies that this client still holds all its locks on a file.
   ///
-  /// @param path one by number
-  /// @throws SkerryException LOCK_LOST if not, or if nobody can say
+  /// @param path an inode-based path; see [FileReader#inodePath]
+  /// @throws SkerryException LOCK_LOST if a lock was lost or cannot be confirmed
   void require(String path) throws SkerryException;
 
-  /// A number that no owner of this client has yet.
+  /// Returns an owner ID that is unique within this client.
   long newOwner();
 }

@@ -7,58 +7,72 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// One version of a file, open for reading. It never mixes two versions: when somebody changes the
-/// file and its old bytes can no longer be had, reading fails with VERSION_CONFLICT. Safe from any
-/// thread.
+/// One version of a file, open for reading. Thread-safe.
+///
+/// Reads never mix versions: if the file changes and the old data is no longer available, they fail
+/// with VERSION_CONFLICT. They also fail if no replica returns intact data in time or the caller
+/// loses read permission.
 public interface FileReader extends Closeable {
-  /// Takes a lock if nobody else's stands against it; an exclusive one of bytes only for who may
-  /// write the file. The version that is open stays: who waits for what others write opens the file
-  /// again.
+  /// Acquires an advisory lock without waiting. An exclusive byte-range lock requires write
+  /// permission. The reader stays on its version; reopen the file to see the previous holder's
+  /// writes.
   ///
-  /// @return empty if somebody else's stands against it
+  /// @return the lock, or empty if another owner holds a conflicting one
+  /// @throws SkerryException TOO_MANY_LOCKS; LOCK_LOST if an earlier lock on the file was lost
   Optional<FileLock> tryLock(LockSpec wanted) throws SkerryException;
 
-  /// The same, waiting for it.
+  /// Like [#tryLock], but waits up to `timeout` for conflicting locks to be released.
   ///
-  /// @return empty if it could not be had in this time
-  /// @throws InterruptedException if the thread was interrupted; then the lock was not taken
+  /// @return the lock, or empty on timeout
+  /// @throws SkerryException DEADLOCK if waiting would deadlock
+  /// @throws InterruptedException if interrupted; the lock is not acquired
   Optional<FileLock> lock(LockSpec wanted, Duration timeout)
       throws SkerryException, InterruptedException;
 
-  /// The file as it was when it was opened.
+  /// Returns the attributes at the time of opening.
   FileStatus status();
 
-  /// A path that leads to the file for as long as it is open here, whatever becomes of its names.
+  /// Returns an inode-based path that stays valid while the file is open, even after a rename or
+  /// unlink.
   String byNumber();
 
+  /// Returns the size of the open version in bytes.
   long size();
 
-  /// Reads from any position; best for few, large or scattered reads.
+  /// Reads up to `length` bytes into `bytes`, starting at array index `offset`. Best for large or
+  /// random reads; use [#stream] for sequential access.
   ///
-  /// @return how many bytes were read: all that were asked for, fewer at the end, -1 behind it
+  /// @param position byte offset in the file
+  /// @return the number of bytes read, which is short only at the end of the file; -1 at or past
+  ///   the end
   int read(long position, byte[] bytes, int offset, int length) throws SkerryException;
 
-  /// Reads many ranges side by side, as many at a time as the client's parallelism. Each fetches
-  /// its own blocks: ranges that lie within some KiB of each other are cheaper as one.
+  /// Reads several ranges concurrently, up to the configured parallelism. Each range fetches its
+  /// own blocks, so merge ranges that are within a few KiB of each other.
+  ///
+  /// After a failure, buffer positions are unchanged and buffer contents are undefined.
   ///
   /// @param ranges in any order; they may overlap in the file, but not in memory
-  /// @throws SkerryException OUT_OF_RANGE, before anything is read, if one ends behind the file.
-  ///   After any failure the targets stand where they stood, with undefined bytes
+  /// @throws SkerryException OUT_OF_RANGE, before anything is read, if a range extends past the end
+  ///   of the file
   void read(List<ReadRange> ranges) throws SkerryException;
 
-  /// The whole content in order, fetched ahead. Each stream is for one thread.
+  /// Returns a stream with read-ahead over the whole file. The stream is not thread-safe.
   default InputStream stream() {
     return stream(0);
   }
 
-  /// The content from a position on, in order, fetched ahead.
+  /// Like [#stream()], starting at byte offset `from`.
   InputStream stream(long from);
 
-  /// Which storage nodes hold the bytes of a stretch, piece by piece, as of now. Costs nothing for
-  /// what was opened last; further pieces of a large file cost a call each.
+  /// Returns the current storage locations of a byte range. Takes one request for each page of
+  /// extents that is not already loaded.
+  ///
+  /// @param position byte offset in the file
+  /// @param length length in bytes
   List<ContentLocation> locations(long position, long length) throws SkerryException;
 
-  /// Reads of other threads that are under way fail; locks are given back.
+  /// Closes the file and releases its locks. Reads in progress on other threads fail.
   @Override
   void close();
 }

@@ -4,17 +4,27 @@ import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.Optional;
 
-/// What is known of one file, directory, symbolic link or special file, as of one moment.
+/// A snapshot of the attributes of a file, directory, symbolic link or special file.
 ///
-/// @param path absolute, "/namespace/a/b"
-/// @param name last part of the path; empty for "/"
-/// @param mode permission bits, 07777
-/// @param size bytes; of a symbolic link the length of its target
-/// @param version grows with every change of the content
-/// @param device of a device, its number: major << 32 | minor
-/// @param hasAcl whether it has rights beside the permission bits
-/// @param holeBytes so many of its bytes at least lie in holes, which read as zeros and take no
-///   room
+/// @param path absolute path, such as `/namespace/a/b`
+/// @param name last path component; empty for `/`
+/// @param type the file type
+/// @param mode permission bits, within 07777
+/// @param owner name of the owning user
+/// @param group name of the owning user group
+/// @param uid cluster-wide ID of the owner
+/// @param gid cluster-wide ID of the user group
+/// @param size size in bytes; for a symbolic link, the length of its target
+/// @param links hard link count
+/// @param atime access time; reads do not update it
+/// @param mtime time of the last data change
+/// @param ctime time of the last data or attribute change
+/// @param version increases with every data change
+/// @param linkTarget the target, for a symbolic link
+/// @param inode inode ID within the namespace
+/// @param device for a device file, `major << 32 | minor`
+/// @param hasAcl whether the file has an ACL beyond its mode bits
+/// @param holeBytes lower bound on the bytes in holes, which read as zeros and use no space
 public record FileStatus(
     String path,
     String name,
@@ -36,7 +46,7 @@ public record FileStatus(
     boolean hasAcl,
     long holeBytes) {
 
-  /// The size without holes: of one copy, before compression.
+  /// Returns the size in bytes without holes, before replication and compression.
   public long storedBytes() {
     return size - holeBytes;
   }

@@ -9,41 +9,58 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/// The files of a cluster. Paths are absolute, "/namespace/a/b"; "/" holds the namespaces and
-/// cannot be changed here. Symbolic links inside a path are followed by the service; one in the
-/// last name is followed by the calls about content and permission bits, and where the caller says
-/// so. Every change is made exactly once, or the call fails with OUTCOME_UNKNOWN.
+/// The files and directories of a cluster. Thread-safe. Calls block and retry transient failures
+/// until the configured call timeout.
+///
+/// Paths are absolute: `/namespace/a/b`. The root `/` lists the namespaces and is read-only.
+/// Symbolic links in intermediate components are always followed. A link in the last component is
+/// followed by operations on data and mode bits, and otherwise only with [LinkPolicy#FOLLOW].
+///
+/// In addition to its documented errors, any operation on a path may throw a [SkerryException] with
+/// NOT_FOUND, NOT_A_DIRECTORY, SYMBOLIC_LINK_LOOP, NAME_TOO_LONG or INVALID_ARGUMENT if the path
+/// cannot be resolved; PERMISSION_DENIED if the caller lacks permission; or UNAVAILABLE if no
+/// server responds in time.
+///
+/// A mutation is durable on return and is applied exactly once despite retries. If its result
+/// cannot be determined, it fails with OUTCOME_UNKNOWN. Mutations that use space may fail with
+/// QUOTA_EXCEEDED or NO_SPACE, and those that span two namespaces fail with CROSS_NAMESPACE. A
+/// returned [FileStatus] reflects the mutation.
 public interface FileSystem {
-  /// The same files as somebody of this machine may use them. The service refuses each call unless
-  /// an administrator has allowed the client's user to act for that one.
+  /// Returns a view whose operations run with the permissions of a local user. The server rejects
+  /// them unless an administrator has allowed the client's user to impersonate that user.
   FileSystem actingFor(PosixUser user);
 
-  /// The attributes of a file, directory or link; a link is not followed.
+  /// Returns the attributes of a path without following a final symbolic link, like `lstat(2)`.
   default FileStatus stat(String path) throws SkerryException {
     return stat(path, LinkPolicy.KEEP);
   }
 
+  /// Returns the attributes of a path, following a final symbolic link if `links` says so.
   FileStatus stat(String path, LinkPolicy links) throws SkerryException;
 
-  /// The same if the caller may do something with it; a link is not followed.
+  /// Checks the caller's permissions and returns the attributes. Does not follow a final symbolic
+  /// link.
   ///
-  /// @param rights read 4, write 2, execute 1
+  /// @param permissions bit mask: read 4, write 2, execute 1
+  /// @throws SkerryException PERMISSION_DENIED if any requested permission is missing
   FileStatus access(String path, int rights) throws SkerryException;
 
-  /// Extended attributes and access control lists.
+  /// Returns the API for extended attributes and ACLs.
   FileAttributes attributes();
 
-  /// Follows the changes below a directory, or of one file, from now on. The caller closes it.
+  /// Opens a feed of future changes to a directory tree or a file. The caller must close it.
   ChangeFeed watch(String path) throws SkerryException;
 
-  /// The same from an earlier place on: {@link ChangeFeed#place}, {@link ChangeEvent#place}.
+  /// Resumes a change feed. The caller must close it.
   ///
-  /// @throws SkerryException PLACE_LOST if what follows it is no longer kept
+  /// @param cursor a value of [ChangeFeed#cursor] or [ChangeEvent#cursor]
+  /// @throws SkerryException CURSOR_EXPIRED if the events after the cursor are no longer retained
   ChangeFeed watch(String path, String place) throws SkerryException;
 
-  /// Advisory locks by path and owner.
+  /// Returns the API for advisory locks with explicit owners.
   FileLocks locks();
 
+  /// Returns whether a path exists. A dangling symbolic link counts as existing.
   default boolean exists(String path) throws SkerryException {
     try {
       FileStatus found = stat(path);
@@ -56,173 +73,241 @@ public interface FileSystem {
     }
   }
 
-  /// The entries of a directory in byte order of their names. The first page is fetched at once, so
-  /// that a directory that cannot be listed fails here.
+  /// Lists a directory in byte order of the names. The first page is fetched eagerly, so this call
+  /// fails if the directory cannot be listed.
   DirectoryListing list(String path) throws SkerryException;
 
-  /// The same for who goes on into each directory as it comes: those are listed ahead, several at a
-  /// time and within a bound of memory. Nothing has to be closed.
+  /// Lists a directory for a depth-first traversal, prefetching subdirectories concurrently with
+  /// bounded memory. The iterator need not be closed.
   ///
-  /// @param levels that are fetched unasked; 1: this directory's entries alone
-  /// @param located whether entries say where their contents are
+  /// @param levels depth to prefetch; 1 fetches only this directory
+  /// @param withLocations whether to populate [TreeEntry#locations]
   Iterator<TreeEntry> walk(String path, int levels, boolean located) throws SkerryException;
 
-  /// The entries of a directory that the caller may read but perhaps not search: their names,
-  /// numbers and kinds. All other attributes are empty.
+  /// Lists only names, inode IDs and file types; all other attributes are empty. Unlike [#list],
+  /// this requires read permission but not search permission.
   DirectoryListing listNames(String path) throws SkerryException;
 
-  /// Makes one directory in an existing one.
+  /// Creates a directory in an existing parent.
+  ///
+  /// @param mode permission bits, within 07777
+  /// @throws SkerryException ALREADY_EXISTS if the path exists
   FileStatus makeDirectory(String path, int mode) throws SkerryException;
 
-  /// Makes one directory as a process with this umask does: the bits go, unless the parent has a
-  /// default ACL.
+  /// Like [#createDirectory(String, int)], with a umask.
+  ///
+  /// @param umask bits to clear from `mode`, unless the parent has a default ACL
   FileStatus makeDirectory(String path, int mode, int umask) throws SkerryException;
 
-  /// Makes a directory and all that lead to it; directories that are there are left as they are.
+  /// Creates a directory and any missing ancestors. Existing directories are unchanged. Not atomic.
+  ///
+  /// @param mode permission bits of each new directory
+  /// @throws SkerryException NOT_A_DIRECTORY if a component exists and is not a directory
   default void makeDirectories(String path, int mode) throws SkerryException {
     makeDirectories(path, mode, 0);
   }
 
-  /// Makes a directory and all that lead to it as a process with this umask does.
+  /// Like [#createDirectories(String, int)], with a umask.
+  ///
+  /// @param umask bits to clear from `mode`, unless the parent has a default ACL
   void makeDirectories(String path, int mode, int umask) throws SkerryException;
 
-  /// Opens a file for writing from its beginning. A new file is visible at once, and empty until
-  /// the writer commits, unless the options let it appear with that; the content of an existing one
-  /// that is overwritten stays until then and is replaced all at once.
+  /// Opens a file for sequential writing. A new file is visible immediately and empty until the
+  /// first commit, except with [CreateOptions#creatingOnCommit]. An overwritten file keeps its data
+  /// until the first commit replaces it atomically.
+  ///
+  /// @return a writer that the caller must close or abort
+  /// @throws SkerryException ALREADY_EXISTS if the file exists and the options do not allow that;
+  ///   IS_A_DIRECTORY; VERSION_CONFLICT as described in [CreateOptions#replacing]
   FileWriter create(String path, CreateOptions options) throws SkerryException;
 
-  /// Makes many new files side by side, in directories that are there, and returns when each is
-  /// durable or has failed: their outcomes in the same order. Interrupted, it begins no more.
+  /// Creates new files concurrently in existing directories and waits until each is durable or has
+  /// failed. After an interrupt, no further files are started.
+  ///
+  /// @return one outcome per file, in input order
   List<CreateOutcome> createAll(List<SmallFile> files);
 
-  /// Opens a file for reading and writing at any position.
+  /// Opens a file for random reads and writes. Fails like [#create].
   ///
-  /// @param options any but those that let a file appear at its commit
+  /// @param options any options except [CreateOptions#creatingOnCommit]
+  /// @return an editor that the caller must close or abort
   FileEditor edit(String path, CreateOptions options) throws SkerryException;
 
-  /// Opens the file as it is now.
+  /// Opens the current version of a file for reading.
+  ///
+  /// @return a reader that the caller must close
+  /// @throws SkerryException IS_A_DIRECTORY if the path is a directory
   FileReader open(String path) throws SkerryException;
 
-  /// Opens the file as it is now; it stays usable from this moment on even if its last name goes,
-  /// which others do in the first seconds after {@link #open} before the service knows of it.
+  /// Like [#open], but acquires the open-file lease immediately, so the file stays readable even if
+  /// it is unlinked right away. [#open] registers the lease only after a few seconds.
   default FileReader openHeld(String path) throws SkerryException {
     return openHeld(path, 0, 0);
   }
 
-  /// The same for who reads these bytes first: a commit that follows at once does not take them
-  /// away, if they lie in at most 1,024 pieces that are not tiny.
+  /// Like [#openWithLease(String)], and protects the first range to be read from an immediately
+  /// following commit, provided it spans at most 1,024 extents that are not very small.
+  ///
+  /// @param position byte offset of the first read
+  /// @param length length of the first read in bytes
   FileReader openHeld(String path, long position, int length) throws SkerryException;
 
-  /// Gives a file or directory another name, within its namespace.
+  /// Atomically renames a file or directory within its namespace.
   ///
-  /// @param replace whether an existing target, if it is of the same kind, gives way
+  /// @param replace whether to replace an existing target of the same kind
+  /// @throws SkerryException ALREADY_EXISTS if the target exists and `replace` is false;
+  ///   IS_A_DIRECTORY or NOT_A_DIRECTORY if the kinds differ; DIRECTORY_NOT_EMPTY if the target has
+  ///   entries
   void rename(String source, String target, boolean replace) throws SkerryException;
 
-  /// Lets two names change what they stand for, in one step.
+  /// Atomically swaps two existing entries, like `RENAME_EXCHANGE`.
   void exchange(String one, String other) throws SkerryException;
 
-  /// Removes a name that is not a directory's.
+  /// Unlinks a file, symbolic link or special file.
+  ///
+  /// @throws SkerryException IS_A_DIRECTORY if the path is a directory
   void delete(String path) throws SkerryException;
 
   /// Removes an empty directory.
+  ///
+  /// @throws SkerryException DIRECTORY_NOT_EMPTY if it has entries
   void removeDirectory(String path) throws SkerryException;
 
-  /// Removes a file or a directory with everything below it, in one step. Removes nothing if a
-  /// directory of somebody else's is below that the caller could not empty (PERMISSION_DENIED).
+  /// Atomically removes a file or directory tree. It goes to the trash if the namespace has one.
+  ///
+  /// @throws SkerryException PERMISSION_DENIED if the tree contains another user's directory that
+  ///   the caller may not empty; nothing is removed
   void deleteTree(String path) throws SkerryException;
 
-  /// The same without a way back, whatever the namespace keeps in its trash.
+  /// Like [#deleteTree], but bypasses the trash.
   void deleteTreeForGood(String path) throws SkerryException;
 
-  /// What was removed and can be brought back.
+  /// Returns the API for listing and restoring deleted files.
   Trash trash();
 
-  /// Gives a file one more name in its namespace. A symbolic link is linked itself.
+  /// Creates a hard link.
+  ///
+  /// @param link the path to create
+  /// @param existing a file in the same namespace; a symbolic link is not followed
+  /// @throws SkerryException ALREADY_EXISTS if `link` exists; TOO_MANY_LINKS at the link count
+  ///   limit
   FileStatus createLink(String link, String existing) throws SkerryException;
 
-  /// Makes a fifo, socket or device for a mounted file system to open.
+  /// Creates a FIFO, socket or device file, like `mknod(2)`. Such files can be opened only through
+  /// a mount.
   ///
-  /// @param device of a device, major << 32 | minor
+  /// @param mode permission bits, within 07777
+  /// @param device for a device file, `major << 32 | minor`
+  /// @throws SkerryException ALREADY_EXISTS if the path exists
   default FileStatus createSpecial(String path, FileType type, int mode, long device)
       throws SkerryException {
     return createSpecial(path, type, mode, 0, device);
   }
 
-  /// Makes it as a process with this umask does: the bits go, unless the directory has a default
-  /// ACL.
+  /// Like [#createSpecial(String, FileType, int, long)], with a umask.
+  ///
+  /// @param umask bits to clear from `mode`, unless the parent has a default ACL
   FileStatus createSpecial(String path, FileType type, int mode, int umask, long device)
       throws SkerryException;
 
-  /// @param target a path from the link's directory, or one of the cluster, "/namespace/a/b";
-  ///   nothing needs to be there
+  /// Creates a symbolic link.
+  ///
+  /// @param link the path to create
+  /// @param target a path relative to the link's directory, or an absolute `/namespace/a/b`; it
+  ///   need not exist
+  /// @throws SkerryException ALREADY_EXISTS if `link` exists
   FileStatus createSymbolicLink(String link, String target) throws SkerryException;
 
-  /// @param mode permission bits, 07777
+  /// Sets the permission bits, like `chmod(2)`.
+  ///
+  /// @param mode permission bits, within 07777
+  /// @throws SkerryException NOT_PERMITTED unless the caller is the owner or an administrator
   FileStatus setMode(String path, int mode) throws SkerryException;
 
-  /// Changes owner, group or both; names or numbers.
+  /// Sets the owner, the group or both, like `chown(2)`.
+  ///
+  /// @param owner user name or numeric uid; empty leaves it unchanged
+  /// @param group group name or numeric gid; empty leaves it unchanged
+  /// @throws SkerryException NOT_PERMITTED if the caller may not make this change
   FileStatus setOwner(String path, Optional<String> owner, Optional<String> group, LinkPolicy links)
       throws SkerryException;
 
+  /// Sets the owner, the group or both without following a final symbolic link.
   default FileStatus setOwner(String path, Optional<String> owner, Optional<String> group)
       throws SkerryException {
     return setOwner(path, owner, group, LinkPolicy.KEEP);
   }
 
-  /// Sets access time, modification time or both. Reading never changes an access time.
+  /// Sets the access time, the modification time or both. Empty values are left unchanged. Reads
+  /// never update the access time.
+  ///
+  /// @throws SkerryException NOT_PERMITTED unless the caller is the owner or an administrator
   FileStatus setTimes(
       String path, Optional<Instant> atime, Optional<Instant> mtime, LinkPolicy links)
       throws SkerryException;
 
+  /// Sets timestamps without following a final symbolic link.
   default FileStatus setTimes(String path, Optional<Instant> atime, Optional<Instant> mtime)
       throws SkerryException {
     return setTimes(path, atime, mtime, LinkPolicy.KEEP);
   }
 
-  /// Sets both times to the cluster's present time.
+  /// Sets the access and modification times of an existing file to the server's current time.
   FileStatus touch(String path) throws SkerryException;
 
-  /// Cuts a file or extends it by zeros.
+  /// Shrinks or zero-extends a file to `size` bytes. A heavily fragmented file is shrunk in several
+  /// steps.
+  ///
+  /// @throws SkerryException IS_A_DIRECTORY if the path is a directory
   FileStatus truncate(String path, long size) throws SkerryException;
 
-  /// Extends a file by zeros if it is shorter.
+  /// Zero-extends a file to `size` bytes if it is shorter.
   FileStatus extend(String path, long size) throws SkerryException;
 
-  /// Makes a stretch of a file read as zeros and gives its space back; the size stays.
+  /// Deallocates a range so that it reads as zeros. The file size is unchanged. A heavily
+  /// fragmented range is deallocated in several steps.
+  ///
+  /// @param offset byte offset in the file
+  /// @param length length in bytes
   FileStatus punchHole(String path, long offset, long length) throws SkerryException;
 
-  /// Makes a file with the content of another in the same namespace without moving a byte: they
-  /// share it until either is changed.
+  /// Creates a copy-on-write clone of a file in the same namespace. No data is transferred.
+  ///
+  /// @param mode permission bits of the clone
+  /// @throws SkerryException ALREADY_EXISTS if the target exists
   FileStatus cloneFile(String source, String target, int mode) throws SkerryException;
 
-  /// Makes a directory with everything that another in the same namespace has, all at once, without
-  /// moving a byte: files share their content until either is changed. It belongs to the caller.
+  /// Atomically creates a copy-on-write clone of a directory tree in the same namespace. The caller
+  /// owns the clone.
   ///
-  /// @param keepTimes whether modification times are those of the originals
-  /// @throws SkerryException FILE_TOO_LARGE if that would be more than 2,000 files, directories and
-  ///   extents: clone what is in it one by one
+  /// @param preserveTimes whether to preserve modification times
+  /// @throws SkerryException ALREADY_EXISTS if the target exists; FILE_TOO_LARGE if the tree has
+  ///   more than 2,000 files, directories and extents, in which case clone its entries separately
   TreeClone cloneTree(String source, String target, boolean keepTimes) throws SkerryException;
 
-  /// Puts a stretch of a file's content in the place of what another file of the namespace has
-  /// there, or the same file elsewhere, without moving a byte: they share it until either is
-  /// changed.
+  /// Overwrites a range of `target` with a copy-on-write clone of a range of `source`. The two must
+  /// be in the same namespace and may be the same file.
   ///
-  /// @param offset of the stretch in the source, where all of it must be
+  /// @param offset byte offset in the source; the whole range must lie within the file
+  /// @param length length in bytes
+  /// @param targetOffset byte offset in the target
   FileStatus cloneRange(String source, long offset, long length, String target, long targetOffset)
       throws SkerryException;
 
-  /// Moves the content of files to the end of another, in order, without moving a byte; the files
-  /// are removed. All or nothing.
+  /// Atomically appends the data of `sources` to `path`, in order, and removes the sources. No data
+  /// is transferred.
   FileStatus concatenate(String path, List<String> sources) throws SkerryException;
 
-  /// What a file or a directory with all below it holds, summed up by the service. No link in the
-  /// tree is followed. While others change it, the sum is of several moments.
+  /// Returns the totals of a file or directory tree, computed by the server. Symbolic links inside
+  /// the tree are not followed. The result is not a snapshot if the tree changes concurrently.
   TreeUsage usage(String path, LinkPolicy links) throws SkerryException;
 
-  /// Room in a namespace, given by name, or below a path in it, where directories have quotas.
+  /// Returns capacity, usage and quotas, like `statfs(2)`.
+  ///
+  /// @param namespace a namespace name, or an absolute path to take directory quotas into account
   SpaceStatus space(String namespace) throws SkerryException;
 
-  /// What directories may hold.
+  /// Returns the API for directory quotas.
   DirectoryQuotas quotas();
 
   /// Returns an interface for front ends, from the package `io.skerry.client.spi`.

@@ -3,8 +3,13 @@ package io.skerry.client;
 import io.skerry.client.error.SkerryException;
 import java.io.OutputStream;
 
-/// The content of one file being written. Nothing of it is visible before {@link #sync} or {@link
-/// #close} returns; then it is durable as well. An error sticks: every later call fails with it.
+/// A file open for sequential writing. Data becomes durable and visible when [#sync] or [#close]
+/// returns; `flush` has no effect.
+///
+/// Writes are buffered, so an error may surface in a later call: QUOTA_EXCEEDED or NO_SPACE,
+/// NOT_ENOUGH_REPLICAS if too few storage nodes accept the data, LOCK_LOST if a lock on the file
+/// was lost, or OUTCOME_UNKNOWN if the result of a commit cannot be determined. Errors are sticky:
+/// every subsequent call fails with the same error.
 public abstract class FileWriter extends OutputStream {
   @Override
   public abstract void write(int b) throws SkerryException;
@@ -18,20 +23,20 @@ public abstract class FileWriter extends OutputStream {
   /// Makes everything written so far durable and visible, like fsync.
   public abstract void sync() throws SkerryException;
 
-  /// Commits the rest: when this returns, every reader that opens the file sees it. Closing again
-  /// does nothing.
+  /// Commits pending data and closes the file. Any reader that opens it afterwards sees the data.
+  /// Idempotent.
   @Override
   public abstract void close() throws SkerryException;
 
-  /// Ends without a commit. What was there before the last {@link #sync} or the opening stays; a
-  /// file that was only just created goes away again. Does nothing after {@link #close}.
+  /// Closes the file and discards uncommitted data. A file that this writer created and never
+  /// committed is removed. Has no effect after [#close].
   public abstract void abort();
 
-  /// The file as of its creation or the last commit.
+  /// Returns the attributes as of the open or the last commit.
   ///
-  /// @throws IllegalStateException if it appears with its first commit, and before that
+  /// @throws IllegalStateException before the first commit, with [CreateOptions#creatingOnCommit]
   public abstract FileStatus status();
 
-  /// Bytes written so far.
+  /// Returns the number of bytes written so far.
   public abstract long position();
 }

@@ -1,10 +1,10 @@
 package io.skerry.client;
 
-/// What a call does with a symbolic link in the last name of its path. Those before it are always
-/// followed.
+/// Whether to follow a symbolic link in the last path component. Links in earlier components are
+/// always followed.
 public enum LinkPolicy {
-  /// It is about what the link leads to.
+  /// Operate on the link's target.
   FOLLOW,
-  /// It is about the link itself.
+  /// Operate on the link itself.
   KEEP
 }

@@ -1,8 +1,8 @@
 package io.skerry.client;
 
-/// Somebody whose lock stands against another.
+/// The holder of a conflicting lock.
 ///
-/// @param lock with its owner and process, as its client says
-/// @param own whether it is this client's
-/// @param principal whose client it is, "user/alice"; empty if it is just going away
+/// @param lock the lock, with the owner and process ID that its client reported
+/// @param local whether this client holds it
+/// @param principal the holder's identity, such as `user/alice`; empty if its session is ending
 public record LockHolder(LockSpec lock, boolean own, String principal) {}

@@ -2,63 +2,65 @@ package io.skerry.client;
 
 import java.util.OptionalLong;
 
-/// A lock that somebody wants of a file. Locks are advisory: they keep others from locks, not from
-/// reading and writing.
+/// Describes an advisory lock. Locks conflict only with other locks; they do not block reads or
+/// writes.
 ///
-/// @param kind locks of different kinds know nothing of each other
-/// @param start first byte
-/// @param end last byte; Long.MAX_VALUE: however long the file becomes
-/// @param exclusive whether nobody else may have any; otherwise others may have shared ones
-/// @param owner who has it, within this client and kind: no two owners share an exclusive lock, and
-///   one owner's locks replace each other; empty: the open file that it is taken through
-/// @param process number of the process, for others to see; 0: unknown
+/// @param kind byte-range or whole-file; the two kinds are independent
+/// @param start offset of the first byte
+/// @param end offset of the last byte, inclusive; `Long.MAX_VALUE` for no upper bound
+/// @param exclusive whether the lock is exclusive rather than shared
+/// @param owner owner ID within this client and kind; empty for the open file through which the
+///   lock is acquired. Locks of the same owner replace each other instead of conflicting.
+/// @param pid process ID reported to other clients; 0 if unknown
 public record LockSpec(
     Kind kind, long start, long end, boolean exclusive, OptionalLong owner, int process) {
-  /// What a lock is on.
+  /// The kinds of locks.
   public enum Kind {
-    /// A range of bytes, as by fcntl(2).
+    /// A byte range, as with `fcntl(2)`.
     RANGE,
-    /// The whole file, as by flock(2).
+    /// The whole file, as with `flock(2)`.
     FILE
   }
 
   public LockSpec {
     if (start < 0 || end < start) {
-      throw new IllegalArgumentException("no bytes from " + start + " to " + end);
+      throw new IllegalArgumentException("invalid lock range: " + start + " to " + end);
     }
   }
 
-  /// A lock of these bytes that nobody shares.
+  /// Returns an exclusive byte-range lock.
   ///
-  /// @param length Long.MAX_VALUE: however long the file becomes
+  /// @param start offset of the first byte
+  /// @param length length in bytes; `Long.MAX_VALUE` for no upper bound
+  /// @throws IllegalArgumentException if `start` is negative or `length` is not positive
   public static LockSpec exclusive(long start, long length) {
     return range(start, length, /* exclusive= */ true);
   }
 
-  /// A lock of these bytes that others may share.
+  /// Like [#exclusive(long, long)], but returns a shared lock.
   public static LockSpec shared(long start, long length) {
     return range(start, length, /* exclusive= */ false);
   }
 
   private static LockSpec range(long start, long length, boolean exclusive) {
     if (length <= 0) {
-      throw new IllegalArgumentException("no lock of " + length + " bytes");
+      throw new IllegalArgumentException("lock length must be positive, but is " + length + " bytes");
     }
     long end = length > Long.MAX_VALUE - start ? Long.MAX_VALUE : start + length - 1;
     return new LockSpec(Kind.RANGE, start, end, exclusive, OptionalLong.empty(), 0);
   }
 
-  /// A lock of the whole file, beside locks of its bytes.
+  /// Returns a whole-file lock, which is independent of byte-range locks.
   public static LockSpec wholeFile(boolean exclusive) {
     return new LockSpec(Kind.FILE, 0, Long.MAX_VALUE, exclusive, OptionalLong.empty(), 0);
   }
 
-  /// The same for an owner.
+  /// Returns this lock with an explicit owner; see [FileLocks#newOwner].
   public LockSpec ownedBy(long number) {
     return new LockSpec(kind, start, end, exclusive, OptionalLong.of(number), process);
   }
 
-  /// The same by a process.
+  /// Returns this lock with a process ID.
   public LockSpec by(int number) {
     return new LockSpec(kind, start, end, exclusive, owner, number);
   }

@@ -3,9 +3,11 @@ package io.skerry.client;
 import io.skerry.transport.security.Impersonation;
 import java.util.List;
 
-/// Somebody on this machine for whom calls are made, by the numbers of his process.
+/// The credentials of a local process to impersonate; see [FileSystem#impersonate].
 ///
-/// @param groups supplementary; those beyond 512 are left out
+/// @param uid user ID
+/// @param gid primary group ID
+/// @param groups supplementary group IDs; only the first 512 are used
 public record PosixUser(int uid, int gid, List<Integer> groups) {
   public PosixUser {
     groups = List.copyOf(groups.subList(0, Math.min(groups.size(), Impersonation.MAX_GROUPS)));

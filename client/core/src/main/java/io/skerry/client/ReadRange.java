@@ -2,19 +2,19 @@ package io.skerry.client;
 
 import java.nio.ByteBuffer;
 
-/// Bytes of a file that a vectored read is to fetch, and where they go.
+/// One range of a vectored read.
 ///
-/// @param position of the first one in the file
-/// @param target on the heap and writable; is filled from its position to its limit, and stands at
-///   its limit afterwards
+/// @param position byte offset in the file
+/// @param target a writable heap buffer, filled from its position to its limit; the read advances
+///   its position
 public record ReadRange(long position, ByteBuffer target) {
   /// @throws IllegalArgumentException if the position is negative, or the target has no array
   public ReadRange {
     if (position < 0) {
-      throw new IllegalArgumentException("position " + position);
+      throw new IllegalArgumentException("negative position: " + position);
     }
     if (!target.hasArray()) {
-      throw new IllegalArgumentException("the target is direct or read-only");
+      throw new IllegalArgumentException("target must be a writable heap buffer");
     }
   }
 }

@@ -8,8 +8,9 @@ import io.skerry.client.stats.TransferStatistics;
 import java.time.Instant;
 import java.util.ServiceLoader;
 
-/// A connection to one cluster: one set of channels and sessions, shared by everything that is got
-/// from it. Close it when done; files that are still open then fail.
+/// A client of one cluster, and the entry point of this library. Thread-safe. All objects obtained
+/// from it share its connections and sessions. After [#close], operations on files that are still
+/// open fail.
 public interface Skerry extends AutoCloseable {
   /// Creates a thread-safe client. No server is contacted until the first request.
   ///
@@ -29,24 +30,25 @@ public interface Skerry extends AutoCloseable {
         .connect(config);
   }
 
+  /// Returns the file API.
   FileSystem files();
 
+  /// Returns the administration API.
   ClusterAdmin cluster();
 
-  /// When this client is shut out: the end of its access token, or of its certificate unless its
-  /// user joins again before.
+  /// Returns when the client's access token expires or, if it uses none, its current certificate.
   Instant accessEnds();
 
-  /// File contents moved so far, by storage node.
+  /// Returns the file data transferred so far, per storage node.
   TransferStatistics statistics();
 
-  /// Questions about names, attributes and contents, by where their answers came from.
+  /// Returns the counters of the metadata cache.
   MetadataCacheStatistics metadataCache();
 
-  /// What came from this machine instead of storage nodes.
+  /// Returns the counters of the on-disk content cache.
   ContentCacheStatistics contentCache();
 
-  /// Ends the sessions and the connections, within about two seconds.
+  /// Closes all sessions and connections. Blocks for at most about two seconds.
   @Override
   void close();
 }

@@ -2,24 +2,26 @@ package io.skerry.client;
 
 import java.nio.ByteBuffer;
 
-/// One new file of {@link FileSystem#createAll}. It gets its name with its content, as by {@link
-/// CreateOptions#appearingAtCommit}; one that is there is an error.
+/// A new file for [FileSystem#createAll]. It appears atomically with its data, as with
+/// [CreateOptions#creatingOnCommit].
 ///
-/// @param content on the heap and writable; from its position to its limit, which stay. It must not
-///   change during the call
+/// @param path absolute path, which must not exist
+/// @param content a writable heap buffer, read from its position to its limit without changing
+///   either; must not be modified during the call
+/// @param options creation options that neither allow nor require an existing file
 public record SmallFile(String path, ByteBuffer content, CreateOptions options) {
-  /// @throws IllegalArgumentException if the content has no array, or the options are for a file
-  ///   that is there
+  /// @throws IllegalArgumentException if the buffer has no accessible array, or the options allow
+  ///   an existing file
   public SmallFile {
     if (!content.hasArray()) {
-      throw new IllegalArgumentException("the content is direct or read-only");
+      throw new IllegalArgumentException("content must be a writable heap buffer");
     }
     if (options.mayExist() || options.mustExist()) {
-      throw new IllegalArgumentException(path + ": only new files are made together");
+      throw new IllegalArgumentException(path + ": createAll supports only new files");
     }
   }
 
-  /// With mode 0644.
+  /// Returns a file with mode 0644. The array is not copied.
   public static SmallFile of(String path, byte[] content) {
     return new SmallFile(path, ByteBuffer.wrap(content), CreateOptions.defaults());
   }

@@ -1,13 +1,14 @@
 package io.skerry.client;
 
-/// Room of the storage nodes that serve a namespace, before replication, and what the namespace has
-/// and may have.
+/// Capacity, usage and quotas of a namespace.
 ///
-/// @param replicas of every chunk, as the namespace's policy asks
-/// @param inodes files, directories and links in the namespace
-/// @param contentBytes content of all its files, each byte counted once, holes not
-/// @param quotaBytes content that it may have; 0: no limit
-/// @param quotaInodes files, directories and links that it may have; 0: no limit
+/// @param capacityBytes raw capacity of the storage nodes that serve the namespace
+/// @param freeBytes raw free space on those nodes
+/// @param replicas configured number of replicas per chunk
+/// @param inodes number of files, directories and links
+/// @param contentBytes logical size of all files, excluding holes and replication
+/// @param quotaBytes limit on `contentBytes`; 0 if unlimited
+/// @param quotaInodes limit on `inodes`; 0 if unlimited
 public record SpaceStatus(
     long capacityBytes,
     long freeBytes,
@@ -16,16 +17,16 @@ public record SpaceStatus(
     long contentBytes,
     long quotaBytes,
     long quotaInodes) {
-  /// Nothing.
+  /// Zero capacity and usage.
   public static final SpaceStatus NONE = new SpaceStatus(0, 0, 1, 0, 0, 0, 0);
 
-  /// Content that fits altogether: what the nodes can hold, or less if a quota says so.
+  /// Returns the usable capacity in bytes after replication, capped by the quota.
   public long contentCapacityBytes() {
     long whole = capacityBytes / Math.max(1, replicas);
     return quotaBytes == 0 ? whole : Math.min(whole, quotaBytes);
   }
 
-  /// Content that still fits.
+  /// Returns the usable free space in bytes after replication, capped by the remaining quota.
   public long contentFreeBytes() {
     long room = freeBytes / Math.max(1, replicas);
     return quotaBytes == 0 ? room : Math.max(0, Math.min(room, quotaBytes - contentBytes));

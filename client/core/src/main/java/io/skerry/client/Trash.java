@@ -4,24 +4,30 @@ import io.skerry.client.error.SkerryException;
 import java.io.UncheckedIOException;
 import java.util.List;
 
-/// What was removed from namespaces that keep such things for a while:
-/// `ClusterAdmin.updateNamespace`. Everybody sees and decides about what he could take out of its
-/// directory himself, then and now.
+/// Deleted files that can still be restored. Enable the trash with `ClusterAdmin.updateNamespace`.
+/// Thread-safe.
+///
+/// A user can see, restore and purge an entry only with permission to remove it from its directory,
+/// both at the time of deletion and now.
 public interface Trash {
-  /// What was removed from a path or from below it, newest first. The first page is fetched at
-  /// once; a failure to fetch a further one is an {@link UncheckedIOException} around a {@link
-  /// SkerryException}.
+  /// Lists the entries deleted at or below a path, newest first. The first page is fetched eagerly.
+  /// If a later page fails, the iterator throws an {@link UncheckedIOException} that wraps a
+  /// [SkerryException].
   Iterable<TrashedFile> list(String path) throws SkerryException;
 
-  /// Brings something back to where it was, a directory with all that it held when it was removed.
+  /// Restores an entry to its original path. A directory is restored with the subtree it had when
+  /// deleted.
+  ///
+  /// @throws SkerryException ALREADY_EXISTS if the path is in use; NOT_FOUND if the entry is no
+  ///   longer in the trash
   FileStatus restore(TrashedFile file) throws SkerryException;
 
-  /// The same under another name in its namespace.
+  /// Like [#restore(TrashedFile)], but to another path in the same namespace.
   FileStatus restore(TrashedFile file, String target) throws SkerryException;
 
-  /// Removes things of one namespace for good. What is gone already, or is not the caller's to
-  /// remove, is passed over.
+  /// Permanently deletes entries of one namespace. Skips those that no longer exist or that the
+  /// caller may not delete.
   ///
-  /// @return how many went
+  /// @return the number of entries deleted
   long empty(String namespace, List<TrashedFile> files) throws SkerryException;
 }

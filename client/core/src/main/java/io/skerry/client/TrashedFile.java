@@ -2,15 +2,17 @@ package io.skerry.client;
 
 import java.time.Instant;
 
-/// Something that was removed and can be brought back, by itself or with all below it.
+/// A deleted file or directory tree in the [Trash].
 ///
-/// @param number in the trash of its namespace
-/// @param path where it would be now: its directory may have moved since
-/// @param status as it was when it was removed; without the path
-/// @param removedBy the user who did
-/// @param parent number of the directory that it was removed from
-/// @param inPlace whether that directory is there, so that it can have its old name again; if not
-///   it was removed, too
+/// @param namespace name of its namespace
+/// @param id entry ID within that namespace's trash
+/// @param path its original path, adjusted for later moves of the parent directory
+/// @param status its attributes at deletion, without the path
+/// @param removedAt time of deletion
+/// @param removedBy the user that deleted it
+/// @param parent inode ID of the original parent directory
+/// @param parentExists whether that directory still exists, so that the entry can be restored to
+///   `path`
 public record TrashedFile(
     String namespace,
     long number,

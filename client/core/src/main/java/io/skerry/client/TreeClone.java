@@ -1,9 +1,10 @@
 package io.skerry.client;
 
-/// A directory that was cloned, and how much came with it.
+/// The result of [FileSystem#cloneTree].
 ///
-/// @param files regular files
-/// @param directories the new one among them
-/// @param others links and special files
-/// @param bytes of all files; none of them was moved
+/// @param directory the root of the clone
+/// @param files number of regular files
+/// @param directories number of directories, including the root
+/// @param others number of links and special files
+/// @param bytes total size of the cloned files
 public record TreeClone(FileStatus directory, int files, int directories, int others, long bytes) {}

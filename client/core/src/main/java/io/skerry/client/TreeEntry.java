@@ -5,16 +5,17 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/// An entry of a tree that is being walked: see {@link FileSystem#walk}.
+/// An entry returned by [FileSystem#walk].
 public interface TreeEntry {
+  /// Returns the entry's attributes.
   FileStatus status();
 
-  /// Where its content is, as {@link FileReader#locations} would say; nowhere for what the caller
-  /// may not read. Empty if that was not asked for, or takes opening the file: it has more than
-  /// 4,096 extents.
+  /// Returns the storage locations, like [FileReader#locations], or an empty list if the caller may
+  /// not read the file. Absent if locations were not requested, or if the file has more than 4,096
+  /// extents and must be opened instead.
   Optional<List<ContentLocation>> locations();
 
-  /// What this directory holds, in byte order of the names, as of some moment since the walk began.
-  /// Fails as {@link FileSystem#list} and its iterator do.
+  /// Returns this directory's entries in byte order of their names, as of some time since the walk
+  /// started. Fails like [FileSystem#list] and its iterator.
   Iterator<TreeEntry> entries() throws SkerryException;
 }

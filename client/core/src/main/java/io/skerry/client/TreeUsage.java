@@ -1,9 +1,10 @@
 package io.skerry.client;
 
-/// What a tree holds, summed up by the service.
+/// The totals of a directory tree; see [FileSystem#usage].
 ///
-/// @param files everything but directories, once for each name
-/// @param directories with the top of the tree
-/// @param bytes sizes of the files; of a symbolic link the length of its target
-/// @param closed directories that the caller may not list, so that what is in them is not counted
+/// @param files number of non-directory entries; each hard link counts
+/// @param directories number of directories, including the root
+/// @param bytes total file size; a symbolic link counts the length of its target
+/// @param inaccessible number of directories that the caller may not list, whose entries are not
+///   counted
 public record TreeUsage(long files, long directories, long bytes, long closed) {}

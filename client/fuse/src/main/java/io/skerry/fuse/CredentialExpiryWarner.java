@@ -4,24 +4,23 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Says once a day that a mount will be shut out soon: it may run for longer than a certificate
-/// lives.
+/// Warns once a day when the mount's credentials are about to expire, since a mount can outlive its
+/// certificate.
 final class CredentialExpiryWarner {
   private static final Duration AHEAD = Duration.ofDays(14);
   private static final Duration PAUSE = Duration.ofDays(1);
 
   private Instant next = Instant.MIN;
 
-  /// The line for the log, if one is due.
+  /// Returns a log message if a warning is due.
   Optional<String> line(Instant now, Instant accessEnds) {
     if (now.isBefore(next) || now.plus(AHEAD).isBefore(accessEnds)) {
       return Optional.empty();
     }
     next = now.plus(PAUSE);
     return Optional.of(
-        "warning: access to the cluster ends at "
+        "warning: cluster credentials expire at "
             + accessEnds
-            + "; run skerry join with a new token and this mount's configuration file"
-            + " (SKERRY_CONFIG), or, if it acts by an access token, mount again");
+            + "; run skerry join with a new token and this mount's configuration file (SKERRY_CONFIG), or remount if the mount uses an access token");
   }
 }

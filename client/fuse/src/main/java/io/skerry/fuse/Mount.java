@@ -19,13 +19,14 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.Consumer;
 
-/// A directory of a cluster that is mounted over a folder of this machine, by this process. All
-/// programs act as the user whose identity connects, or each as its own user if that one may act
-/// for others (ADR 0031).
+/// A FUSE mount of a cluster directory, served by this process. Thread-safe.
+///
+/// Requests run as the connection's identity. With `allow_other` they run as the calling user,
+/// which requires the identity to have impersonation permission (ADR 0031).
 public final class Mount implements AutoCloseable {
   private static final Duration POLL = Duration.ofSeconds(1);
 
-  /// After the mount was taken away, for programs that still have files open.
+  /// How long files that are still open continue to be served after a lazy unmount.
   private static final Duration GRACE = Duration.ofSeconds(10);
 
   private final Skerry skerry;
@@ -50,10 +51,13 @@ public final class Mount implements AutoCloseable {
     this.log = log;
   }
 
-  /// Mounts; works when this returns. What a dead process has left mounted there is taken away.
+  /// Mounts the directory and returns once it is usable. A stale mount left at `dir` by a dead
+  /// process is removed first.
   ///
-  /// @param dir absolute, not inside of another path to the same folder
-  /// @param log takes lines about what is unusual
+  /// @param dir canonical absolute path of the mount point
+  /// @param log receives warnings and errors
+  /// @throws IOException if the source is not a directory in a namespace, `dir` is already mounted,
+  ///   or mounting fails
   public static Mount start(Skerry skerry, MountOptions options, Path dir, Consumer<String> log)
       throws IOException {
     FileStatus root = skerry.files().stat(options.path());
@@ -68,11 +72,11 @@ public final class Mount implements AutoCloseable {
     }
     MountPoint point = new MountPoint(dir);
     if (point.abandoned()) {
-      log.accept(dir + ": taking away what a process that is gone has left mounted");
+      log.accept(dir + ": removing a stale mount left by a dead process");
       point.unmount(/* lazily= */ true);
     }
     if (point.mounted()) {
-      throw new IOException(dir + ": is mounted already");
+      throw new IOException(dir + ": already mounted");
     }
     CallerFileSystems callers =
         options.flags().contains(MountFlag.ALLOW_OTHER)
@@ -98,7 +102,7 @@ public final class Mount implements AutoCloseable {
     return mount;
   }
 
-  /// Waits until somebody has unmounted it.
+  /// Blocks until the file system is unmounted.
   public void awaitEnd() throws InterruptedException {
     CredentialExpiryWarner reminder = new CredentialExpiryWarner();
     while (!server.awaitEnd(POLL)) {
@@ -106,7 +110,7 @@ public final class Mount implements AutoCloseable {
     }
   }
 
-  /// Commits what was written, takes the mount away, and ends. Does nothing the second time.
+  /// Commits pending writes, unmounts, and stops serving requests. Idempotent.
   @Override
   public synchronized void close() {
     if (closed) {
@@ -120,10 +124,10 @@ public final class Mount implements AutoCloseable {
         point.unmount(/* lazily= */ true);
       }
       if (!server.awaitEnd(GRACE)) {
-        log.accept(point.dir() + ": files are still open; their programs are cut off");
+        log.accept(point.dir() + ": files are still open; further I/O on them will fail");
       }
     } catch (IOException e) {
-      log.accept("cannot be unmounted: " + e.getMessage());
+      log.accept("cannot unmount: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

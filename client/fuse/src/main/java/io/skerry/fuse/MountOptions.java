@@ -5,22 +5,22 @@ import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// How a directory of a cluster is mounted.
+/// Immutable options for a {@link Mount}.
 ///
-/// @param path the directory, "/namespace" or below
-/// @param source what the machine's table of mounts shows
-/// @param flags with ALLOW_OTHER each caller is himself; without it all are the user whose identity
-///   connects
-/// @param staleness how long the kernel may answer from what it was told; zero: it always asks, and
-///   sees at once what others have changed
-/// @param threads requests that are answered at the same time
-/// @param metadataCacheBytes memory of the connection for answers about names that the service lets
-///   it keep; 0: it always asks
-/// @param contentCacheBytes of this machine's disk for what is read of files; 0: as the connection
-///   has it by itself
-/// @param lookahead whether the next entries are opened for a program that goes through a directory
-///   while the service is far away
-/// @param commit within which what is written is committed without `fsync` or `close`; zero: never
+/// @param path cluster directory to mount: "/namespace" or a subdirectory
+/// @param source device name shown in the mount table
+/// @param flags mount flags; with ALLOW_OTHER requests run as the calling user, otherwise as the
+///   connection's identity
+/// @param staleness how long the kernel may cache dentries and attributes without revalidation;
+///   with zero, remote changes are visible immediately
+/// @param threads number of request handler threads, 1 to 256
+/// @param metadataCacheBytes size of the client's delegation-based metadata cache; 0 disables it
+/// @param contentCacheBytes size of the local disk cache for file data; 0 uses the connection's
+///   setting
+/// @param lookahead whether to prefetch entries during directory scans when metadata latency is
+///   high
+/// @param commitInterval time within which writes are committed without `fsync` or `close`; zero
+///   disables write-back
 public record MountOptions(
     String path,
     String source,
@@ -31,13 +31,13 @@ public record MountOptions(
     long contentCacheBytes,
     boolean lookahead,
     Duration commit) {
-  /// Each takes two buffers of a mebibyte, and waits while a cluster chooses a leader.
+  /// Default thread count. Each thread uses two 1 MiB buffers and blocks during leader elections.
   public static final int THREADS = 16;
 
-  /// Names and attributes of some fifty thousand files.
+  /// Default metadata cache size, enough for about 50,000 files.
   public static final long METADATA_CACHE_BYTES = 64L << 20;
 
-  /// As long as Linux lets pages be dirty.
+  /// Matches the default dirty page expiry of Linux.
   private static final Duration COMMIT = Duration.ofSeconds(30);
 
   private static final int MAX_THREADS = 256;
@@ -54,11 +54,11 @@ public record MountOptions(
     }
     if (flags.contains(MountFlag.ALLOW_OTHER) && !staleness.isZero()) {
       throw new IllegalArgumentException(
-          "allow_other and staleness: one user would see what the kernel was told for another");
+          "allow_other cannot be combined with staleness: the kernel would serve one user's cached entries to another");
     }
   }
 
-  /// Everybody's changes are seen at once, 16 threads.
+  /// Returns the default options: no staleness and 16 threads.
   public static MountOptions of(String path) {
     return new MountOptions(
         path,

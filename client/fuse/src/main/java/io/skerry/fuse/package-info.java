@@ -1,5 +1,5 @@
-/// A namespace as a folder of this machine: {@link io.skerry.fuse.Mount} puts the parts together.
-/// Uses the public client library only.
+/// Mounts a namespace as a local directory through FUSE. The entry point is {@link
+/// io.skerry.fuse.Mount}. Accesses the cluster only through the client library.
 @NullMarked
 package io.skerry.fuse;
 

@@ -10,8 +10,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.apache.hadoop.fs.permission.AclEntryScope;
 
-/// Changes of access control lists. The service replaces whole lists; a change of some entries
-/// reads them, changes them and writes them back, so that of two at the same time one may be lost.
+/// Implements Hadoop's ACL updates. The metadata service only replaces whole ACLs, so a partial
+/// update is a non-atomic read-modify-write, and one of two concurrent updates may be lost.
 final class AclChanges {
   private final FileAttributes attributes;
 
@@ -19,13 +19,13 @@ final class AclChanges {
     this.attributes = attributes;
   }
 
-  /// Adds entries, or changes the rights of those that are there.
+  /// Adds entries or updates the permissions of existing ones.
   void modify(String path, List<org.apache.hadoop.fs.permission.AclEntry> spec) throws IOException {
     change(path, spec, AclChanges::merged);
   }
 
   void remove(String path, List<org.apache.hadoop.fs.permission.AclEntry> spec) throws IOException {
-    // A list of which nothing is removed stays as it is, with its mask.
+    // Ignore absent entries, so that an unaffected ACL keeps its mask.
     FileAcls lists = attributes.acl(path);
     change(path, spec.stream().filter(entry -> has(lists, entry)).toList(), AclChanges::without);
   }
@@ -37,7 +37,7 @@ final class AclChanges {
         < there.size();
   }
 
-  /// Makes a list out of the one that is there and the entries that were given.
+  /// Computes a new ACL from the existing one and the caller's entries.
   private interface Change {
     List<AclEntry> apply(List<AclEntry> there, List<AclEntry> given);
   }
@@ -59,7 +59,7 @@ final class AclChanges {
     }
   }
 
-  /// Replaces both lists; a default one that is not given stays.
+  /// Replaces the access and default ACLs. A scope with no entries in `spec` is left unchanged.
   void set(String path, List<org.apache.hadoop.fs.permission.AclEntry> spec) throws IOException {
     List<AclEntry> access = AclMapper.entries(spec, AclEntryScope.ACCESS);
     List<AclEntry> defaults = AclMapper.entries(spec, AclEntryScope.DEFAULT);
@@ -77,7 +77,7 @@ final class AclChanges {
     attributes.setDefaultAcl(path, List.of());
   }
 
-  /// Leaves the rights of owner, owning group and others, and nothing else.
+  /// Removes all but the base entries for owner, owning group and others.
   void removeAll(String path) throws IOException {
     FileAcls lists = attributes.acl(path);
     if (!lists.defaults().isEmpty()) {
@@ -102,15 +102,15 @@ final class AclChanges {
     return one.tag() == other.tag() && one.name().equals(other.name());
   }
 
-  /// What the permission bits say, without a mask.
+  /// Returns the owner, owning group and other entries.
   private static List<AclEntry> classes(List<AclEntry> access) {
     return access.stream()
         .filter(entry -> !entry.tag().named() && entry.tag() != Tag.MASK)
         .toList();
   }
 
-  /// With a mask that takes nothing away, as everywhere, unless one was given; without one where
-  /// nobody is named. In the order in which lists are kept.
+  /// Returns the entries in canonical order. Unless the caller specified a mask, it is recalculated
+  /// as the union of the group class, or omitted if there are no named entries.
   private static List<AclEntry> masked(List<AclEntry> entries, List<AclEntry> given) {
     List<AclEntry> all = new ArrayList<>(entries);
     boolean named = all.stream().anyMatch(entry -> entry.tag().named());

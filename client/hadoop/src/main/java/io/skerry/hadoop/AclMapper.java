@@ -12,11 +12,12 @@ import org.apache.hadoop.fs.permission.AclStatus;
 import org.apache.hadoop.fs.permission.FsAction;
 import org.apache.hadoop.fs.permission.FsPermission;
 
-/// Entries of access control lists as Hadoop and as the library write them.
+/// Converts ACL entries between Hadoop and the client library.
 final class AclMapper {
   private AclMapper() {}
 
-  /// What HDFS would answer: of the access list nothing that the permission bits say already.
+  /// Builds the status as HDFS does, omitting access entries that the permission bits already
+  /// express.
   static AclStatus status(FileAcls lists) {
     List<AclEntry> entries = new ArrayList<>();
     boolean extended = lists.access().stream().anyMatch(entry -> entry.tag().named());
@@ -55,7 +56,7 @@ final class AclMapper {
     };
   }
 
-  /// The entries of one of the two lists.
+  /// Converts the entries of one scope.
   static List<io.skerry.client.AclEntry> entries(List<AclEntry> spec, AclEntryScope scope) {
     List<io.skerry.client.AclEntry> entries = new ArrayList<>();
     for (AclEntry entry : spec) {
@@ -68,7 +69,7 @@ final class AclMapper {
     return entries;
   }
 
-  /// Read 4, write 2, execute 1.
+  /// Converts an action to rwx bits.
   static int rights(FsAction action) {
     return (action.implies(FsAction.READ) ? 4 : 0)
         | (action.implies(FsAction.WRITE) ? 2 : 0)

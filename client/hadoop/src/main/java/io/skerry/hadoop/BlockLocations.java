@@ -12,8 +12,8 @@ import java.util.Optional;
 import org.apache.hadoop.fs.BlockLocation;
 import org.apache.hadoop.security.AccessControlException;
 
-/// Where the content of files is, for schedulers: hosts of storage nodes, and their sites as
-/// topology. Neighbouring pieces on the same nodes are one block.
+/// Reports data locality to schedulers, with storage nodes as hosts and their sites as the
+/// topology. Adjacent extents on the same nodes are merged into one block.
 final class BlockLocations {
   private final FileSystem files;
 
@@ -21,8 +21,8 @@ final class BlockLocations {
     this.files = files;
   }
 
-  /// The places of a stretch of a file. Who may not read the file is told none, as is who asks for
-  /// one that has gone meanwhile.
+  /// Returns the locations of a byte range; empty if the caller may not read the file or it has
+  /// been deleted.
   BlockLocation[] of(String path, long start, long length) throws IOException {
     try (FileReader reader = HadoopExceptions.finding(() -> files.open(path))) {
       return of(HadoopExceptions.finding(() -> reader.locations(start, length)));

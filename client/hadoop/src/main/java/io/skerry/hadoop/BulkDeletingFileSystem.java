@@ -4,9 +4,9 @@ import org.apache.hadoop.fs.BulkDelete;
 import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 
-/// The file system for Hadoop 3.4.1 and later. Older ones lack the type in its method, which breaks
-/// all reflection on the class, PySpark's too; so there it leaves the scheme to its parent, which
-/// is registered before it (ADR 0134).
+/// Adds bulk delete for Hadoop 3.4.1 and later. Older versions lack the `BulkDelete` type, which
+/// breaks all reflection on this class, including PySpark's. On those versions it reports a dummy
+/// scheme, leaving `skerry` to its superclass, which is registered first (ADR 0134).
 public final class BulkDeletingFileSystem extends SkerryFileSystem {
   static final boolean USABLE = FileSystem.class.getResource("BulkDelete.class") != null;
 

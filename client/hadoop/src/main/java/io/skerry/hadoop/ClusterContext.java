@@ -4,7 +4,7 @@ import io.skerry.client.FileSystem;
 import java.io.IOException;
 import java.net.URI;
 
-/// A cluster as one file system of Hadoop uses it: the connection, and what does the work.
+/// The connection and helper objects of an initialized {@link SkerryFileSystem}.
 record ClusterContext(
     Connection connection,
     ClusterPaths paths,
@@ -16,7 +16,7 @@ record ClusterContext(
     TrashRoots trash,
     long blockBytes) {
 
-  /// @param uri scheme and authority
+  /// @param uri the file system's scheme and authority
   static ClusterContext of(SkerryFileSystem owner, URI uri, Settings settings) throws IOException {
     long blockBytes = settings.blockBytes();
     ClusterPaths paths = new ClusterPaths(uri, settings.root());

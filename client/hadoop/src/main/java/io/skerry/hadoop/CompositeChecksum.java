@@ -10,27 +10,27 @@ import org.apache.hadoop.fs.MD5MD5CRC32GzipFileChecksum;
 import org.apache.hadoop.io.MD5Hash;
 import org.apache.hadoop.util.DataChecksum;
 
-/// The checksum of HDFS that does not depend on how a file is cut into blocks: the CRC32C of its
-/// bytes. Skerry keeps checksums of ciphertext only, so the file is read for it.
+/// Computes the HDFS `COMPOSITE_CRC` checksum: the CRC32C of the file's bytes, independent of block
+/// layout. Skerry stores only ciphertext checksums, so this reads the file.
 final class CompositeChecksum {
   private static final String MODE = "dfs.checksum.combine.mode";
   private static final int BUFFER_BYTES = 1 << 20;
 
-  /// HDFS's usual stretch for one checksum; it is told with the result and changes nothing.
+  /// The HDFS default. Reported with the checksum, but does not affect its value.
   private static final int BYTES_PER_CRC = 512;
 
-  /// HDFS answers this for every empty file, in both modes.
+  /// The checksum that HDFS returns for an empty file in both combine modes.
   private static final FileChecksum OF_NOTHING =
       new MD5MD5CRC32GzipFileChecksum(0, 0, MD5Hash.digest(new byte[32]));
 
   private CompositeChecksum() {}
 
-  /// Whether programs expect checksums that can be compared between file systems.
+  /// Returns whether the configuration selects checksums that are comparable across file systems.
   static boolean asked(Configuration configuration) {
     return "COMPOSITE_CRC".equalsIgnoreCase(configuration.getTrimmed(MODE, ""));
   }
 
-  /// @param length of the beginning that counts
+  /// @param length number of leading bytes to include
   static FileChecksum of(StreamFactory content, String path, long length) throws IOException {
     CRC32C crc = new CRC32C();
     long left = length;

@@ -18,13 +18,13 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// One client of a cluster with what a file system of Hadoop needs beside: threads for what is done
-/// side by side, and what the policies of namespaces say. It closes itself when its owner is gone,
-/// because nobody closes the file systems behind a `FileContext`.
+/// A cluster client with a thread pool for parallel operations and a cache of namespace policies.
+/// Closes itself after its owner is garbage collected, because `FileContext` never closes its file
+/// systems.
 final class Connection implements AutoCloseable {
   private static final Cleaner CLEANER = Cleaner.create();
 
-  /// An owner may be collected during its last call, which ends within this.
+  /// Delays the cleanup, because the owner can be collected while its last call is still running.
   private static final Executor LATER = CompletableFuture.delayedExecutor(2, TimeUnit.MINUTES);
 
   private static final int THREADS = 8;
@@ -40,7 +40,7 @@ final class Connection implements AutoCloseable {
   private final Closing closing;
   private volatile long askedNanos = System.nanoTime();
 
-  /// @param owner whose end closes this at the latest
+  /// @param owner the object whose garbage collection closes this connection
   Connection(Object owner, ClientConfig config) {
     skerry = Skerry.connect(config);
     user = PeerIdentity.of(config.tls().chain().get(0)).map(PeerIdentity::name).orElse("");
@@ -53,7 +53,8 @@ final class Connection implements AutoCloseable {
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(QUEUE),
             Connection::thread,
-            // Also when it was shut down: what waits for the work is to be told that all is closed.
+            // Unlike CallerRunsPolicy, also run the task after shutdown, so its future fails
+            // instead of hanging.
             (work, full) -> work.run());
     workers.allowCoreThreadTimeOut(true);
     Closing atEnd = new Closing(skerry, workers, new AtomicBoolean());
@@ -67,7 +68,7 @@ final class Connection implements AutoCloseable {
     return thread;
   }
 
-  /// Knows nothing of the owner, who would never be gone otherwise.
+  /// Must not reference the owner, or the owner would never be collected.
   private record Closing(Skerry skerry, ThreadPoolExecutor workers, AtomicBoolean done)
       implements Runnable {
     @Override
@@ -87,12 +88,12 @@ final class Connection implements AutoCloseable {
     return skerry;
   }
 
-  /// Name of the identity, as the certificate has it.
+  /// Returns the identity name from the client certificate.
   String user() {
     return user;
   }
 
-  /// Set if the user is acted for by an access token.
+  /// Returns the login if the client authenticated with an access token.
   Optional<TokenLogin> login() {
     return login;
   }
@@ -101,8 +102,8 @@ final class Connection implements AutoCloseable {
     return workers;
   }
 
-  /// Copies of each chunk of a namespace, as its policy asks; 1 for one that is not known. Policies
-  /// are asked for again after a minute, while the last answer counts.
+  /// Returns a namespace's replica count, or 1 if the namespace is unknown. Cached policies are
+  /// refreshed in the background after a minute.
   int replicas(String namespace) throws SkerryException {
     if (!namespace.isEmpty() && !namespaces.containsKey(namespace)) {
       askForPolicies();
@@ -122,7 +123,7 @@ final class Connection implements AutoCloseable {
     try {
       askForPolicies();
     } catch (SkerryException | IllegalStateException e) {
-      // The next minute will do; or this is closed.
+      // Retry in a minute. IllegalStateException means that the connection is closed.
     }
   }
 

@@ -16,21 +16,23 @@ import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.security.token.Token;
 import org.apache.hadoop.security.token.TokenIdentifier;
 
-/// Delegation tokens, which are access tokens of the cluster in Hadoop's wrapping (ADR 0040).
+/// Wraps Skerry access tokens as Hadoop delegation tokens (ADR 0040).
 final class DelegationTokens {
   private DelegationTokens() {}
 
-  /// A token for who acts for the user of this connection. Who came by a token hands on that one.
+  /// Issues a token for the connection's user. A connection that itself authenticated with a token
+  /// forwards that token instead.
   ///
-  /// @param uri of the file system, by which tasks find the token again
+  /// @param uri the file system URI, used as the service name by which tasks find the token
   static Token<SkerryTokenIdentifier> issue(
       Connection connection, URI uri, String renewer, Duration life) throws IOException {
     UserGroupInformation principal = UserGroupInformation.getCurrentUser();
     if (principal.getRealUser() != null
         && !principal.getShortUserName().equals(connection.user())) {
-      // A service submits somebody's job, whose code would get all the rights of the service.
+      // A service is submitting a job for another user, whose code would gain all the service's
+      // permissions.
       throw new AccessControlException(
-          "%s: proxy user %s gets no token of %s; give the job a token of its own user"
+          "%s: proxy user %s cannot obtain a token for %s; give the job a token for its own user"
               .formatted(uri, principal.getShortUserName(), connection.user()));
     }
     Optional<TokenLogin> own = connection.login();
@@ -65,7 +67,7 @@ final class DelegationTokens {
         identifier.getBytes(), password, identifier.getKind(), new Text(uri.toString()));
   }
 
-  /// The access token for a file system among the credentials of a user.
+  /// Finds the access token for a file system in a user's credentials.
   static Optional<String> find(UserGroupInformation user, URI uri) {
     String service = uri.toString();
     for (Token<? extends TokenIdentifier> token : user.getTokens()) {
@@ -77,7 +79,8 @@ final class DelegationTokens {
     return Optional.empty();
   }
 
-  /// Whether it was not made for who got it, who therefore must not end it.
+  /// Returns whether the token was forwarded rather than issued for this job, which must then not
+  /// cancel it.
   static boolean handedOn(Token<?> token) throws IOException {
     SkerryTokenIdentifier identifier = new SkerryTokenIdentifier();
     identifier.readFields(new DataInputStream(new ByteArrayInputStream(token.getIdentifier())));

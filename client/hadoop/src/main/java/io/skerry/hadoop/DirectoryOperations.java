@@ -11,7 +11,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.apache.hadoop.fs.PathIsNotEmptyDirectoryException;
 
-/// Listing, making and removing of names, by paths of the cluster.
+/// Lists, creates and deletes directory entries with Hadoop semantics. All paths are cluster paths.
 final class DirectoryOperations {
   private static final int SET_GROUP_ID = 02000;
 
@@ -23,7 +23,7 @@ final class DirectoryOperations {
     this.paths = paths;
   }
 
-  /// The entries of a directory, or a file itself.
+  /// Lists a directory lazily. For a file, returns the file itself.
   Iterator<FileStatus> list(String path) throws IOException {
     try {
       return files.list(path).iterator();
@@ -35,7 +35,7 @@ final class DirectoryOperations {
     }
   }
 
-  /// All entries at once.
+  /// Like {@link #list}, but fetches all entries.
   List<FileStatus> listAll(String path) throws IOException {
     try {
       DirectoryListing listing = files.list(path);
@@ -52,7 +52,7 @@ final class DirectoryOperations {
     return HadoopExceptions.finding(() -> files.stat(path, LinkPolicy.FOLLOW));
   }
 
-  /// Makes a directory and its parents. Fails if a file lies on its path.
+  /// Creates a directory and any missing parents. Fails if a path component is a file.
   void makeDirectories(String path, int mode, int umask) throws IOException {
     try {
       files.makeDirectories(path, mode, umask);
@@ -71,11 +71,11 @@ final class DirectoryOperations {
         new SkerryException(
             ErrorCode.NOT_FOUND,
             path,
-            path + ": no namespace \"" + namespace + "\"; an administrator makes one",
+            path + ": namespace \"" + namespace + "\" does not exist; an administrator can create it with: skerry namespace create",
             e));
   }
 
-  /// @return false if there was nothing; the root of the file system is never removed
+  /// @return false if the path does not exist or is the file system root, which is never deleted
   boolean delete(String path, boolean recursive) throws IOException {
     if (paths.isRoot(path)) {
       return refuseRoot(path, recursive);
@@ -113,12 +113,12 @@ final class DirectoryOperations {
     return false;
   }
 
-  /// Hadoop knows no set-group-id bit, and relies on what it does: new entries get the group of
-  /// their directory. So a directory keeps it.
+  /// Sets the mode, preserving a directory's setgid bit. Hadoop cannot express that bit but expects
+  /// new entries to inherit the directory's group.
   void setPermission(String path, int mode) throws IOException {
     FileStatus now = HadoopExceptions.finding(() -> files.stat(path, LinkPolicy.FOLLOW));
     int kept = now.isDirectory() ? now.mode() & SET_GROUP_ID : 0;
-    // A change would cost the bit to an owner who is not of the group.
+    // Skip a no-op chmod, which would clear setgid if the owner is not in the group.
     if (kept == 0 || now.mode() != (mode | kept)) {
       HadoopExceptions.finding(() -> files.setMode(path, mode | kept));
     }

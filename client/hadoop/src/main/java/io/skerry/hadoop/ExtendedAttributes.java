@@ -10,7 +10,7 @@ import java.util.Map;
 import org.apache.hadoop.fs.PathIOException;
 import org.apache.hadoop.fs.XAttrSetFlag;
 
-/// Extended attributes; their names begin with "user.", as the service has no others.
+/// Implements Hadoop's extended attribute operations. Only `user.*` names are supported.
 final class ExtendedAttributes {
   private final FileAttributes attributes;
 
@@ -22,11 +22,11 @@ final class ExtendedAttributes {
     boolean create = flags.contains(XAttrSetFlag.CREATE);
     boolean replace = flags.contains(XAttrSetFlag.REPLACE);
     if (!create && !replace) {
-      throw new PathIOException(path, "a flag must say whether an attribute is made or replaced");
+      throw new PathIOException(path, "the CREATE or REPLACE flag is required");
     }
     Existing existing =
         create && replace ? Existing.ANY : create ? Existing.MUST_NOT_EXIST : Existing.MUST_EXIST;
-    byte[] bytes = value == null ? new byte[0] : value; // as by `setfattr` without a value
+    byte[] bytes = value == null ? new byte[0] : value; // like `setfattr` without a value
     HadoopExceptions.doing(() -> attributes.set(path, name, bytes, existing));
   }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.hadoop.fs.Path;
 
-/// Makes statuses of Hadoop out of those of the library.
+/// Converts client library file statuses to Hadoop's.
 final class FileStatusMapper {
   private final Connection connection;
   private final ClusterPaths paths;
@@ -18,7 +18,7 @@ final class FileStatusMapper {
     this.blockBytes = blockBytes;
   }
 
-  /// The status of something under the path that it was asked for by.
+  /// Converts a status, reporting it under the path that the caller requested.
   SkerryFileStatus of(FileStatus status, Path path) throws IOException {
     int replicas =
         HadoopExceptions.finding(() -> connection.replicas(ClusterPaths.namespace(status.path())));
@@ -30,7 +30,7 @@ final class FileStatusMapper {
     return of(status, paths.given(status.path()));
   }
 
-  /// Those of the entries of one directory.
+  /// Converts the entries of a single directory.
   org.apache.hadoop.fs.FileStatus[] ofAll(List<FileStatus> entries) throws IOException {
     var shown = new org.apache.hadoop.fs.FileStatus[entries.size()];
     for (int i = 0; i < shown.length; i++) {
@@ -43,7 +43,7 @@ final class FileStatusMapper {
     return shown;
   }
 
-  /// What a symbolic link leads to, as a path of this file system. A relative target stays so.
+  /// Returns a symbolic link's target as a Hadoop path. Relative targets stay relative.
   Optional<Path> target(FileStatus status) {
     if (status.linkTarget().isEmpty()) {
       return Optional.empty();
@@ -52,13 +52,13 @@ final class FileStatusMapper {
     try {
       return Optional.of(target.startsWith("/") ? paths.inHadoop(target) : relative(target));
     } catch (IOException e) {
-      // It leads out of this file system; the service follows it nevertheless.
+      // The target is outside this file system's root, but the metadata service still follows it.
       return Optional.of(new Path(target));
     }
   }
 
   private static Path relative(String target) {
-    // Of parts: a colon in it would be taken for the end of a scheme.
+    // Build from components; otherwise a colon would be parsed as a scheme delimiter.
     return new Path(/* scheme= */ null, /* authority= */ null, target);
   }
 }

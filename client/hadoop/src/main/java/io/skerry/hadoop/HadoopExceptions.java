@@ -13,21 +13,22 @@ import org.apache.hadoop.fs.PathIOException;
 import org.apache.hadoop.fs.PathIsNotEmptyDirectoryException;
 import org.apache.hadoop.security.AccessControlException;
 
-/// Failures of the library as users of Hadoop expect them; the library's own is the cause.
+/// Translates client library errors to the exception types that Hadoop applications expect, with
+/// the original as the cause.
 final class HadoopExceptions {
   private HadoopExceptions() {}
 
-  /// A call of the library.
+  /// A client library call that returns a value.
   interface Call<T> {
     T run() throws IOException;
   }
 
-  /// A call of the library that answers nothing.
+  /// A client library call without a result.
   interface Action {
     void run() throws IOException;
   }
 
-  /// Runs a call about something that is expected to be there.
+  /// Runs a call on a path that is expected to exist, translating any error.
   static <T> T finding(Call<T> call) throws IOException {
     try {
       return call.run();
@@ -44,7 +45,7 @@ final class HadoopExceptions {
     }
   }
 
-  /// Runs a call that makes a name.
+  /// Runs a call that creates a path, translating any error.
   static <T> T making(Call<T> call) throws IOException {
     try {
       return call.run();
@@ -69,7 +70,8 @@ final class HadoopExceptions {
               CAPABILITY_REFUSED ->
               new AccessControlException(line);
           case QUOTA_EXCEEDED -> new ClusterStorageCapacityExceededException(line);
-          // By its type engines tell a task that they have stopped from one that has failed.
+          // Execution engines use the exception type to distinguish cancelled tasks from failed
+          // ones.
           case UNAVAILABLE, OUTCOME_UNKNOWN ->
               Thread.currentThread().isInterrupted()
                   ? new InterruptedIOException(line)
@@ -79,12 +81,13 @@ final class HadoopExceptions {
         });
   }
 
-  /// Hadoop adds the cause's message to its own.
+  /// Passes only the error code, because `PathIOException` appends the cause's message.
   private static IOException other(SkerryException failure) {
     return new PathIOException(failure.path(), failure.errorCode().name());
   }
 
-  /// The same about a name that was to be made: what is in its way is named.
+  /// Translates an error from creating a path, where a file type mismatch is a conflict rather than
+  /// a missing file.
   static IOException ofMaking(SkerryException failure) {
     String line = String.valueOf(failure.getMessage());
     return switch (failure.errorCode()) {
@@ -94,7 +97,7 @@ final class HadoopExceptions {
     };
   }
 
-  /// What an iteration of the library had to wrap.
+  /// Unwraps and translates an error thrown by a client library iterator.
   static IOException unwrapped(UncheckedIOException wrapped) {
     IOException cause = wrapped.getCause();
     return cause instanceof SkerryException failure ? of(failure) : new IOException(wrapped);

@@ -8,8 +8,8 @@ import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.InvalidPathHandleException;
 import org.apache.hadoop.fs.Path;
 
-/// Opens the files that path handles mean: by the path, and where that leads elsewhere by now and
-/// the file may have been moved, by its number.
+/// Opens a file by path handle. Tries the recorded path first, then the inode ID if the handle
+/// allows the file to have moved.
 final class HandleOpener {
   private final ClusterContext cluster;
 
@@ -17,7 +17,7 @@ final class HandleOpener {
     this.cluster = cluster;
   }
 
-  /// The path in the cluster, for a path that is read.
+  /// Converts a Hadoop path to a cluster path for reading.
   interface Located {
     String of(Path path) throws IOException;
   }
@@ -30,7 +30,7 @@ final class HandleOpener {
       found = tryOpen(HadoopExceptions.finding(() -> InodePath.of(path, number)), meant);
     }
     return found.orElseThrow(
-        () -> new InvalidPathHandleException(meant + " is gone, or another version by now"));
+        () -> new InvalidPathHandleException(meant + " no longer exists or has changed"));
   }
 
   private Optional<FSDataInputStream> tryOpen(String path, SkerryPathHandle meant)

@@ -6,10 +6,10 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.apache.hadoop.fs.RemoteIterator;
 
-/// The entries of a directory, page by page.
+/// Adapts a paged directory iterator to Hadoop's `RemoteIterator`.
 ///
-/// @param <E> an entry as the library has it
-/// @param <T> what each entry is shown as
+/// @param <E> the client library's entry type
+/// @param <T> the type returned to the caller
 final class Listing<E, T> implements RemoteIterator<T> {
   private final Iterator<E> entries;
   private final Showing<E, T> showing;
@@ -19,7 +19,7 @@ final class Listing<E, T> implements RemoteIterator<T> {
     this.showing = showing;
   }
 
-  /// Makes what is shown of an entry.
+  /// Converts one entry.
   interface Showing<E, T> {
     T show(E entry) throws IOException;
   }

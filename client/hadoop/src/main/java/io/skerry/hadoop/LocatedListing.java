@@ -15,15 +15,15 @@ import org.apache.hadoop.fs.BlockLocation;
 import org.apache.hadoop.fs.LocatedFileStatus;
 import org.apache.hadoop.fs.RemoteIterator;
 
-/// The entries of a directory, or the files of a tree, with the places of their contents: what jobs
-/// are planned from.
+/// Lists the entries of a directory, or the files of a tree, with the block locations that jobs use
+/// to plan input splits.
 final class LocatedListing implements RemoteIterator<LocatedFileStatus> {
   private final ClusterContext cluster;
   private final boolean tree;
   private final Deque<RemoteIterator<TreeEntry>> open = new ArrayDeque<>();
   private Optional<LocatedFileStatus> next = Optional.empty();
 
-  /// @param path of a directory, or of a file, which is then the only entry
+  /// @param path a directory, or a file, which is then the only entry
   LocatedListing(ClusterContext cluster, String path, boolean tree) throws IOException {
     this.cluster = cluster;
     this.tree = tree;
@@ -74,7 +74,7 @@ final class LocatedListing implements RemoteIterator<LocatedFileStatus> {
         begin(status.path());
       }
     } catch (FileNotFoundException e) {
-      // As Hadoop's own listFiles: it follows links, and leaves out what has gone meanwhile.
+      // Like Hadoop's listFiles, follow links and skip entries that were deleted concurrently.
     }
   }
 

@@ -6,7 +6,7 @@ import org.apache.hadoop.fs.statistics.StreamStatisticNames;
 import org.apache.hadoop.fs.statistics.impl.IOStatisticsBinding;
 import org.apache.hadoop.fs.statistics.impl.IOStatisticsStore;
 
-/// Counts what a file system was asked to do, under Hadoop's names.
+/// Counts file system operations under Hadoop's statistic names.
 final class OperationCounters {
   static final String APPEND = StoreStatisticNames.OP_APPEND;
   static final String CONCAT = "op_concat";
@@ -24,7 +24,7 @@ final class OperationCounters {
   static final String SET_ATTRIBUTES = "op_set_attributes";
   static final String TRUNCATE = StoreStatisticNames.OP_TRUNCATE;
 
-  /// Of all streams together.
+  /// Aggregated over all streams.
   static final String VECTORED_READS = StreamStatisticNames.STREAM_READ_VECTORED_OPERATIONS;
 
   private final IOStatisticsStore store =

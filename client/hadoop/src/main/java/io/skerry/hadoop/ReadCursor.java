@@ -5,13 +5,13 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
-/// The way of one stream through a file: fetched ahead while it goes on forward, by windows of a
-/// block where it jumps. For one thread at a time.
+/// The read strategy of one input stream: read-ahead for sequential access, and a one-block buffer
+/// for random access. Not thread-safe.
 final class ReadCursor {
-  /// Blocks are stored in this size; less is never fetched.
+  /// The storage block size, which is the smallest unit fetched.
   private static final int WINDOW_BYTES = 64 * 1024;
 
-  /// Reading over so many bytes is cheaper than to begin anew.
+  /// Skipping up to this many bytes is cheaper than restarting read-ahead.
   private static final int MAX_SKIPPED = 256 * 1024;
 
   private final FileReader reader;
@@ -22,7 +22,7 @@ final class ReadCursor {
   private int windowLength;
   private long windowAt;
 
-  /// Where the last read ended.
+  /// End offset of the previous read.
   private long reached;
 
   ReadCursor(FileReader reader, ReadPolicy policy) {
@@ -30,9 +30,9 @@ final class ReadCursor {
     this.policy = policy;
   }
 
-  /// @param position before the end of the file
-  /// @param length at least 1
-  /// @return bytes read, at least 1
+  /// @param position must be less than the file size
+  /// @param length must be positive
+  /// @return the number of bytes read, at least 1
   int read(long position, byte[] bytes, int offset, int length) throws IOException {
     int count;
     if (inWindow(position)) {
@@ -62,7 +62,7 @@ final class ReadCursor {
     return ahead.isPresent() && position >= aheadAt && position - aheadAt <= MAX_SKIPPED;
   }
 
-  /// Whether it pays to fetch ahead from here.
+  /// Returns whether the policy calls for starting read-ahead at this offset.
   private boolean goesOn(long position) {
     return switch (policy) {
       case SEQUENTIAL -> true;
@@ -84,11 +84,11 @@ final class ReadCursor {
       count = stream.read(bytes, offset, length);
     } finally {
       if (count < 1) {
-        drop(); // nobody knows where it stands
+        drop(); // the stream position is now unknown
       }
     }
     if (count < 1) {
-      throw new IOException("the content ends at " + position + ", before its size");
+      throw new IOException("unexpected end of file at offset " + position);
     }
     aheadAt = position + count;
     return count;
@@ -107,7 +107,6 @@ final class ReadCursor {
     return fromWindow(position, bytes, offset, length);
   }
 
-  /// Gives up what was fetched ahead.
   private void drop() throws IOException {
     if (ahead.isPresent()) {
       ahead.get().close();
@@ -115,7 +114,7 @@ final class ReadCursor {
     }
   }
 
-  /// Gives all memory back; reading goes on from anywhere.
+  /// Frees all buffers. The cursor remains usable.
   void release() throws IOException {
     drop();
     window = new byte[0];

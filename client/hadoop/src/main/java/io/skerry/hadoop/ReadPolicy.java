@@ -6,16 +6,16 @@ import java.util.Locale;
 import java.util.Optional;
 import org.apache.hadoop.conf.Configuration;
 
-/// How a stream expects to be read, which says whether fetching ahead pays.
+/// The expected access pattern of a stream, which controls read-ahead.
 enum ReadPolicy {
-  /// From front to back: fetched ahead from wherever it is read.
+  /// Always reads ahead.
   SEQUENTIAL,
-  /// Here and there: only what is asked for, by blocks.
+  /// Never reads ahead; fetches only the requested blocks.
   RANDOM,
-  /// Fetched ahead at the beginning and where a read goes on behind the one before it.
+  /// Reads ahead at the start of the file and when a read continues where the previous one ended.
   ADAPTIVE;
 
-  /// The first policy that is known of the list an opener gave.
+  /// Returns the first recognized policy in the `openFile` options, or ADAPTIVE.
   static ReadPolicy of(Configuration options) {
     for (String name : options.getTrimmedStrings(FS_OPTION_OPENFILE_READ_POLICY)) {
       Optional<ReadPolicy> known = named(name.toLowerCase(Locale.ROOT));

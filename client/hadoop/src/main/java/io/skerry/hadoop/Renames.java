@@ -9,7 +9,7 @@ import java.io.IOException;
 import java.util.Optional;
 import org.apache.hadoop.fs.FileAlreadyExistsException;
 
-/// The two renames of Hadoop over the one of the service, which does its whole work in one step.
+/// Implements Hadoop's two rename variants on top of the metadata service's atomic rename.
 final class Renames {
   private final FileSystem files;
 
@@ -17,8 +17,8 @@ final class Renames {
     this.files = files;
   }
 
-  /// The older one, as HDFS has it: a target that is a directory takes the source in, an existing
-  /// file is not overwritten, and what cannot be done for the state of the names is answered by
+  /// `FileSystem.rename` with HDFS semantics: the source is moved into a target that is a
+  /// directory, an existing file is not overwritten, and a missing or conflicting path returns
   /// false.
   boolean rename(String source, String target) throws IOException {
     if (source.equals(target)) {
@@ -58,9 +58,10 @@ final class Renames {
     }
   }
 
-  /// The newer one: it succeeds or says why not.
+  /// `FileContext.rename` semantics: every failure throws.
   ///
-  /// @param overwrite whether a file, or an empty directory where the source is one, gives way
+  /// @param overwrite whether to replace an existing file, or an empty directory if the source is a
+  ///   directory
   void renameOrFail(String source, String target, boolean overwrite) throws IOException {
     if (source.equals(target)) {
       FileStatus status = HadoopExceptions.finding(() -> files.stat(source));

@@ -18,82 +18,83 @@ import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.apache.hadoop.security.UserGroupInformation;
 
-/// What a configuration of Hadoop says of one cluster. Each key may be given for all clusters,
-/// `fs.skerry.KEY`, and for one, `fs.skerry.cluster.CLUSTER.KEY`, which wins.
+/// Reads the Hadoop configuration for one cluster. `fs.skerry.KEY` applies to all clusters, and
+/// `fs.skerry.cluster.CLUSTER.KEY` overrides it for one.
 final class Settings {
   static final String SCHEME = "skerry";
 
-  /// Path of the client's configuration file; else as for all doors.
+  /// Path of the client configuration file. Defaults to the one that the CLI uses.
   static final String CONFIG = "config";
 
-  /// Name of the identity; else `SKERRY_AS`, else the profile's default.
+  /// Identity name. Defaults to `SKERRY_AS`, then to the profile's default.
   static final String IDENTITY = "identity";
 
-  /// Where the program stands.
+  /// Site in which the client runs.
   static final String SITE = "site";
 
-  /// After which a call without an answer fails; a number with a unit, "30s".
+  /// Request timeout, such as "30s".
   static final String TIMEOUT = "timeout";
 
-  /// Bytes for contents in flight; "64m".
+  /// Memory limit for file data in flight, such as "64m".
   static final String MEMORY = "memory";
 
-  /// Bytes for answers about names that the service lets a client keep; "64m", 0 for none.
+  /// Size of the metadata cache, such as "64m"; 0 disables it.
   static final String METADATA_CACHE = "metadata.cache";
 
-  /// Bytes of memory for blocks that are read here and there; "256m", 0 for none.
+  /// Size of the in-memory block cache for random reads, such as "256m"; 0 disables it.
   static final String BLOCK_CACHE = "block.cache";
 
-  /// Bytes of this machine's disk for what is read of files; "20g".
+  /// Size of the local disk cache for file data, such as "20g".
   static final String CONTENT_CACHE = "content.cache";
 
-  /// Where; else beside what the commands keep.
+  /// Directory of the disk cache. Defaults to the CLI's cache location.
   static final String CONTENT_DIRECTORY = "content.cache.directory";
 
-  /// The directory of the cluster that "/" stands for.
+  /// Cluster directory that the Hadoop root maps to.
   static final String ROOT = "root";
 
-  /// What files say their block size is, by which jobs cut them.
+  /// Block size reported for files, which determines input splits.
   static final String BLOCK_SIZE = "block.size";
 
-  /// How long delegation tokens live; a number with a unit, "7d".
-  static final String TOKEN_LIFE = "token.life";
+  /// Lifetime of delegation tokens, such as "7d".
+  static final String TOKEN_LIFE = "token.ttl";
 
   private static final long TOKEN_DAYS = 7;
   private static final String PREFIX = "fs." + SCHEME + '.';
   private static final long BLOCK_BYTES = 128L << 20;
   private static final long MIN_MEMORY = 4L << 20;
 
-  /// The library's own default. With half of it four streams have no room for long calls.
+  /// The client library's default. Half of this is too little for four streams to use large
+  /// requests.
   private static final long MAX_MEMORY = 128L << 20;
 
-  /// Some 140,000 files.
+  /// Enough for about 140,000 files.
   private static final long MAX_METADATA = 256L << 20;
 
   private final String cluster;
   private final Configuration configuration;
 
-  /// @param uri names the cluster
+  /// @param uri a URI whose authority names the cluster
   Settings(URI uri, Configuration configuration) throws IOException {
     String authority = uri.getRawAuthority();
     if (authority == null || authority.isEmpty()) {
-      throw new IOException(uri + ": names no cluster (skerry://CLUSTER/NAMESPACE/PATH)");
+      throw new IOException(uri + ": missing cluster (expected skerry://CLUSTER/NAMESPACE/PATH)");
     }
     if (authority.indexOf('@') >= 0) {
       throw new IOException(
-          uri + ": an identity is chosen by fs.skerry.identity or SKERRY_AS, not in the URI");
+          uri + ": user info is not allowed in the URI; set fs.skerry.identity or SKERRY_AS");
     }
     this.cluster = authority;
     this.configuration = configuration;
   }
 
-  /// The key as it is set: that of the cluster, else that of all.
+  /// Returns the cluster-specific key if it is set, otherwise the global key.
   private String key(String name) {
     String own = PREFIX + "cluster." + cluster + '.' + name;
     return configuration.get(own) == null ? PREFIX + name : own;
   }
 
-  /// Everything that a file system behaves by.
+  /// Returns all settings that affect the file system's behavior.
   Map<String, String> all() {
     Map<String, String> all = new HashMap<>(configuration.getPropsWithPrefix(PREFIX));
     all.put("checksums", configuration.get("dfs.checksum.combine.mode", ""));
@@ -101,7 +102,7 @@ final class Settings {
     return all;
   }
 
-  /// The whole cluster.
+  /// Returns the cluster's URI, without a path.
   URI uri() {
     return URI.create(SCHEME + "://" + cluster);
   }
@@ -129,7 +130,7 @@ final class Settings {
     return Duration.ofSeconds(seconds);
   }
 
-  /// @throws IOException if the cluster or the identity is not known, or a value cannot be used
+  /// @throws IOException if the cluster or identity is unknown, or a value is invalid
   ClientConfig clientConfig() throws IOException {
     ProcessEnvironment process = ProcessEnvironment.ofProcess();
     ProcessEnvironment environment =
@@ -144,7 +145,7 @@ final class Settings {
                   "delegation token", delegated.get(), Optional.empty(), environment)
               : ownConfig(environment);
       if (delegated.isPresent()) {
-        // Jobs that outlive a token are handed the next one in the same credentials.
+        // Long-running jobs receive replacement tokens through the same credentials.
         config.login().orElseThrow().follow(() -> DelegationTokens.find(user, service));
       }
       Optional<String> site = text(SITE);
@@ -172,7 +173,8 @@ final class Settings {
     }
   }
 
-  /// That of the process itself, as for all doors.
+  /// Returns the configuration for the process's own credentials, resolved as in the other front
+  /// ends.
   private ClientConfig ownConfig(ProcessEnvironment environment) {
     Optional<String> identity = text(IDENTITY);
     return TokenAccess.of(environment, identity, Optional.of(cluster))
@@ -183,8 +185,8 @@ final class Settings {
                     .clientConfig(identity.or(() -> environment.variable("SKERRY_AS"))));
   }
 
-  /// Jobs look at the same names again and again; what is kept is never older than what the service
-  /// would answer.
+  /// The metadata cache is on by default: jobs stat the same paths repeatedly, and delegations keep
+  /// it coherent.
   private long metadataCache(ClientConfig profile) {
     long heapShare = Runtime.getRuntime().maxMemory() / 16;
     long usual = Math.max(MIN_MEMORY, Math.min(MAX_METADATA, heapShare));

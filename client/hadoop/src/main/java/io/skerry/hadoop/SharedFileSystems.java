@@ -8,9 +8,9 @@ import java.util.Map;
 import org.apache.hadoop.conf.Configuration;
 import org.apache.hadoop.security.UserGroupInformation;
 
-/// The file systems behind users of `FileContext`. Hadoop keeps none of them, closes none, and asks
-/// for a new one with every path of another file system than the context's; each has threads,
-/// connections and memory.
+/// Shares file system instances among `FileContext` users. Hadoop neither caches nor closes these,
+/// and requests a new one for every path outside the context's default file system. Each would have
+/// its own threads, connections and buffers.
 final class SharedFileSystems {
   private static final Map<Key, WeakReference<SkerryFileSystem>> IN_USE = new HashMap<>();
 
@@ -18,7 +18,7 @@ final class SharedFileSystems {
 
   private record Key(UserGroupInformation user, URI cluster, Map<String, String> settings) {}
 
-  /// One that is initialized.
+  /// Returns an initialized file system for the current user and configuration.
   static SkerryFileSystem of(URI uri, Configuration configuration) throws IOException {
     Settings settings = new Settings(uri, configuration);
     Key key = new Key(UserGroupInformation.getCurrentUser(), settings.uri(), settings.all());
@@ -32,7 +32,7 @@ final class SharedFileSystems {
     }
     SkerryFileSystem made =
         BulkDeletingFileSystem.USABLE ? new BulkDeletingFileSystem() : new SkerryFileSystem();
-    made.initialize(uri, configuration); // may wait for a cluster
+    made.initialize(uri, configuration); // outside the lock: may block on the cluster
     synchronized (IN_USE) {
       IN_USE.put(key, new WeakReference<>(made));
     }

@@ -13,15 +13,15 @@ import org.apache.hadoop.fs.BulkDelete;
 import org.apache.hadoop.fs.BulkDeleteUtils;
 import org.apache.hadoop.fs.Path;
 
-/// Deletes many files side by side, what lies deeper first. What is not there counts as deleted; a
-/// directory goes if it is empty.
+/// Deletes paths in parallel, deepest first. A missing path counts as deleted; a directory is
+/// deleted only if it is empty.
 final class SkerryBulkDelete implements BulkDelete {
   static final int PAGE_SIZE = 100;
 
   private final SkerryFileSystem files;
   private final Path base;
 
-  /// Answers the interface itself, so that Java need not load it to verify the caller.
+  /// Returns the interface type so that the JVM need not load `BulkDelete` to verify the caller.
   static BulkDelete of(SkerryFileSystem files, Path base) {
     return new SkerryBulkDelete(files, base);
   }

@@ -7,20 +7,20 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.permission.FsPermission;
 import org.jspecify.annotations.Nullable;
 
-/// A status as Hadoop has it, which also names the version of the content.
+/// A Hadoop file status with an etag that identifies the file version.
 final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements EtagSource {
   private static final long serialVersionUID = 2L;
 
-  /// Permission bits that Hadoop knows: those of the three classes, and sticky.
+  /// Mode bits that Hadoop supports: rwx for owner, group and others, and the sticky bit.
   private static final int MODE = 01777;
 
   private final long inode;
   private final long version;
 
-  /// How a namespace keeps its files.
+  /// The replication factor and block size to report.
   record Storage(int replicas, long blockBytes) {}
 
-  /// @param link what a symbolic link leads to
+  /// @param linkTarget the target, if the file is a symbolic link
   SkerryFileStatus(FileStatus status, Path path, Optional<Path> link, Storage storage) {
     super(
         status.isDirectory() ? 0 : status.size(),
@@ -39,7 +39,7 @@ final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements 
     version = status.version();
   }
 
-  /// Names a file and the version of its content.
+  /// Returns an etag composed of the inode ID and data version.
   static String etag(FileStatus status) {
     return etag(status.inode(), status.version());
   }
@@ -56,7 +56,7 @@ final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements 
     return link.orElse(null);
   }
 
-  /// Changes with every change of the content, stays when the file gets another name.
+  /// The etag changes whenever the data changes, and is preserved by rename.
   @Override
   public String getEtag() {
     return etag(inode, version);

@@ -63,13 +63,12 @@ import org.apache.hadoop.util.Progressable;
 import org.apache.hadoop.util.functional.RemoteIterators;
 import org.jspecify.annotations.Nullable;
 
-/// A cluster as a file system of Hadoop, `skerry://CLUSTER/NAMESPACE/PATH`.
+/// Hadoop `FileSystem` for `skerry://CLUSTER/NAMESPACE/PATH` URIs. Thread-safe once initialized.
 ///
-/// What was written is durable and visible when a stream is closed, or flushed by `hflush` or
-/// `hsync`.
+/// Written data is durable and visible to other clients after `close`, `hflush` or `hsync`.
 public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsSource
     permits BulkDeletingFileSystem {
-  /// Constants, which the compiler copies: Hadoop's own set of them is missing before 3.3.5.
+  /// Listed as compile-time constants, because Hadoop's own set does not exist before 3.3.5.
   private static final Set<String> OPEN_OPTIONS =
       Set.of(
           OpenFileOptions.FS_OPTION_OPENFILE_BUFFER_SIZE,
@@ -97,7 +96,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   @Override
   public void initialize(URI name, Configuration configuration) throws IOException {
     if (cluster != null) {
-      return; // shared by users of FileContext, for each of whom Hadoop calls this
+      return; // Hadoop calls this for every FileContext that shares the instance
     }
     super.initialize(name, configuration);
     setConf(configuration);
@@ -111,13 +110,13 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     return uri;
   }
 
-  /// Names the delegation tokens of this file system.
+  /// Returns the service name of this file system's delegation tokens.
   @Override
   public String getCanonicalServiceName() {
     return uri.toString();
   }
 
-  /// A token by which tasks act for this identity, wherever they run.
+  /// Returns a token that lets tasks on any host authenticate as this identity.
   @Override
   public Token<?> getDelegationToken(@Nullable String renewer) throws IOException {
     requireOpen();
@@ -136,14 +135,14 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     return found;
   }
 
-  /// Streams ask this, too: some of them have their content in memory.
+  /// Streams also call this, since they could otherwise continue to serve buffered data.
   final void requireOpen() throws IOException {
     if (closed) {
       throw new IOException(uri + ": the file system is closed");
     }
   }
 
-  /// What the streams of this file system count in.
+  /// Returns the statistics that streams update.
   final Statistics bytesMoved() {
     return statistics;
   }
@@ -156,7 +155,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     return cluster().connection().workers();
   }
 
-  /// The path in the cluster.
+  /// Converts a Hadoop path to a cluster path.
   final String located(Path path) {
     Path absolute = fixRelativePart(path);
     checkPath(absolute);
@@ -182,7 +181,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     return operations.statistics();
   }
 
-  /// That of the identity, which need not be the user of the process.
+  /// Returns the home directory of the Skerry identity, which may differ from the process user.
   @Override
   public Path getHomeDirectory() {
     return makeQualifiedHere(new Path("/user/" + cluster().connection().user()));
@@ -309,7 +308,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     return cluster().content().create(file, how);
   }
 
-  /// For `FileContext`, which has applied a umask of its own.
+  /// Called by `FileContext`, which has already applied its own umask.
   @Override
   @SuppressWarnings("deprecation")
   protected FSDataOutputStream primitiveCreate(
@@ -334,7 +333,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     return cluster().content().create(writes(OperationCounters.CREATE, path), how);
   }
 
-  /// For `FileContext`, too.
+  /// Called by `FileContext`, which has already applied its own umask.
   @Override
   @SuppressWarnings("deprecation")
   protected void primitiveMkdir(Path path, FsPermission permission, boolean parents)
@@ -346,7 +345,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     cluster().names().makeDirectories(directory, permission.toShort(), umaskSparing(permission));
   }
 
-  /// Takes nothing of these rights away; it still counts for directories that are made above.
+  /// Returns a umask that leaves `permission` intact but still applies to newly created parents.
   private int umaskSparing(FsPermission permission) {
     return umask() & ~permission.toShort();
   }
@@ -367,7 +366,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     long size = cluster().names().status(file).size();
     if (newLength < 0 || newLength > size) {
       throw new PathIOException(
-          path.toString(), "cannot be cut to " + newLength + " bytes, it has " + size);
+          path.toString(), "cannot truncate to " + newLength + " bytes: the file size is " + size);
     }
     HadoopExceptions.finding(() -> cluster().files().truncate(file, newLength));
     return true;
@@ -450,7 +449,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   public BlockLocation[] getFileBlockLocations(FileStatus file, long start, long length)
       throws IOException {
     if (start < 0 || length < 0) {
-      throw new IllegalArgumentException("start " + start + ", length " + length);
+      throw new IllegalArgumentException("invalid range: start " + start + ", length " + length);
     }
     if (!file.isFile() || file.getLen() <= start || length == 0) {
       return new BlockLocation[0];
@@ -464,7 +463,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
         .of(reads(OperationCounters.GET_CONTENT_SUMMARY, path));
   }
 
-  /// Of a namespace or a directory with a quota at once, of any other by counting.
+  /// Uses stored counters for a namespace or a directory with a quota; otherwise scans the tree.
   @Override
   public QuotaUsage getQuotaUsage(Path path) throws IOException {
     String directory = reads(OperationCounters.GET_CONTENT_SUMMARY, path);
@@ -474,8 +473,9 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
         : new TreeSummary(cluster().connection()).of(directory);
   }
 
-  /// True only for a file that has so many copies anyway. It does not throw: the client of every
-  /// job asks for ten, and goes on whatever the answer.
+  /// Replication is set per namespace, so this returns true only if the file already has the
+  /// requested replica count. It does not throw, because every job submission requests ten replicas
+  /// and ignores the result.
   @Override
   public boolean setReplication(Path path, short replication) throws IOException {
     FileStatus status;
@@ -489,19 +489,19 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
       System.getLogger(SkerryFileSystem.class.getName())
           .log(
               System.Logger.Level.INFO,
-              path + ": setReplication is not supported: a file has the copies of its namespace");
+              path + ": setReplication is not supported: the replica count is set per namespace");
     }
     return status.isFile() && same;
   }
 
-  /// For administrators.
+  /// Requires administrator privileges.
   @Override
   public void setQuota(Path path, long names, long space) throws IOException {
     SpaceUsage.setQuota(cluster().connection(), located(path), names, space);
   }
 
-  /// That of HDFS for equal content where `dfs.checksum.combine.mode` is `COMPOSITE_CRC`, at the
-  /// cost of reading the file; else none.
+  /// If `dfs.checksum.combine.mode` is `COMPOSITE_CRC`, reads the file and returns an
+  /// HDFS-compatible checksum. Otherwise returns null.
   @Override
   public @Nullable FileChecksum getFileChecksum(Path path, long length) throws IOException {
     return CompositeChecksum.asked(getConf())
@@ -536,7 +536,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     return millis == UNCHANGED ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
   }
 
-  /// Asks for the identity, which need not be the user of the process.
+  /// Checks access for the Skerry identity, which may differ from the process user.
   @Override
   public void access(Path path, FsAction wanted) throws IOException {
     String file = reads(OperationCounters.GET_ATTRIBUTES, path);
@@ -552,7 +552,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
               return lists.allow(caller, AclMapper.rights(wanted));
             });
     if (!allowed) {
-      throw new AccessControlException(path + ": no right to " + wanted);
+      throw new AccessControlException(path + ": permission denied for " + wanted);
     }
   }
 
@@ -639,7 +639,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     HadoopExceptions.making(() -> cluster().files().createSymbolicLink(file, text));
   }
 
-  /// The status of a link itself.
+  /// Returns the status without following a final symbolic link.
   @Override
   public FileStatus getFileLinkStatus(Path path) throws IOException {
     String file = reads(OperationCounters.GET_FILE_STATUS, path);
@@ -654,16 +654,16 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     return cluster()
         .statuses()
         .target(HadoopExceptions.finding(() -> cluster().files().stat(file)))
-        .orElseThrow(() -> new FileNotFoundException(path + ": is no symbolic link"));
+        .orElseThrow(() -> new FileNotFoundException(path + ": not a symbolic link"));
   }
 
-  /// Streams that are committed when this is closed: not those that would put half a file in the
-  /// place of a whole one.
+  /// Returns the streams that {@link #close} commits. Excludes uncommitted overwrites, which would
+  /// replace a complete file with a partial one.
   Set<Closeable> writing() {
     return writing;
   }
 
-  /// Commits what is still being written, as HDFS does.
+  /// Commits open output streams, as HDFS does, and closes the connection.
   @Override
   public void close() throws IOException {
     try {

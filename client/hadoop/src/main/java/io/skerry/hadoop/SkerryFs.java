@@ -17,20 +17,21 @@ import org.apache.hadoop.fs.permission.AclEntry;
 import org.apache.hadoop.fs.permission.AclStatus;
 import org.apache.hadoop.fs.permission.FsAction;
 
-/// The same file system for users of `FileContext`; `fs.AbstractFileSystem.skerry.impl` names it.
+/// Adapts {@link SkerryFileSystem} to `FileContext`. Configured through
+/// `fs.AbstractFileSystem.skerry.impl`.
 public final class SkerryFs extends DelegateToFileSystem {
-  /// Called by Hadoop.
+  /// Invoked reflectively by Hadoop.
   public SkerryFs(URI uri, Configuration configuration) throws IOException, URISyntaxException {
     super(
         uri,
         SharedFileSystems.of(uri, configuration),
         configuration,
         Settings.SCHEME,
-        // Asked for by the file system itself, which names the cluster and needs no port.
+        // SkerryFileSystem validates the authority, which names a cluster and needs no port.
         /* authorityRequired= */ false);
   }
 
-  /// In one step, where Hadoop would remove the target before.
+  /// Renames atomically; Hadoop's default implementation deletes the target first.
   @Override
   public void renameInternal(Path source, Path target, boolean overwrite) throws IOException {
     checkPath(source);
@@ -38,7 +39,7 @@ public final class SkerryFs extends DelegateToFileSystem {
     ((SkerryFileSystem) fsImpl).renameOrFail(source, target, overwrite);
   }
 
-  // Hadoop passes none of the following on by itself.
+  // DelegateToFileSystem does not forward the following methods.
 
   @Override
   public RemoteIterator<LocatedFileStatus> listLocatedStatus(Path path) throws IOException {

@@ -23,8 +23,8 @@ import org.apache.hadoop.fs.statistics.StreamStatisticNames;
 import org.apache.hadoop.fs.statistics.impl.IOStatisticsBinding;
 import org.apache.hadoop.fs.statistics.impl.IOStatisticsStore;
 
-/// One version of a file, read by a position of its own, at any position, or by many ranges at
-/// once. Reads at a position do not wait for each other.
+/// Reads one version of a file with sequential, positioned or vectored reads. Thread-safe;
+/// positioned reads run concurrently.
 final class SkerryInputStream extends FSInputStream
     implements ByteBufferReadable,
         ByteBufferPositionedReadable,
@@ -48,7 +48,8 @@ final class SkerryInputStream extends FSInputStream
   private long position;
   private volatile boolean closed;
 
-  /// @param owner is not closed by the collector while this is in use
+  /// @param owner referenced so that garbage collection does not close its connection while the
+  ///   stream is in use
   SkerryInputStream(
       SkerryFileSystem owner,
       FileReader reader,
@@ -60,7 +61,7 @@ final class SkerryInputStream extends FSInputStream
     this.statistics = statistics;
   }
 
-  /// Names the version that is read.
+  /// Returns the etag of the version being read.
   String etag() {
     return SkerryFileStatus.etag(reader.status());
   }
@@ -138,7 +139,7 @@ final class SkerryInputStream extends FSInputStream
     return Math.max(0, reader.size() - from);
   }
 
-  /// For bytes on their way into a buffer outside the heap, which may be larger than the heap.
+  /// Allocates a bounded array for copying into a direct buffer, which may be larger than the heap.
   private byte[] piece(long from, ByteBuffer target) {
     long left = Math.max(1, Math.min(PIECE_BYTES, left(from)));
     return new byte[(int) Math.min(target.remaining(), left)];
@@ -216,7 +217,7 @@ final class SkerryInputStream extends FSInputStream
     return position;
   }
 
-  /// Every copy is as good as another; a read that fails goes to the next one by itself.
+  /// Always returns false: reads fail over to another replica automatically.
   @Override
   public boolean seekToNewSource(long wanted) {
     return false;
@@ -237,7 +238,7 @@ final class SkerryInputStream extends FSInputStream
     }
   }
 
-  /// Not synchronized: it ends reads that are under way.
+  /// Not synchronized, so that it can abort reads in progress.
   @Override
   public void close() throws IOException {
     if (!closed) {

@@ -4,7 +4,7 @@ import org.apache.hadoop.fs.BlockLocation;
 import org.apache.hadoop.fs.EtagSource;
 import org.apache.hadoop.fs.LocatedFileStatus;
 
-/// A status with the places of the content.
+/// A file status with block locations and an etag.
 final class SkerryLocatedFileStatus extends LocatedFileStatus implements EtagSource {
   private static final long serialVersionUID = 1L;
 

@@ -14,11 +14,11 @@ import org.apache.hadoop.fs.statistics.StreamStatisticNames;
 import org.apache.hadoop.fs.statistics.impl.IOStatisticsBinding;
 import org.apache.hadoop.fs.statistics.impl.IOStatisticsStore;
 
-/// The content of a file being written. `hflush` and `hsync` both commit: what was written is then
-/// durable, visible to others and counted in the size. `flush` does nothing, after `close` either.
+/// Writes a file. Both `hflush` and `hsync` commit, making the data durable, visible to other
+/// clients and included in the file size. `flush` is a no-op, even after `close`.
 final class SkerryOutputStream extends OutputStream
     implements Syncable, StreamCapabilities, IOStatisticsSource {
-  /// Kept while this is open, so that its connection is not closed by the collector.
+  /// Referenced so that garbage collection does not close its connection while the stream is open.
   private final SkerryFileSystem owner;
 
   private final FileWriter writer;
@@ -84,7 +84,7 @@ final class SkerryOutputStream extends OutputStream
     }
   }
 
-  /// Of its two ways to flush Hadoop wants only one to be asked for; both are answered.
+  /// Reports HFLUSH as well as HSYNC, although Hadoop has deprecated the former capability.
   @Override
   @SuppressWarnings("deprecation")
   public boolean hasCapability(String capability) {
@@ -102,6 +102,6 @@ final class SkerryOutputStream extends OutputStream
 
   @Override
   public String toString() {
-    return "writes " + owner.getUri() + ' ' + counters;
+    return "output stream for " + owner.getUri() + ' ' + counters;
   }
 }

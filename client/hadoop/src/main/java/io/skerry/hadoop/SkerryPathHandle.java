@@ -10,13 +10,13 @@ import org.apache.hadoop.fs.Options.HandleOpt;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.fs.PathHandle;
 
-/// A file as somebody saw it: its path and its etag, of which only the part that names the file
-/// counts where the content may have changed since. Where the file may have been moved, it is found
-/// by its number.
+/// A serializable reference to a file, consisting of its path and etag. If the handle allows
+/// changes, only the inode part of the etag is compared. If it allows moves, the file can also be
+/// found by inode ID.
 final class SkerryPathHandle implements PathHandle {
   private static final long serialVersionUID = 1L;
 
-  /// Of what is written by this class, before the rest.
+  /// Magic number at the start of the serialized form.
   private static final int FORMAT = 0x534b5032;
 
   private static final int HEXADECIMAL = 16;
@@ -31,10 +31,10 @@ final class SkerryPathHandle implements PathHandle {
     this.moved = moved;
   }
 
-  /// @throws IllegalArgumentException if the status is not of this kind of file system
+  /// @throws IllegalArgumentException if the status does not describe a Skerry file
   static SkerryPathHandle of(FileStatus status, HandleOpt... options) {
     if (!(status instanceof SkerryFileStatus own) || !own.isFile()) {
-      throw new IllegalArgumentException(status + ": not the status of a file of Skerry");
+      throw new IllegalArgumentException(status + ": not the status of a Skerry file");
     }
     boolean changed =
         HandleOpt.getOpt(HandleOpt.Data.class, options)
@@ -49,7 +49,7 @@ final class SkerryPathHandle implements PathHandle {
         own.getPath().toString(), changed ? etag.substring(0, etag.indexOf('-') + 1) : etag, moved);
   }
 
-  /// Reads what {@link #bytes} wrote, perhaps elsewhere.
+  /// Deserializes the output of {@link #bytes}, which may come from another process.
   static SkerryPathHandle of(ByteBuffer bytes) throws InvalidPathHandleException {
     try {
       ByteBuffer in = bytes.duplicate();
@@ -61,23 +61,23 @@ final class SkerryPathHandle implements PathHandle {
         return new SkerryPathHandle(path, new String(etag, StandardCharsets.US_ASCII), moved);
       }
     } catch (RuntimeException e) {
-      throw new InvalidPathHandleException("not a path handle of Skerry: " + e);
+      throw new InvalidPathHandleException("not a Skerry path handle: " + e);
     }
-    throw new InvalidPathHandleException("not a path handle of Skerry");
+    throw new InvalidPathHandleException("not a Skerry path handle");
   }
 
   Path path() {
     return new Path(path);
   }
 
-  /// The number of the file, if it is to be found wherever it was moved to.
+  /// Returns the inode ID if the handle allows the file to have moved.
   OptionalLong number() {
     return moved
         ? OptionalLong.of(Long.parseLong(etag.substring(0, etag.indexOf('-')), HEXADECIMAL))
         : OptionalLong.empty();
   }
 
-  /// Whether a file with this etag is the one that is meant.
+  /// Returns whether a file with this etag satisfies the handle.
   boolean fits(String found) {
     return etag.endsWith("-") ? found.startsWith(etag) : found.equals(etag);
   }
@@ -111,6 +111,6 @@ final class SkerryPathHandle implements PathHandle {
 
   @Override
   public String toString() {
-    return path + " as of " + etag;
+    return path + " with etag " + etag;
   }
 }

@@ -9,7 +9,7 @@ import org.apache.hadoop.security.Credentials;
 import org.apache.hadoop.security.token.DtFetcher;
 import org.apache.hadoop.security.token.Token;
 
-/// Gets delegation tokens for `hadoop dtutil get skerry://CLUSTER`.
+/// Fetches delegation tokens for `hadoop dtutil get skerry://CLUSTER`.
 public final class SkerryTokenFetcher implements DtFetcher {
   private static final String PREFIX = Settings.SCHEME + "://";
 

@@ -3,23 +3,23 @@ package io.skerry.hadoop;
 import org.apache.hadoop.io.Text;
 import org.apache.hadoop.security.token.delegation.AbstractDelegationTokenIdentifier;
 
-/// What everybody may know of a delegation token: for whom it acts and when it ends. The password
-/// beside it is an access token of the cluster.
+/// The public part of a delegation token: its owner and expiry time. The token's password is a
+/// Skerry access token.
 public final class SkerryTokenIdentifier extends AbstractDelegationTokenIdentifier {
-  /// By which Hadoop knows tokens of this file system.
+  /// The Hadoop token kind of Skerry tokens.
   public static final Text KIND = new Text("SKERRY_DELEGATION_TOKEN");
 
-  /// Hadoop's number of a token, which Skerry does not need otherwise.
+  /// Marker stored in Hadoop's sequence number field, which Skerry does not otherwise use.
   private static final int HANDED_ON = 1;
 
-  /// An empty one, to be read.
+  /// Creates an empty identifier for deserialization.
   public SkerryTokenIdentifier() {}
 
   SkerryTokenIdentifier(String owner, String renewer) {
     super(new Text(owner), new Text(renewer), new Text());
   }
 
-  /// Says that the token was there before and will be needed when the job that gets it is over.
+  /// Marks an existing token that is passed to a job and must outlive that job.
   void handOn() {
     setSequenceNumber(HANDED_ON);
   }

@@ -13,8 +13,8 @@ import org.apache.hadoop.security.token.SecretManager.InvalidToken;
 import org.apache.hadoop.security.token.Token;
 import org.apache.hadoop.security.token.TokenRenewer;
 
-/// Looks after delegation tokens for whoever runs the jobs. It needs nothing but the tokens: no
-/// identity of its own and no configuration.
+/// Renews and cancels delegation tokens on behalf of the resource manager. Needs only the token,
+/// with no identity or configuration of its own.
 public final class SkerryTokenRenewer extends TokenRenewer {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -28,16 +28,17 @@ public final class SkerryTokenRenewer extends TokenRenewer {
     return true;
   }
 
-  /// Tokens are made for their whole life, so renewing one only asks whether it still lives.
+  /// Tokens are issued for their full lifetime, so renewal only checks that the token is still
+  /// valid.
   ///
-  /// @return when it ends, milliseconds
+  /// @return the expiry time in milliseconds since the epoch
   @Override
   public long renew(Token<?> token, Configuration configuration) throws IOException {
     return login(token).ends().toEpochMilli();
   }
 
-  /// Takes the token back; one that is over already is fine. One that was handed on stays: others
-  /// use it, too.
+  /// Revokes the token. Does nothing if it is already invalid, or if it was forwarded and is
+  /// therefore shared.
   @Override
   public void cancel(Token<?> token, Configuration configuration) throws IOException {
     if (DelegationTokens.handedOn(token)) {

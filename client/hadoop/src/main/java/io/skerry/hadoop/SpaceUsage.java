@@ -11,11 +11,12 @@ import java.util.Optional;
 import org.apache.hadoop.fs.FsStatus;
 import org.apache.hadoop.fs.QuotaUsage;
 
-/// Room of the cluster, before replication, and what namespaces have of it.
+/// Reports raw storage capacity, and reads and sets quotas.
 final class SpaceUsage {
   private SpaceUsage() {}
 
-  /// The room of the nodes that serve a namespace; of "/" that of all storage nodes.
+  /// Returns the raw capacity of the storage nodes that serve the path's namespace, or of all live
+  /// storage nodes for "/".
   static FsStatus of(Connection connection, String path) throws IOException {
     String namespace = ClusterPaths.namespace(path);
     if (!namespace.isEmpty()) {
@@ -35,8 +36,8 @@ final class SpaceUsage {
     return status(capacity, free);
   }
 
-  /// What a namespace or a directory with a quota has and may have, as the service counts it; empty
-  /// for anything else. Space is that of all copies, as HDFS has it.
+  /// Returns the usage and limits of a namespace or a directory with a quota; empty for other
+  /// paths. As in HDFS, space includes all replicas.
   static Optional<QuotaUsage> usage(Connection connection, String path) throws IOException {
     String namespace = ClusterPaths.namespace(path);
     if (namespace.isEmpty()) {
@@ -72,12 +73,13 @@ final class SpaceUsage {
             /* counting= */ false));
   }
 
-  /// Limits a namespace or directory. As in HDFS, -1 lifts a limit and the largest number keeps it.
+  /// Sets the quotas of a namespace or directory. As in HDFS, -1 clears a quota and
+  /// `Long.MAX_VALUE` leaves it unchanged.
   static void setQuota(Connection connection, String path, long names, long space)
       throws IOException {
     String namespace = ClusterPaths.namespace(path);
     if (namespace.isEmpty()) {
-      throw new IOException("/: quotas are for namespaces and the directories in them");
+      throw new IOException("/: quotas can be set only on namespaces and their directories");
     }
     HadoopExceptions.doing(
         () -> {
@@ -105,12 +107,12 @@ final class SpaceUsage {
     }
     if (quota != -1 && quota < replicas) {
       throw new IllegalArgumentException(
-          "a quota is " + replicas + " at least, or -1, not " + quota);
+          "quota must be at least " + replicas + ", or -1 to clear it, but is " + quota);
     }
     return quota == -1 ? 0 : quota / replicas;
   }
 
-  /// Hadoop's sign for "no limit" is -1.
+  /// Hadoop represents "no limit" as -1, Skerry as 0.
   private static long limit(long quota) {
     return quota == 0 ? -1 : quota;
   }

@@ -11,7 +11,7 @@ import org.apache.hadoop.fs.FSDataInputStream;
 import org.apache.hadoop.fs.FSDataOutputStream;
 import org.apache.hadoop.fs.PathIOException;
 
-/// Opens the content of files, for reading, as new files and for appending.
+/// Creates the streams for `open`, `create` and `append`.
 final class StreamFactory {
   private static final int DIRECTORY_MODE = 0777;
   private static final int READ_BY_OTHERS = 044;
@@ -30,11 +30,12 @@ final class StreamFactory {
     return new FSDataInputStream(new SkerryInputStream(owner, reader, policy, owner.bytesMoved()));
   }
 
-  /// How a file is made.
+  /// Parameters for creating a file.
   ///
-  /// @param overwrite an existing file is replaced, all at once and at the first commit
-  /// @param parents that are missing are made, too
-  /// @param umask taken from the mode, and from that of parents
+  /// @param umask applied to the file and to newly created parents
+  /// @param overwrite whether to replace an existing file, which happens atomically at the first
+  ///   commit
+  /// @param parents whether to create missing parent directories
   record Creation(int mode, int umask, boolean overwrite, boolean parents) {}
 
   FSDataOutputStream create(String path, Creation how) throws IOException {
@@ -45,7 +46,7 @@ final class StreamFactory {
       try {
         return made(path, options);
       } catch (SkerryException e) {
-        // Parents that were just made may have been removed by another job's cleaning up.
+        // Retry: another job's cleanup may remove the parents right after they are created.
         if (e.errorCode() != ErrorCode.NOT_FOUND || !how.parents() || attempt == TRIES) {
           throw HadoopExceptions.ofMaking(e);
         }
@@ -58,8 +59,9 @@ final class StreamFactory {
     }
   }
 
-  /// A file that is there stays, unless more may read it than shall read the new content: then it
-  /// goes first, as always in HDFS, and with it its owner and its key.
+  /// Overwrites an existing file in place, unless it is more widely readable than the requested
+  /// mode. Such a file is deleted first, as HDFS always does, so the new data gets a new owner and
+  /// encryption key.
   private FSDataOutputStream made(String path, CreateOptions options) throws IOException {
     for (int i = 0; i < TRIES; i++) {
       FileWriter writer = files.create(path, options);
@@ -71,7 +73,8 @@ final class StreamFactory {
       writer.abort();
       try {
         if (files.stat(path).isSymbolicLink()) {
-          files.setMode(path, mode & ~beyond); // the link stays, and so must what it leads to
+          // keep the link and its target; only tighten the mode
+          files.setMode(path, mode & ~beyond); 
         } else {
           files.delete(path);
         }
@@ -81,7 +84,7 @@ final class StreamFactory {
         }
       }
     }
-    throw new PathIOException(path, "somebody keeps making it with a mode that lets more read");
+    throw new PathIOException(path, "another client repeatedly recreates the file with broader read permissions");
   }
 
   private static String parent(String path) {
@@ -98,7 +101,8 @@ final class StreamFactory {
 
   private FSDataOutputStream written(FileWriter writer, long position) throws IOException {
     SkerryOutputStream stream = new SkerryOutputStream(owner, writer);
-    if (writer.status().size() == position) { // else it replaces a file, which stays until a commit
+    // otherwise this is an overwrite, and the old data stays until an explicit commit
+    if (writer.status().size() == position) { 
       owner.writing().add(stream);
     }
     return new FSDataOutputStream(stream, owner.bytesMoved(), position);

@@ -9,9 +9,9 @@ import org.apache.hadoop.fs.FileSystem;
 import org.apache.hadoop.fs.Path;
 import org.apache.hadoop.security.AccessControlException;
 
-/// Where deleted files go. Names do not move between namespaces, so each namespace has a trash of
-/// its own, `/NAMESPACE/.Trash/USER`; where the file system is within one namespace, it is Hadoop's
-/// usual place in the home directory.
+/// Locates Hadoop trash directories. Renames cannot cross namespaces, so each namespace has its
+/// own, `/NAMESPACE/.Trash/USER`. A file system rooted inside one namespace uses Hadoop's default
+/// in the home directory.
 final class TrashRoots {
   private final SkerryFileSystem owner;
   private final ClusterPaths paths;
@@ -27,13 +27,13 @@ final class TrashRoots {
     return paths.holdsNamespaces();
   }
 
-  /// @param path in the cluster
+  /// @param path a cluster path
   Path of(String path) {
     Path namespace = new Path("/" + ClusterPaths.namespace(path));
     return owner.makeQualified(new Path(new Path(namespace, FileSystem.TRASH_PREFIX), user));
   }
 
-  /// Those that are there.
+  /// Returns the trash roots that exist.
   List<FileStatus> existing(boolean allUsers) throws IOException {
     List<FileStatus> roots = new ArrayList<>();
     for (FileStatus namespace : owner.listStatus(new Path("/"))) {

@@ -8,8 +8,8 @@ import java.io.IOException;
 import org.apache.hadoop.fs.ContentSummary;
 import org.apache.hadoop.security.AccessControlException;
 
-/// What is below a directory, summed up by the service. Symbolic links count as files as long as
-/// their targets' names, and are not followed.
+/// Builds a `ContentSummary` from server-side usage totals. Symbolic links in the tree are not
+/// followed; each counts as a file with the length of its target path.
 final class TreeSummary {
   private final FileSystem files;
   private final Connection connection;
@@ -50,7 +50,7 @@ final class TreeSummary {
     TreeUsage sum = HadoopExceptions.finding(() -> files.usage(tree, LinkPolicy.FOLLOW));
     if (sum.closed() > 0) {
       throw new AccessControlException(
-          tree + ": " + sum.closed() + " directories in it may not be read by the caller");
+          tree + ": " + sum.closed() + " directories in this tree are not readable by the caller");
     }
     bytes += sum.bytes();
     space +=

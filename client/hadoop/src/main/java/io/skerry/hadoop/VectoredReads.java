@@ -16,11 +16,11 @@ import org.apache.hadoop.fs.FileRange;
 import org.apache.hadoop.fs.VectoredReadUtils;
 import org.apache.hadoop.fs.impl.CombinedFileRange;
 
-/// Reads many ranges of one file side by side. Ranges that lie close together are fetched at once.
+/// Reads multiple ranges of a file in parallel, coalescing nearby ranges into one read.
 final class VectoredReads {
   private static final int ALIGNMENT = 1;
 
-  /// A gap below a stored block would be fetched with its neighbours anyway.
+  /// A gap smaller than a storage block would be fetched with its neighbors anyway.
   private static final int MAX_GAP = 64 * 1024;
 
   private static final int MAX_TOGETHER = 4 << 20;
@@ -28,7 +28,8 @@ final class VectoredReads {
   private final FileReader reader;
   private final Executor executor;
 
-  /// Told the bytes of ranges on the caller's thread, by which Spark counts the input of a task.
+  /// Receives range lengths on the calling thread, because Spark attributes input bytes to tasks by
+  /// thread.
   private final LongConsumer bytesRead;
 
   VectoredReads(FileReader reader, Executor executor, LongConsumer bytesRead) {
@@ -37,10 +38,10 @@ final class VectoredReads {
     this.bytesRead = bytesRead;
   }
 
-  /// A range that somebody waits for.
+  /// A requested range with its buffer and result.
   private record Wanted(FileRange range, ByteBuffer target, CompletableFuture<ByteBuffer> result) {}
 
-  /// @throws EOFException if a range does not lie within the file
+  /// @throws EOFException if a range extends outside the file
   /// @throws IllegalArgumentException if two ranges overlap
   void start(List<? extends FileRange> ranges, IntFunction<ByteBuffer> allocate)
       throws EOFException {
@@ -59,7 +60,8 @@ final class VectoredReads {
     }
   }
 
-  /// Hadoop's own check has another signature in nearly every version.
+  /// Sorts and validates the ranges. Hadoop's own validator has a different signature in almost
+  /// every version.
   private List<FileRange> sorted(List<? extends FileRange> ranges) throws EOFException {
     List<FileRange> sorted = new ArrayList<>(ranges);
     sorted.sort(Comparator.comparingLong(FileRange::getOffset));
@@ -69,10 +71,10 @@ final class VectoredReads {
         throw new IllegalArgumentException(range + " has a negative length");
       }
       if (range.getOffset() < 0 || range.getOffset() > reader.size() - range.getLength()) {
-        throw new EOFException(range + " is not within " + reader.size() + " bytes");
+        throw new EOFException(range + " is outside the file, which has " + reader.size() + " bytes");
       }
       if (range.getOffset() < end) {
-        throw new IllegalArgumentException(range + " overlaps the range before it");
+        throw new IllegalArgumentException(range + " overlaps the previous range");
       }
       end = range.getOffset() + range.getLength();
     }
@@ -84,11 +86,11 @@ final class VectoredReads {
       byte[] bytes = new byte[length];
       int count = reader.read(position, bytes, 0, length);
       if (count < length) {
-        throw new EOFException("the content ends within bytes " + position + " + " + length);
+        throw new EOFException("unexpected end of file in range " + position + " + " + length);
       }
       for (Wanted one : wanted) {
         FileRange range = one.range();
-        // Buffers of a pool may have more room than was asked for.
+        // Pooled buffers may be larger than requested.
         ByteBuffer target = one.target();
         target.put(bytes, (int) (range.getOffset() - position), range.getLength()).flip();
         one.result().complete(target);

@@ -1,5 +1,5 @@
-/// The door for Hadoop and what is built on its file system interface. Knows the public library
-/// only; Hadoop itself is brought by whoever uses it. Start with {@link SkerryFileSystem}.
+/// The Hadoop connector, implementing the `FileSystem` and `FileContext` APIs on the public client
+/// API. Hadoop itself is provided by the application. The entry point is {@link SkerryFileSystem}.
 @NullMarked
 package io.skerry.hadoop;
 

@@ -12,8 +12,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 
-/// Makes a local cluster and brings all its servers up, in the order of a real installation: init,
-/// metadata servers, join, storage nodes and workers, users.
+/// Creates and starts a local cluster by the same steps as a real installation: run `init`, start
+/// the metadata servers, join the storage nodes and workers, and create users.
 public final class ClusterStart {
   private static final Duration LEADER = Duration.ofSeconds(90);
   private static final Duration NODES = Duration.ofSeconds(90);
@@ -33,7 +33,7 @@ public final class ClusterStart {
     this.launcher = launcher;
   }
 
-  /// Makes the cluster if there is none, and starts every server that does not run.
+  /// Creates the cluster if necessary and starts all stopped servers.
   public void run(LocalPlan plan) throws IOException {
     cluster.locked(
         () -> {
@@ -52,7 +52,7 @@ public final class ClusterStart {
       StandaloneDirectory.requireUsable(layout);
     } else if (!layout.readOrFail().demo()) {
       throw LocalClusterException.of(
-          layout.dir() + " holds a server without the sample users; choose another --dir");
+          layout.dir() + " contains a server without the sample users; choose another --dir");
     }
     cluster.locked(cluster.exists() ? this::up : this::startStandalone);
   }
@@ -64,7 +64,7 @@ public final class ClusterStart {
         () -> {
           Description before = layout.readOrFail();
           requireLoopback(before);
-          // Free ports are chosen while the existing nodes hold theirs.
+          // Start the existing nodes first, so that their ports are not allocated to new ones.
           up();
           List<LocalNode> nodes =
               plan.nodes().stream()
@@ -99,11 +99,11 @@ public final class ClusterStart {
     }
   }
 
-  /// Nodes that `dev` adds listen on loopback, where the clients of other machines cannot connect.
+  /// Nodes that `dev` adds listen on loopback, where remote clients could not reach them.
   private static void requireLoopback(Description description) {
     if (!description.nodes().stream().allMatch(LocalNode::loopback)) {
       throw LocalClusterException.of(
-          "this server accepts other machines; add nodes with: skerry join");
+          "this server accepts remote connections; add nodes with: skerry join");
     }
   }
 
@@ -131,7 +131,7 @@ public final class ClusterStart {
     launcher.progress(
         "copying existing data to the new nodes; progress: " + launcher.command() + " health");
     List<ServerProcess> servers = cluster.processes();
-    new Deadline(REPLICATION, "replication, which continues in the background,")
+    new Deadline(REPLICATION, "replication, which continues in the background")
         .await(
             () ->
                 admin.describe().placementGroups().stream()
@@ -139,7 +139,7 @@ public final class ClusterStart {
                         group -> Collections.frequency(group.states(), "full") >= group.replicas()),
             () -> kept(servers).forEach(ServerProcess::checkAlive));
     Files.delete(layout.dir().resolve(LocalLayout.GROWING));
-    return replicas + " of all data";
+    return replicas + " replicas of all data";
   }
 
   private void up() throws IOException {
@@ -159,13 +159,13 @@ public final class ClusterStart {
       }
       timed("storage nodes and workers", () -> startOthers(members));
       if (Files.exists(layout.dir().resolve(LocalLayout.GROWING))) {
-        timed("replicas", () -> replicate(admin.cluster()));
+        timed("replication", () -> replicate(admin.cluster()));
       }
     }
     layout.write(layout.readOrFail());
   }
 
-  /// Adds one server of any role to a cluster whose metadata servers run.
+  /// Adds a server of any role. The metadata servers must be running.
   public void add(LocalNode node) throws IOException {
     cluster.locked(
         () -> {
@@ -187,7 +187,7 @@ public final class ClusterStart {
         });
   }
 
-  /// Lets metadata servers join that have no configuration yet, one after the other.
+  /// Joins the metadata servers that have no configuration yet, one at a time.
   private String joinMetadata(Members members) throws IOException {
     List<ServerProcess> joining =
         cluster.processes(ServerRole.METADATA).stream()
@@ -196,17 +196,17 @@ public final class ClusterStart {
     for (ServerProcess server : joining) {
       members.join(server.node());
       server.start(launcher);
-      new Deadline(VOTES, server.node().name() + " voting in every group")
+      new Deadline(VOTES, server.node().name() + " to become a voter in all metadata groups")
           .await(() -> members.votes(server.node().name()), server::checkAlive);
     }
-    return joining.isEmpty() ? "nothing to do" : names(joining) + " votes in every group";
+    return joining.isEmpty() ? "nothing to do" : names(joining) + " joined all metadata groups";
   }
 
   private boolean configured(ServerProcess server) {
     return Files.exists(layout.config(server.node()));
   }
 
-  /// A step that may fail.
+  /// A startup step that returns its completion message.
   private interface Step {
     String run() throws IOException;
   }
@@ -232,7 +232,7 @@ public final class ClusterStart {
           });
     } finally {
       if (!cluster.exists()) {
-        // Half a cluster would only stand in the way of the next attempt.
+        // A partially created cluster would block the next attempt.
         layout.delete();
       }
     }
@@ -247,12 +247,12 @@ public final class ClusterStart {
       server.start(launcher);
     }
     try (Skerry admin = cluster.admin(PROBE)) {
-      new Deadline(LEADER, "the election of a leader")
+      new Deadline(LEADER, "leader election")
           .await(
               new Members(layout, admin)::leadersElected,
               () -> kept(servers).forEach(ServerProcess::checkAlive));
     }
-    return names(servers) + " run, leaders elected";
+    return names(servers) + " running; leaders elected";
   }
 
   private String startOthers(Members members) throws IOException {
@@ -267,23 +267,23 @@ public final class ClusterStart {
           server.start(launcher);
         });
     List<ServerProcess> storage = cluster.processes(ServerRole.STORAGE);
-    // While they come up; and the number of copies says which placement groups there shall be.
+    // Create the namespace before waiting: its replica count determines the placement groups.
     if (layout.readOrFail().demo()) {
       members.people(storage.size());
     }
-    new Deadline(NODES, "the placement of storage nodes")
+    new Deadline(NODES, "storage nodes to join placement groups")
         .await(
             () -> members.placed(kept(storage)),
             () -> kept(others).forEach(ServerProcess::checkAlive));
-    return names(kept(others)) + " run, placement groups ready";
+    return names(kept(others)) + " running; placement groups ready";
   }
 
-  /// One that was removed while it did not run learns so when it starts.
+  /// Call repeatedly: a server that was removed while stopped finds out only after it starts.
   private static List<ServerProcess> kept(List<ServerProcess> servers) {
     return servers.stream().filter(server -> !server.removed()).toList();
   }
 
   public static String names(List<ServerProcess> processes) {
-    return String.join(" ", processes.stream().map(process -> process.node().name()).toList());
+    return String.join(", ", processes.stream().map(process -> process.node().name()).toList());
   }
 }

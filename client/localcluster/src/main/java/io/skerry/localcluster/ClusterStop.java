@@ -6,25 +6,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 
-/// Ends servers: politely first, all at once, and with SIGKILL after a deadline.
+/// Stops servers concurrently with SIGTERM, escalating to SIGKILL after a timeout.
 public final class ClusterStop {
   private static final Duration POLITE = Duration.ofSeconds(20);
   private static final Duration FORCED = Duration.ofSeconds(30);
 
   private ClusterStop() {}
 
-  /// Answers the names of those that had to be killed.
+  /// Stops the servers and returns the names of those that had to be killed.
   public static List<String> stop(List<ServerProcess> processes) throws IOException {
     return stop(processes, POLITE);
   }
 
-  /// @param timeout until the stubborn are killed
+  /// Stops the servers, killing any still running after `timeout`, and returns the names of those
+  /// killed.
   public static List<String> stop(List<ServerProcess> processes, Duration timeout)
       throws IOException {
     List<ServerProcess> living = processes.stream().filter(ServerProcess::alive).toList();
     for (ServerProcess process : living) {
       process.signal("TERM");
-      // A paused process hears nothing.
+      // A paused process cannot handle SIGTERM.
       process.signal("CONT");
     }
     List<ServerProcess> stubborn = wait(living, timeout);

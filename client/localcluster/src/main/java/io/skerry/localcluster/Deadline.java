@@ -4,9 +4,9 @@ import io.skerry.client.config.ConfigurationException;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
-/// Waits for a condition of other processes, looking again and again, never longer than allowed.
+/// Polls a condition until it holds or a deadline passes.
 public final class Deadline {
-  /// Looks whether it is so.
+  /// The condition to poll. Exceptions other than cluster and configuration errors count as false.
   public interface Condition {
     boolean holds() throws Exception;
   }
@@ -21,9 +21,10 @@ public final class Deadline {
     this.what = what;
   }
 
-  /// Returns when it is so.
+  /// Waits until the condition holds.
   ///
-  /// @param alive fails when waiting has become pointless
+  /// @param abortCheck runs before each poll and throws if the condition can no longer be met
+  /// @throws LocalClusterException on timeout or interrupt
   public void await(Condition condition, Runnable alive) {
     String last = "";
     while (true) {
@@ -35,10 +36,10 @@ public final class Deadline {
       } catch (LocalClusterException | ConfigurationException e) {
         throw e;
       } catch (Exception e) {
-        last = "; last: " + e.getMessage();
+        last = "; last error: " + e.getMessage();
       }
       if (System.nanoTime() - end > 0 || Thread.currentThread().isInterrupted()) {
-        throw LocalClusterException.of(what + " did not happen in time" + last);
+        throw LocalClusterException.of("timed out waiting for " + what + last);
       }
       LockSupport.parkNanos(PAUSE_NANOS);
     }

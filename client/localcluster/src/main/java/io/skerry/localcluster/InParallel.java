@@ -8,20 +8,19 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 
-/// The same step for several servers at once.
+/// Runs a step on several items concurrently.
 final class InParallel {
   private static final int THREADS = 8;
 
   private InParallel() {}
 
-  /// Something that may fail.
   interface Step<T> {
     void run(T item) throws IOException;
   }
 
-  /// Returns when it is done for all.
+  /// Runs the step on every item and waits for all of them.
   ///
-  /// @throws IOException the first failure in the order of the items
+  /// @throws IOException the first failure, in item order
   static <T> void each(List<T> items, Step<T> step) throws IOException {
     try (ExecutorService executor = Executors.newFixedThreadPool(THREADS)) {
       List<Future<Void>> results = new ArrayList<>();

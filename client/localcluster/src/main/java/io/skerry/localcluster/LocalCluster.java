@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// A cluster of separate processes on this machine.
+/// A handle on a cluster whose servers run on this machine.
 public final class LocalCluster {
   private static final Duration ADMIN_CALL = Duration.ofSeconds(30);
   private static final Duration LOCK_WAIT = Duration.ofMinutes(2);
@@ -37,14 +37,14 @@ public final class LocalCluster {
     return Files.exists(layout.file());
   }
 
-  /// All servers, in the order of the description.
+  /// Returns all servers in the order of the cluster file.
   public List<ServerProcess> processes() {
     return layout.readOrFail().nodes().stream()
         .map(node -> new ServerProcess(layout, node))
         .toList();
   }
 
-  /// The servers of one role.
+  /// Returns the servers that have a role.
   public List<ServerProcess> processes(ServerRole role) {
     return processes().stream().filter(process -> process.node().role() == role).toList();
   }
@@ -58,7 +58,7 @@ public final class LocalCluster {
         callTimeout);
   }
 
-  /// Addresses of the metadata servers that were not removed.
+  /// Returns the addresses of the metadata servers that have not been removed.
   public List<String> metadataServers() {
     return processes(ServerRole.METADATA).stream()
         .map(ServerProcess::node)
@@ -67,7 +67,7 @@ public final class LocalCluster {
         .toList();
   }
 
-  /// The same to some metadata servers only, to learn what one of them says.
+  /// Connects as the administrator through the given metadata servers.
   Skerry admin(List<String> servers, Duration callTimeout) {
     Description description = layout.readOrFail();
     MutualTls tls = Identity.in(layout.identityDir("admin")).load();
@@ -75,7 +75,7 @@ public final class LocalCluster {
         ClientConfig.of(description.cluster(), servers, tls).withCallTimeout(callTimeout));
   }
 
-  /// The servers that a word of the command line means: a name, `leader`, `leader:GROUP` or `all`.
+  /// Resolves a selector: a node name, `leader` (of the root group), `leader:GROUP` or `all`.
   public List<ServerProcess> selected(String word) throws IOException {
     List<ServerProcess> all = processes();
     if (word.equals("all")) {
@@ -89,7 +89,7 @@ public final class LocalCluster {
     }
     List<String> names = all.stream().map(process -> process.node().name()).toList();
     throw LocalClusterException.of(
-        "no node \"" + name + "\"; there are " + String.join(", ", names) + ", leader and all");
+        "unknown node \"" + name + "\"; expected " + String.join(", ", names) + ", leader or all");
   }
 
   private String leader(String word) throws IOException {
@@ -97,7 +97,7 @@ public final class LocalCluster {
     try {
       group = word.equals("leader") ? 0 : Integer.parseInt(word.substring("leader:".length()));
     } catch (NumberFormatException e) {
-      throw LocalClusterException.usage(word + ": after \"leader:\" comes the number of a group");
+      throw LocalClusterException.usage(word + ": expected a metadata group number after \"leader:\"");
     }
     try (Skerry admin = admin(ADMIN_CALL)) {
       return admin.cluster().describe().groups().stream()
@@ -105,7 +105,7 @@ public final class LocalCluster {
           .findFirst()
           .orElseThrow(() -> LocalClusterException.of("there is no metadata group " + group))
           .leader()
-          .orElseThrow(() -> LocalClusterException.of("group " + group + " has no leader now"));
+          .orElseThrow(() -> LocalClusterException.of("metadata group " + group + " has no leader"));
     }
   }
 
@@ -121,7 +121,7 @@ public final class LocalCluster {
     }
   }
 
-  /// The cluster's own view, if it can be had quickly.
+  /// Queries the cluster's description. Returns empty on failure or timeout.
   public Optional<ClusterDescription> describe(Duration atMost) {
     try (Skerry admin = admin(atMost)) {
       return Optional.of(admin.cluster().describe());
@@ -130,8 +130,8 @@ public final class LocalCluster {
     }
   }
 
-  /// Does something while holding the folder's lock, so that two commands never start or stop
-  /// servers at once.
+  /// Runs a step under the directory lock, so that two commands never start or stop servers
+  /// concurrently.
   public void locked(Step step) throws IOException {
     Files.createDirectories(layout.dir());
     locked(layout.dir().resolve("lock"), step);
@@ -140,14 +140,14 @@ public final class LocalCluster {
   static void locked(Path lock, Step step) throws IOException {
     try (FileChannel channel =
         FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-      // The lock ends with the channel.
-      new Deadline(LOCK_WAIT, "the end of another skerry dev command")
+      // Closing the channel releases the lock.
+      new Deadline(LOCK_WAIT, "another skerry dev command to finish")
           .await(() -> channel.tryLock() != null, () -> {});
       step.run();
     }
   }
 
-  /// Something that may fail.
+  /// An action to run under a lock.
   public interface Step {
     void run() throws IOException;
   }

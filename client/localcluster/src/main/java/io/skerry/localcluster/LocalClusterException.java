@@ -18,7 +18,7 @@ public final class LocalClusterException extends RuntimeException {
     return new LocalClusterException(message, true);
   }
 
-  /// Whether the cause is an invalid argument, not the state of the cluster.
+  /// Returns whether the cause is an invalid argument, not the state of the cluster.
   public boolean isUsage() {
     return usage;
   }

@@ -20,9 +20,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// The folder of a local cluster and the file that describes it.
+/// The directory layout of a local cluster, and access to its `cluster.yaml`.
 public record LocalLayout(Path dir) {
-  /// Only what `dev` made is ever deleted, in case --dir names a folder with other things in it.
+  /// The only entries that are ever deleted, since `--dir` may contain unrelated files.
   static final List<String> OURS =
       List.of(
           "nodes",
@@ -36,7 +36,7 @@ public record LocalLayout(Path dir) {
           LocalClusterFile.FILE,
           LocalClusterFile.FILE + ".new");
 
-  /// There from before the first of those until the description is written.
+  /// Marker file: creation has started, but the cluster file has not been written yet.
   static final String BEGUN = "begun";
 
   /// Marker file: the first start of a standalone server has not completed.
@@ -54,7 +54,7 @@ public record LocalLayout(Path dir) {
     String initialize(Path spec) throws IOException;
   }
 
-  /// What the file says.
+  /// The parsed cluster file.
   ///
   /// @param demo whether the cluster has the sample users alice and bob and the namespace /demo
   public record Description(String cluster, List<LocalNode> nodes, boolean demo) {
@@ -62,7 +62,7 @@ public record LocalLayout(Path dir) {
       nodes = List.copyOf(nodes);
     }
 
-    /// Whether any node runs inside a standalone server.
+    /// Returns whether any node runs inside a standalone server.
     public boolean standalone() {
       return nodes.stream().anyMatch(LocalNode::embedded);
     }
@@ -96,7 +96,7 @@ public record LocalLayout(Path dir) {
     return node(node.name()).resolve("conf").resolve(node.role().word() + ".yaml");
   }
 
-  /// Whether a node has recorded that it was removed from the cluster.
+  /// Returns whether a node has recorded that it was removed from the cluster.
   public boolean removed(String name) {
     return Files.exists(node(name).resolve("data/removed"))
         || Files.exists(node(name).resolve("removed"));
@@ -149,28 +149,28 @@ public record LocalLayout(Path dir) {
         .orElseThrow(
             () ->
                 LocalClusterException.of(
-                    "no cluster in " + dir + "; make one with: skerry dev start"));
+                    "no cluster in " + dir + "; create one with: skerry dev start"));
   }
 
-  /// Takes the folder for a new cluster.
+  /// Clears the directory for a new cluster and marks creation as started.
   void begin() throws IOException {
     delete();
     Files.createFile(dir.resolve(BEGUN));
   }
 
-  /// Deletes the cluster, whose servers must not run any more.
+  /// Deletes the cluster. Its servers must be stopped.
   ///
-  /// @throws LocalClusterException if things with its names were made by somebody else, as `skerry
-  ///   init` does
+  /// @throws LocalClusterException if another tool, such as `skerry init`, created entries with the
+  ///   same names
   public void delete() throws IOException {
     Path begun = dir.resolve(BEGUN);
     if (!Files.exists(begun) && !Files.exists(file())) {
-      // A client that outlives its cluster may leave hints; they stand in nobody's way.
+      // A client that outlives its cluster may leave leader hints behind, which are harmless.
       for (String name : OURS) {
         Path path = dir.resolve(name);
         if (!name.equals("hints") && Files.exists(path)) {
           throw LocalClusterException.of(
-              path + " was not made by skerry dev, and stays; name another --dir");
+              path + " was not created by skerry dev and was left unchanged; choose another --dir");
         }
       }
       return;
@@ -204,7 +204,7 @@ public record LocalLayout(Path dir) {
 
   /// Writes the input of the metadata server's `init` and returns its path.
   ///
-  /// @param adminDir name of the identity folder that receives the administrator's certificate
+  /// @param adminDir name of the identity directory that receives the administrator's certificate
   public Path writeInitSpec(List<LocalNode> nodes, String adminDir) throws IOException {
     NodeFiles.createPrivateDir(dir.resolve("keys"));
     NodeFiles.createPrivateDir(dir.resolve("identities"));
@@ -229,7 +229,7 @@ public record LocalLayout(Path dir) {
     return Files.writeString(dir.resolve("init.yaml"), Yaml.text(spec));
   }
 
-  /// Writes the file whole or not at all.
+  /// Atomically writes the cluster file.
   void write(Description description) throws IOException {
     Map<String, Object> identities = new LinkedHashMap<>();
     for (String name : List.of("admin", "alice", "bob")) {
@@ -256,7 +256,7 @@ public record LocalLayout(Path dir) {
     values.put("identity", description.demo() ? Members.OWNER : "admin");
     values.put("identities", identities);
     values.put("nodes", description.nodes().stream().map(LocalNode::yaml).toList());
-    String head = "# A local cluster, written by `skerry dev`; its ports stay the same.\n";
+    String head = "# Local cluster configuration, generated by `skerry dev`. Ports persist across restarts.\n";
     replace(file(), head + Yaml.text(values));
     Files.deleteIfExists(dir.resolve(BEGUN));
   }

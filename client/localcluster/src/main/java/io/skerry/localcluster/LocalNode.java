@@ -6,11 +6,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.IntSupplier;
 
-/// One server of a local cluster: who it is and which ports it keeps.
+/// The identity and ports of one server in a local cluster.
 ///
-/// @param port of gRPC; 0 for a worker, which serves nothing
-/// @param joinPort of a metadata server; else 0
-/// @param listenPort where it listens when the relay has its port; 0 without a relay
+/// @param port the advertised gRPC port; 0 for a worker, which accepts no requests
+/// @param joinPort the join port of a metadata server, or 0
+/// @param listenPort the port to bind when the relay occupies `port`; 0 without a relay
 /// @param host the name or IP address that clients and other servers connect to
 /// @param embedded whether it runs inside the standalone server instead of its own process
 public record LocalNode(
@@ -34,12 +34,12 @@ public record LocalNode(
     return new LocalNode(name, role, site, rack, port, joinPort, ports.getAsInt(), 0, HOST, false);
   }
 
-  /// The gRPC address; for a worker that of its status page.
+  /// Returns the gRPC address, or the status address for a worker.
   public String address() {
     return port == 0 ? statusAddress() : new HostPort(host, port).toString();
   }
 
-  /// Where it binds.
+  /// Returns the address that the gRPC server binds.
   String listenAddress() {
     return bindHost() + ':' + (listenPort == 0 ? port : listenPort);
   }
@@ -48,7 +48,7 @@ public record LocalNode(
     return loopback() ? host : "0.0.0.0";
   }
 
-  /// Whether only this machine can connect to it.
+  /// Returns whether the node accepts only local connections.
   public boolean loopback() {
     return host.startsWith("127.");
   }

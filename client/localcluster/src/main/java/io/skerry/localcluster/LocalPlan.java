@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// Which servers a new local cluster shall have; gives them names, sites, racks and free ports.
+/// The server counts of a new local cluster. Assigns names, sites, racks and free ports.
 public record LocalPlan(int metadata, int storage, int worker, int sites) {
   private static final int MAX_NODES = 26;
   static final PortRange PORTS = new PortRange(10_000, 10_000);

@@ -14,13 +14,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// Lets servers and users of a local cluster join it, with real tokens.
+/// Joins servers and users to a local cluster through join tokens, and creates its first namespace.
 public final class Members {
   private static final String NAMESPACE = "demo";
   static final String OWNER = "alice";
   private static final int ATTEMPTS = 5;
 
-  /// What a namespace has by default.
+  /// The default replica count of a namespace.
   public static final int REPLICAS = 3;
 
   private static final Duration TOKEN = Duration.ofMinutes(10);
@@ -52,13 +52,13 @@ public final class Members {
         false);
   }
 
-  /// Whether a metadata server votes in every group.
+  /// Returns whether a metadata server is a voter in every metadata group.
   boolean votes(String name) throws SkerryException {
     return admin.cluster().describe().groups().stream()
         .allMatch(group -> group.members().contains(name));
   }
 
-  /// Whether all these storage nodes are up and take part in placement groups, unless drained.
+  /// Returns whether each storage node is up and either draining or a member of a placement group.
   boolean placed(List<ServerProcess> servers) throws SkerryException {
     ClusterDescription description = admin.cluster().describe();
     Set<Integer> members = new HashSet<>();
@@ -74,8 +74,7 @@ public final class Members {
     return servers.stream().allMatch(server -> placed.contains(server.node().name()));
   }
 
-  /// Makes alice, bob and /demo as far as they are missing. A cluster of fewer than three storage
-  /// nodes keeps as many copies as it can.
+  /// Creates the users alice and bob and the namespace /demo, unless they exist.
   public void people(int storageNodes) throws IOException {
     for (String name : List.of(OWNER, "bob")) {
       user(name);
@@ -91,7 +90,7 @@ public final class Members {
     }
   }
 
-  /// Whether every metadata group has a leader.
+  /// Returns whether every metadata group has a leader.
   boolean leadersElected() throws SkerryException {
     return admin.cluster().describe().groups().stream().allMatch(it -> it.leader().isPresent());
   }
@@ -114,13 +113,13 @@ public final class Members {
     }
   }
 
-  /// Where tokens come from.
+  /// Creates join tokens.
   private interface Tokens {
     String next() throws SkerryException;
   }
 
-  /// A token is used up even when its answer comes too late, as on a machine that is busy starting
-  /// servers; then another one helps.
+  /// Joins, retrying with a new token if one is rejected. On a busy machine, a request can time out
+  /// after it has consumed its token.
   private static JoinedIdentity joined(String host, Tokens tokens) throws IOException {
     for (int attempt = 1; ; attempt++) {
       try {

@@ -15,18 +15,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What a joined server or user keeps on disk.
+/// Writes the credentials and configuration of a server or user that has joined a cluster.
 public final class NodeFiles {
   private static final String PRIVATE = "rw-------";
   private static final String PRIVATE_DIR = "rwx------";
 
   private NodeFiles() {}
 
-  /// Addresses of one server.
+  /// The addresses of one server, each as `host:port`.
   ///
-  /// @param listen host:port to bind; unused by workers
-  /// @param advertise host:port that others are told
-  /// @param join of a metadata server: host:port of its join port; else empty
+  /// @param listen the address to bind; unused by workers
+  /// @param advertise the address that clients and peers connect to
+  /// @param join the join address of a metadata server; otherwise unused
   public record Addresses(String listen, String advertise, String status, String join) {
 
     String joinListen() {
@@ -34,7 +34,7 @@ public final class NodeFiles {
     }
   }
 
-  /// Writes certificate, key and authority under their usual names.
+  /// Writes the certificate, private key and CA certificate under their standard names.
   public static void writeIdentity(Path dir, JoinedIdentity identity) throws IOException {
     createPrivateDir(dir);
     Files.writeString(dir.resolve("certificate.pem"), identity.certificateChain());
@@ -42,13 +42,13 @@ public final class NodeFiles {
     writePrivate(dir.resolve("key.pem"), identity.privateKey());
   }
 
-  /// A folder that only its owner may enter.
+  /// Creates a directory with mode 0700.
   public static void createPrivateDir(Path dir) throws IOException {
     Files.createDirectories(dir);
     Files.setPosixFilePermissions(dir, PosixFilePermissions.fromString(PRIVATE_DIR));
   }
 
-  /// Writes a file that only its owner may read, synced: it is a key that cannot be had again.
+  /// Writes and syncs a file with mode 0600, for keys that cannot be regenerated.
   public static void writePrivate(Path file, String text) throws IOException {
     Files.deleteIfExists(file);
     Files.createFile(
@@ -56,11 +56,10 @@ public final class NodeFiles {
     Files.writeString(file, text, StandardOpenOption.SYNC);
   }
 
-  /// Writes `conf/<role>.yaml` and `conf/tls` of a server into its folder. The folder `conf`
-  /// appears whole or not at all.
+  /// Atomically creates a server's `conf` directory, containing `<role>.yaml` and `tls`.
   ///
-  /// @param masterKey where a metadata server finds the master key; unused by others
-  /// @param learner whether a metadata server joins without a vote
+  /// @param masterKey path of the master key file; used only by metadata servers
+  /// @param learner whether a metadata server joins as a learner
   public static void writeServer(
       Path dir, JoinedIdentity identity, Addresses addresses, Path masterKey, boolean learner)
       throws IOException {

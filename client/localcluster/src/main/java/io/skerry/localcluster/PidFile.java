@@ -5,15 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// Remembers a process by its id and start time, so that a later process with the same id is never
-/// taken for it.
+/// Identifies a process by pid and start time, which guards against pid reuse. Requires Linux.
 public record PidFile(Path path) {
   private static final Path PROC = Path.of("/proc");
   private static final int STATE = 0;
   private static final int THREADS = 17;
   private static final int START_TIME = 19;
 
-  /// The one in this node folder.
+  /// Returns the pid file in a node's directory.
   public static PidFile in(Path node) {
     return new PidFile(node.resolve("pid"));
   }
@@ -23,7 +22,7 @@ public record PidFile(Path path) {
     return new PidFile(directory.resolve("standalone.pid"));
   }
 
-  /// Remembers a process that lives now.
+  /// Records a running process.
   public void write(long pid) throws IOException {
     String started = field(pid, START_TIME).orElse("0");
     Files.writeString(path, pid + " " + started + "\n");
@@ -33,7 +32,7 @@ public record PidFile(Path path) {
     Files.deleteIfExists(path);
   }
 
-  /// The process, if it is the one that was remembered and still lives.
+  /// Returns the pid if the recorded process is still running.
   public Optional<Long> pid() {
     String[] words;
     try {
@@ -54,7 +53,7 @@ public record PidFile(Path path) {
     return pid().isPresent();
   }
 
-  /// Whether the process is stopped by a signal.
+  /// Returns whether the process is stopped by a signal.
   public boolean paused() {
     return pid().map(PidFile::state).filter(s -> s.equals("T") || s.equals("t")).isPresent();
   }
@@ -68,7 +67,7 @@ public record PidFile(Path path) {
     return field(pid, STATE).orElse("Z");
   }
 
-  /// A field of /proc/PID/stat, counted from the one after the command's name.
+  /// Returns a field of `/proc/PID/stat`. Index 0 is the field after the command name.
   private static Optional<String> field(long pid, int index) {
     try {
       String stat = Files.readString(PROC.resolve(Long.toString(pid)).resolve("stat"));

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What the relay and the commands tell each other, as files in `.skerry/relay`: which nodes are to
-/// be cut off, and which are.
+/// The files in `.skerry/relay` through which commands request partitions and the relay
+/// acknowledges them.
 record RelayFolder(Path cluster) {
   static final String NAME = "relay";
 
@@ -27,7 +27,7 @@ record RelayFolder(Path cluster) {
     return dir().resolve("cut.done");
   }
 
-  /// Held by who changes what is cut off.
+  /// Returns the lock file that serializes partition changes.
   Path lock() {
     return dir().resolve("lock");
   }
@@ -44,7 +44,7 @@ record RelayFolder(Path cluster) {
     Files.createDirectories(dir());
   }
 
-  /// Nodes that are to be cut off.
+  /// Returns the nodes whose isolation has been requested.
   Set<String> cut() throws IOException {
     return names(wanted());
   }
@@ -53,7 +53,7 @@ record RelayFolder(Path cluster) {
     write(wanted(), nodes);
   }
 
-  /// Nodes that are cut off.
+  /// Returns the nodes that the relay has isolated.
   Set<String> cutDone() throws IOException {
     return names(done());
   }
@@ -62,13 +62,13 @@ record RelayFolder(Path cluster) {
     write(done(), nodes);
   }
 
-  /// Forgets what was cut; the next relay starts with a whole network.
+  /// Clears all partitions, so that the next relay starts without any.
   void heal() throws IOException {
     Files.deleteIfExists(wanted());
     Files.deleteIfExists(done());
   }
 
-  /// Processes of all nodes that live now.
+  /// Returns the pids of all running nodes by name.
   Map<String, Long> processes() throws IOException {
     Map<String, Long> processes = new LinkedHashMap<>();
     try (var nodes = Files.newDirectoryStream(cluster.resolve("nodes"))) {

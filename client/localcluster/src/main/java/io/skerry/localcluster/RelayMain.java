@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
 
-/// The process in front of all servers of one local cluster. It looks again and again which servers
-/// there are and which are to be cut off, and ends when the cluster has been wiped.
+/// The relay: a process that proxies all servers of a local cluster to simulate partitions. It
+/// polls for new servers and partition requests, and exits when the cluster is wiped.
 public final class RelayMain {
   private static final long PAUSE_NANOS = 50_000_000;
 
@@ -25,14 +25,14 @@ public final class RelayMain {
     this.dir = dir;
   }
 
-  /// The folder of the cluster is the only argument.
+  /// Runs the relay. The only argument is the cluster directory.
   public static void main(String[] arguments) throws IOException {
     if (arguments.length != 1) {
-      System.err.println("relay: give the folder of the local cluster");
+      System.err.println("relay: expected the cluster directory as the only argument");
       System.exit(2);
     }
     if (!Files.isReadable(Path.of("/proc/net/tcp"))) {
-      System.err.println("relay: /proc/net/tcp cannot be read; partitions need Linux");
+      System.err.println("relay: cannot read /proc/net/tcp; partitions require Linux");
       System.exit(1);
     }
     Path cluster = Path.of(arguments[0]);
@@ -55,7 +55,7 @@ public final class RelayMain {
       cuts.set(wanted);
       applied = new TreeSet<>(wanted);
       dir.cutDone(applied);
-      System.out.println("cut off: " + applied);
+      System.out.println("isolated nodes: " + applied);
     }
   }
 
@@ -63,9 +63,9 @@ public final class RelayMain {
     try {
       relays.put(
           node.name(), cuts.proxy(node.name(), node.port(), node.listenPort(), dir::processes));
-      System.out.println(node.name() + ": port " + node.port() + " to port " + node.listenPort());
+      System.out.println(node.name() + ": forwarding port " + node.port() + " to port " + node.listenPort());
     } catch (IOException e) {
-      // The server still has the port; it is about to be restarted behind the relay.
+      // The server still holds the port. Retry after it has restarted behind the relay.
     }
   }
 }

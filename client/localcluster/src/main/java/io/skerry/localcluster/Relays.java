@@ -15,8 +15,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/// The relay of a local cluster: puts the servers behind it and tells it whom to cut off. A cluster
-/// has none until its first partition, because every byte that passes it costs time.
+/// Controls the relay process, which simulates partitions. Because proxying is slow, servers move
+/// behind the relay only when the first partition is requested.
 public final class Relays {
   private static final Duration LISTENS = Duration.ofSeconds(60);
   private static final Duration LEADER = Duration.ofSeconds(90);
@@ -37,19 +37,21 @@ public final class Relays {
     this.dir = new RelayFolder(layout.dir());
   }
 
-  /// The node with a port of its own behind the relay; a worker, which serves nothing, needs none.
+  /// Returns the node with a separate listen port behind the relay. Workers accept no connections
+  /// and are unchanged.
   static LocalNode behind(LocalNode node) {
     return node.port() == 0 || node.listenPort() != 0
         ? node
         : node.behindRelay(LocalPlan.PORTS.allocate());
   }
 
-  /// Whether servers of this cluster are to stand behind a relay.
+  /// Returns whether the cluster is configured to use a relay.
   public boolean used() {
     return layout.readOrFail().nodes().stream().anyMatch(node -> node.listenPort() != 0);
   }
 
-  /// Starts the relay unless it runs; servers that do not run will listen behind it.
+  /// Starts the relay if necessary and reconfigures stopped servers to listen behind it. Returns a
+  /// progress message.
   public String start(Launcher launcher) throws IOException {
     for (ServerProcess process : cluster.processes()) {
       if (!process.alive()) {
@@ -61,17 +63,17 @@ public final class Relays {
       ProcessBuilder program = ServerProcess.detached(new ProcessBuilder(command(launcher)));
       dir.pid().write(ServerProcess.spawn(program, layout.dir(), dir.log()).pid());
     }
-    return "in front of all servers";
+    return "proxying all servers";
   }
 
   public void stop() throws IOException {
     dir.pid().pid().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
-    new Deadline(OBEYS, "the end of the relay").await(() -> !dir.pid().alive(), () -> {});
+    new Deadline(OBEYS, "the relay to exit").await(() -> !dir.pid().alive(), () -> {});
     dir.pid().delete();
     dir.heal();
   }
 
-  /// Puts every server behind the relay, one after the other, so that the cluster goes on serving.
+  /// Moves all servers behind the relay with a rolling restart.
   public void place(Launcher launcher) throws IOException {
     cluster.locked(
         () -> {
@@ -92,7 +94,7 @@ public final class Relays {
         });
   }
 
-  /// Nodes that are cut off now.
+  /// Returns the currently isolated nodes.
   public Set<String> cutOff() {
     try {
       return dir.cutDone();
@@ -101,8 +103,8 @@ public final class Relays {
     }
   }
 
-  /// Changes which nodes are cut off, and returns when it is so. Commands take turns, but not with
-  /// those that start servers: these may wait for a partition to end.
+  /// Updates the set of isolated nodes and waits until the relay applies it. Does not take the
+  /// cluster lock, whose holder may be waiting for a partition to heal.
   public void change(Consumer<Set<String>> change) throws IOException {
     dir.create();
     LocalCluster.locked(
@@ -111,22 +113,22 @@ public final class Relays {
           Set<String> wanted = new TreeSet<>(cutOff());
           change.accept(wanted);
           dir.cut(wanted);
-          new Deadline(OBEYS, "the partition")
+          new Deadline(OBEYS, "the relay to apply the partition")
               .await(() -> dir.cutDone().equals(wanted), this::checkAlive);
         });
   }
 
   private void restart(ServerProcess process, Launcher launcher) throws IOException {
     LocalNode node = process.node();
-    launcher.progress("restarting " + node.name() + " behind a relay, once");
+    launcher.progress("restarting " + node.name() + " behind a relay (first partition only)");
     ClusterStop.stop(List.of(process));
     moveBehind(node);
     process.start(launcher);
-    new Deadline(LISTENS, node.name() + " listening behind the relay")
+    new Deadline(LISTENS, node.name() + " to listen behind the relay")
         .await(() -> connects(node.listenPort()) && connects(node.port()), process::checkAlive);
     if (node.role() == ServerRole.METADATA) {
       try (Skerry admin = cluster.admin(CALL)) {
-        new Deadline(LEADER, "the election of a leader")
+        new Deadline(LEADER, "leader election")
             .await(new Members(layout, admin)::leadersElected, process::checkAlive);
       }
     }
@@ -160,7 +162,7 @@ public final class Relays {
   private void checkAlive() {
     if (!dir.pid().alive()) {
       throw LocalClusterException.of(
-          "the relay does not run (log: " + dir.log() + "); try: skerry dev start");
+          "the relay is not running (log: " + dir.log() + "); try: skerry dev start");
     }
   }
 

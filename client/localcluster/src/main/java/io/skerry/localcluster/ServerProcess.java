@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// One server of a local cluster as a process: detached from the command that starts it, found
-/// again by its pid file.
+/// The process of a local server. It outlives the command that starts it and is tracked by a pid
+/// file.
 public record ServerProcess(LocalLayout layout, LocalNode node) {
 
   private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final int LAST_LINES_BYTES = 8192;
   private static final int COMMAND_SECONDS = 5;
 
-  /// Starts it unless it runs.
+  /// Starts the server unless it is running.
   public void start(Launcher launcher) throws IOException {
     if (node.embedded()) {
       new StandaloneProcess(layout).start(launcher);
@@ -66,14 +66,15 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
     return pidFile().alive();
   }
 
-  /// Whether it was taken out of the cluster and is not to be started any more. The cluster lists
-  /// such a storage node or worker no more than one that has yet to report; it tells only them.
+  /// Returns whether the server was removed from the cluster and must not be restarted. Checks its
+  /// log too, because the cluster's node list does not distinguish a removed node from one that has
+  /// not registered yet.
   boolean removed() {
     return layout.removed(node.name())
         || lastWords().contains("node " + node.name() + " was removed from the cluster");
   }
 
-  /// running, paused, stopped or removed.
+  /// Returns `running`, `paused`, `stopped` or `removed`.
   public String state() {
     if (!alive() || layout.removed(node.name())) {
       return removed() ? "removed" : "stopped";
@@ -81,7 +82,7 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
     return pidFile().paused() ? "paused" : "running";
   }
 
-  /// Sends a signal by name; answers whether there was a process to send it to.
+  /// Sends a signal, such as `TERM`, and returns whether it was delivered.
   public boolean signal(String name) throws IOException {
     Optional<Long> pid = pidFile().pid();
     if (pid.isEmpty()) {
@@ -103,7 +104,7 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
     }
   }
 
-  /// What it said last, for a process that died.
+  /// Returns the last log line, which usually explains why the process exited.
   String lastWords() {
     return lastLine(log());
   }
@@ -116,17 +117,17 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
       file.readFully(bytes);
       List<String> lines =
           new String(bytes, StandardCharsets.UTF_8).lines().filter(l -> !l.isBlank()).toList();
-      return lines.isEmpty() ? "it said nothing" : lines.getLast().strip();
+      return lines.isEmpty() ? "the log is empty" : lines.getLast().strip();
     } catch (IOException e) {
-      return "its log cannot be read";
+      return "the log cannot be read";
     }
   }
 
-  /// Fails with its last words when it does not live.
+  /// Throws an exception with the last log line if the process is not running.
   public void checkAlive() {
     if (!alive()) {
       throw LocalClusterException.of(
-          node.name() + " died: " + lastWords() + " (log: " + log() + ")");
+          node.name() + " exited: " + lastWords() + " (log: " + log() + ")");
     }
   }
 }

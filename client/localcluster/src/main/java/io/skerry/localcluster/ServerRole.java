@@ -2,7 +2,7 @@ package io.skerry.localcluster;
 
 import java.util.Locale;
 
-/// The three kinds of servers and where the distribution keeps them.
+/// The server roles and their main classes.
 public enum ServerRole {
   METADATA("io.skerry.metadata.server.Main"),
   STORAGE("io.skerry.storage.server.Main"),
@@ -14,7 +14,7 @@ public enum ServerRole {
     this.mainClass = mainClass;
   }
 
-  /// As in `lib/<role>`, `conf/<role>.yaml` and `skerry server <role>`.
+  /// Returns the name used in `lib/<role>`, `conf/<role>.yaml` and `skerry server <role>`.
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
@@ -23,7 +23,7 @@ public enum ServerRole {
     return mainClass;
   }
 
-  /// First letter of local nodes' names.
+  /// Returns the prefix of generated node names, such as `s` in `s1`.
   public String letter() {
     return word().substring(0, 1);
   }
@@ -34,6 +34,6 @@ public enum ServerRole {
         return role;
       }
     }
-    throw LocalClusterException.usage("unknown role \"" + word + "\": metadata, storage or worker");
+    throw LocalClusterException.usage("unknown role \"" + word + "\"; expected metadata, storage or worker");
   }
 }

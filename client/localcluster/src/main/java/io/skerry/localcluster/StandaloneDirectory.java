@@ -109,7 +109,7 @@ public final class StandaloneDirectory implements AutoCloseable {
     if (Files.exists(layout.file())) {
       if (!layout.readOrFail().standalone()) {
         throw LocalClusterException.of(
-            dir + " holds a multi-process cluster; start it with: skerry dev start");
+            dir + " contains a multi-process cluster; start it with: skerry dev start");
       }
     } else if (Files.exists(dir)) {
       Set<String> allowed = new HashSet<>(StandaloneProcess.FILES);
@@ -170,7 +170,7 @@ public final class StandaloneDirectory implements AutoCloseable {
           "cannot listen on port " + port + ": " + e.getMessage() + "; choose another --port");
     } catch (IOException e) {
       throw LocalClusterException.of(
-          "--host " + host + " does not lead to this machine: " + e.getMessage());
+          "--host " + host + " does not reach this machine: " + e.getMessage());
     }
   }
 

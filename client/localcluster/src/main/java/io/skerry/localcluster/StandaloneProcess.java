@@ -55,14 +55,14 @@ public record StandaloneProcess(LocalLayout layout) {
     await(ready(), pid()::alive);
   }
 
-  /// Waits for a server that is still creating the cluster, so that it can be stopped in order.
+  /// Waits for a running server to finish creating the cluster, so that it can be stopped cleanly.
   public void awaitInitialized() {
     new Deadline(START_TIMEOUT, "initialization")
         .await(() -> Files.exists(layout.file()) || !pid().alive(), () -> {});
   }
 
   private void await(PidFile file, BooleanSupplier alive) {
-    new Deadline(START_TIMEOUT, "the start of the standalone server")
+    new Deadline(START_TIMEOUT, "the standalone server to start")
         .await(
             file::alive,
             () -> {

@@ -55,7 +55,7 @@ public final class StandaloneServer implements AutoCloseable {
 
   /// Starts all nodes and returns when the cluster has admitted them.
   ///
-  /// @throws Failure if a node refuses to start; the caller must still close this server
+  /// @throws CommandException if a node refuses to start; the caller must still close this server
   public void start() throws IOException {
     startNode(metadataNode());
     directory.startNodes(this::startNode);

@@ -5,8 +5,8 @@ import io.skerry.daemon.runtime.Daemon;
 import io.skerry.proto.types.Role;
 import java.time.Clock;
 
-/// Runs a worker until it is told to stop: `Main --config FILE`. Exits with 0 after SIGTERM, 1 when
-/// it refuses to run (one line on standard error says why), 2 for wrong arguments.
+/// Entry point of the worker: `Main --config FILE`. Exits with 0 after SIGTERM, 1 if it cannot run
+/// (with the reason on standard error), and 2 on a usage error.
 public final class Main {
   private Main() {}
 

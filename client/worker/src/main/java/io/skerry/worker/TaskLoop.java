@@ -13,9 +13,8 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Asks one group of metadata servers after the other for something to do, and does it step by
-/// step. It rests as long as it has worked: when people keep the cluster busy steps take longer,
-/// and so do the pauses.
+/// Polls the metadata groups in turn and runs one task at a time. After each task it sleeps for as
+/// long as the task took, so it backs off automatically when the cluster is busy.
 final class TaskLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskLoop.class);
   private static final Duration MIN_PAUSE = Duration.ofMillis(20);
@@ -34,7 +33,7 @@ final class TaskLoop implements AutoCloseable {
   private final Thread thread = Thread.ofPlatform().name("tasks").unstarted(this::run);
   private Optional<String> lastFailure = Optional.empty();
 
-  /// @param groups that may have something to do; empty until the worker is a member
+  /// @param groups the metadata groups to poll; empty until the worker has registered
   TaskLoop(WorkerTasks tasks, Supplier<List<Integer>> groups) {
     this.tasks = tasks;
     this.groups = groups;
@@ -44,27 +43,23 @@ final class TaskLoop implements AutoCloseable {
     thread.start();
   }
 
-  /// Stretches of files written again as one chunk.
   long compacted() {
     return compacted.get();
   }
 
-  /// Chunks that were cut into fragments.
   long coded() {
     return coded.get();
   }
 
-  /// The same in vain, since somebody wrote there meanwhile.
+  /// Returns the number of tasks discarded because of a concurrent write.
   long overtaken() {
     return overtaken.get();
   }
 
-  /// Tasks that could not be done.
   long failed() {
     return failed.get();
   }
 
-  /// Bytes of files read and written again.
   long bytes() {
     return bytes.get();
   }
@@ -72,16 +67,16 @@ final class TaskLoop implements AutoCloseable {
   private void run() {
     try {
       while (!stopping.await(round().toMillis(), TimeUnit.MILLISECONDS)) {
-        // the next round
+        // The loop condition does the work.
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /// One step for each group.
+  /// Runs at most one task per group.
   ///
-  /// @return when to go on
+  /// @return the delay before the next round
   private Duration round() throws InterruptedException {
     Duration pause = MAX_PAUSE;
     for (int group : groups.get()) {
@@ -117,26 +112,26 @@ final class TaskLoop implements AutoCloseable {
       report(group, e);
       return PAUSE_AFTER_FAILURE;
     } catch (RuntimeException e) {
-      failed.incrementAndGet(); // a fault of the program in one task must not end all others
-      log.atError().addKeyValue("group", group).setCause(e).log("task-failed");
+      failed.incrementAndGet(); // a bug in one task must not stop the loop
+      log.atError().addKeyValue("group", group).setCause(e).log("task failed");
       return MAX_PAUSE;
     }
   }
 
-  /// Once as long as it fails for the same reason.
+  /// Logs a failure unless it repeats the previous one.
   private void report(int group, SkerryException e) {
     Optional<String> failure = Optional.of(String.valueOf(e.getMessage()));
     if (stopping.getCount() > 0 && !failure.equals(lastFailure)) {
       log.atWarn()
           .addKeyValue("group", group)
-          .addKeyValue("why", e.getMessage())
-          .log("task-failed");
+          .addKeyValue("error", e.getMessage())
+          .log("task failed");
     }
     lastFailure = failure;
   }
 
-  /// Ends after the step that is under way, or in the middle of it if that takes long: nothing has
-  /// changed then.
+  /// Waits for the current task and interrupts it after a timeout. An uncommitted task has no
+  /// effect.
   @Override
   public void close() {
     stopping.countDown();

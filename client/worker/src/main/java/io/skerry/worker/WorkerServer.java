@@ -24,7 +24,7 @@ import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One running worker: the one place where its parts are put together.
+/// A running worker. Creates its components and owns their lifecycle.
 public final class WorkerServer implements Daemon.Server {
   private static final Logger log = LoggerFactory.getLogger(WorkerServer.class);
 
@@ -34,7 +34,7 @@ public final class WorkerServer implements Daemon.Server {
   private final StatusPort status;
   private final ServerMetrics metrics;
 
-  /// @param skerry the worker as a client of its cluster
+  /// @param skerry the worker's client connection to the cluster
   private record Work(Skerry skerry, TaskLoop tasks) {}
 
   private WorkerServer(

@@ -1,6 +1,6 @@
-/// The worker: a server process with its own certificate role that carries out tasks of the
-/// metadata service as a client. It joins the membership, reports every second, asks for something
-/// to do and shows its health. Start reading at {@link io.skerry.worker.Main}, then `TaskLoop`.
+/// The worker: a server process, built on the client library, that runs compaction and erasure
+/// coding tasks for the metadata service. It has its own certificate role. Start with {@link
+/// io.skerry.worker.Main}, then `TaskLoop`.
 @NullMarked
 package io.skerry.worker;
 

@@ -6,8 +6,9 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Seals the parts of one backup: AES-256-GCM, the part's number as nonce, the backup's head as
-/// associated data. Parts cannot be altered, left out, reordered or taken from another backup.
+/// Encrypts the parts of one backup with AES-256-GCM, using the part number as the nonce and the
+/// backup header as associated data. Decryption detects parts that were modified, omitted,
+/// reordered or taken from another backup.
 final class BackupCipher {
   private static final String CIPHER = "AES/GCM/NoPadding";
   private static final int NONCE_BYTES = 12;
@@ -16,8 +17,8 @@ final class BackupCipher {
   private final SecretKeySpec key;
   private final byte[] head;
 
-  /// @param key of this backup alone
-  /// @param head its first part
+  /// @param key a key that is used for this backup only
+  /// @param header the encoded [BackupHeader]
   BackupCipher(byte[] key, byte[] head) {
     this.key = new SecretKeySpec(key, "AES");
     this.head = head.clone();
@@ -27,11 +28,11 @@ final class BackupCipher {
     try {
       return run(Cipher.ENCRYPT_MODE, number, part);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java cannot seal with " + CIPHER, e);
+      throw new IllegalStateException("this JVM cannot encrypt with " + CIPHER, e);
     }
   }
 
-  /// @throws GeneralSecurityException if it is not the part of this number, unchanged
+  /// @throws GeneralSecurityException if the part was modified or has a different part number
   byte[] open(long number, byte[] encrypted) throws GeneralSecurityException {
     return run(Cipher.DECRYPT_MODE, number, encrypted);
   }

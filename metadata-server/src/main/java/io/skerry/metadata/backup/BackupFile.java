@@ -13,12 +13,13 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Optional;
 
-/// Reads a backup from its file: parts behind their length, 4 bytes. Nothing is handed out that was
-/// not written so, and a file that was cut is found out at its end.
+/// Reads a backup file: a sequence of parts, each preceded by a 4-byte length. Every part is
+/// authenticated before it is returned. Truncation is detected only on reaching the end of the
+/// file.
 public final class BackupFile implements AutoCloseable {
   private static final int BUFFER_BYTES = 1 << 20;
 
-  /// Larger than any part that a server makes.
+  /// Exceeds the size of any part that a server writes.
   private static final int MAX_PART_BYTES = 64 << 20;
 
   private final Path file;
@@ -35,23 +36,23 @@ public final class BackupFile implements AutoCloseable {
       this.head = BackupHeader.decode(first);
     } catch (IOException e) {
       throw refused(
-          e.getMessage() == null ? "its beginning is cut short" : String.valueOf(e.getMessage()),
+          e.getMessage() == null ? "the header is truncated" : String.valueOf(e.getMessage()),
           e);
     }
     try {
       this.encrypt = new BackupCipher(masters.unwrap(head.wrappedKey()), first);
     } catch (GeneralSecurityException e) {
-      throw refused("it was made under another master key than the given one", e);
+      throw refused("encrypted with a different master key", e);
     }
   }
 
-  /// Opens a backup.
+  /// Opens a backup and unwraps its key.
   ///
-  /// @throws IOException if it cannot be read or is none of this master key, with a message for a
-  ///   person
+  /// @throws IOException with a user-facing message, if the file is unreadable or was encrypted
+  ///   with a different master key
   public static BackupFile open(Path file, KeyStore masters) throws IOException {
     if (!Files.isRegularFile(file)) {
-      throw new IOException("backup " + file + " is missing");
+      throw new IOException("backup " + file + " not found");
     }
     DataInputStream in =
         new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
@@ -71,20 +72,20 @@ public final class BackupFile implements AutoCloseable {
     return head;
   }
 
-  /// The next rows; empty behind the last ones, when the whole backup was found to be sound.
+  /// Returns the next batch of rows, or empty once the whole backup has been read and verified.
   ///
-  /// @throws IOException if it is damaged or cut short, with a message for a person
+  /// @throws IOException with a user-facing message, if the backup is corrupt or truncated
   public Optional<LogEntryCodec.Entry> next() throws IOException {
     number++;
     byte[] opened;
     try {
       opened = encrypt.open(number, part());
     } catch (GeneralSecurityException e) {
-      throw refused("part " + number + " is damaged", e);
+      throw refused("part " + number + " is corrupt", e);
     }
     if (opened.length == 0) {
       if (in.read() >= 0) {
-        throw refused("something follows behind its end", new IOException("trailing bytes"));
+        throw refused("unexpected data after the last part", new IOException("trailing bytes"));
       }
       return Optional.empty();
     }
@@ -99,7 +100,7 @@ public final class BackupFile implements AutoCloseable {
     try {
       int length = in.readInt();
       if (length < 0 || length > MAX_PART_BYTES) {
-        throw refused("this is no backup, or a damaged one", new IOException("length " + length));
+        throw refused("not a backup file, or corrupt", new IOException("length " + length));
       }
       byte[] bytes = in.readNBytes(length);
       if (bytes.length < length) {
@@ -107,7 +108,7 @@ public final class BackupFile implements AutoCloseable {
       }
       return bytes;
     } catch (EOFException e) {
-      throw refused("it is cut short", e);
+      throw refused("the file is truncated", e);
     }
   }
 

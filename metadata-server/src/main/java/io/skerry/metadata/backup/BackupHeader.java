@@ -8,18 +8,17 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.zip.CRC32C;
 
-/// What a backup says in clear: whose it is, and the key of its other parts, wrapped by the master
-/// key.
+/// The plaintext first part of a backup. Identifies the cluster and carries the key of the
+/// remaining parts, wrapped by the master key.
 ///
-/// @param id by which the cluster holds data for it
-@SuppressWarnings("ArrayRecordComponent") // handed over, not changed
+/// @param id the backup ID, under which the cluster retains file data
+@SuppressWarnings("ArrayRecordComponent") // the array is never modified
 public record BackupHeader(
     long id, String cluster, long incarnation, int dataGroups, long atMillis, byte[] wrappedKey) {
   private static final long MAGIC = 0x534b455252594255L; // "SKERRYBU"
   private static final int VERSION = 2;
   private static final int MAX_KEY_BYTES = 1_024;
 
-  /// The first part of the backup.
   byte[] encoded() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -39,16 +38,16 @@ public record BackupHeader(
     return bytes.toByteArray();
   }
 
-  /// Reads the first part.
+  /// Parses the first part of a backup.
   ///
-  /// @throws IOException if it is none, with a message for a person
+  /// @throws IOException with a user-facing message, if the part is not a valid header
   static BackupHeader decode(byte[] part) throws IOException {
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(part))) {
       if (in.readLong() != MAGIC) {
-        throw new IOException("this is no backup of Skerry");
+        throw new IOException("not a Skerry backup");
       }
       if (in.readInt() != VERSION) {
-        throw new IOException(FormatLevel.incompatibleData("it"));
+        throw new IOException(FormatLevel.incompatibleData("the file"));
       }
       long id = in.readLong();
       String cluster = in.readUTF();
@@ -57,12 +56,12 @@ public record BackupHeader(
       long atMillis = in.readLong();
       int length = in.readInt();
       if (length < 0 || length > MAX_KEY_BYTES) {
-        throw new IOException("its beginning is damaged");
+        throw new IOException("the header is corrupt");
       }
       byte[] wrappedKey = in.readNBytes(length);
       int read = part.length - in.available();
       if (in.readInt() != checksum(part, read) || in.available() != 0) {
-        throw new IOException("its beginning is damaged");
+        throw new IOException("the header is corrupt");
       }
       return new BackupHeader(id, cluster, incarnation, dataGroups, atMillis, wrappedKey);
     }

@@ -2,12 +2,12 @@ package io.skerry.metadata.backup;
 
 import java.time.Duration;
 
-/// How long data is held for backups, so that nothing is held for ever.
+/// Limits on how long the cluster retains file data for a backup.
 public final class BackupRetention {
-  /// From the beginning of a backup to its completion; then its reader has died.
+  /// Time allowed for completing a backup, after which its client is presumed dead.
   public static final Duration INCOMPLETE = Duration.ofDays(1);
 
-  /// A backup, unless its maker says otherwise.
+  /// Default retention of a completed backup.
   public static final Duration COMPLETE = Duration.ofDays(30);
 
   public static final Duration MAX = Duration.ofDays(3_650);

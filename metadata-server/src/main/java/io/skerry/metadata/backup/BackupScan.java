@@ -13,20 +13,20 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Goes once through all rows of all groups, each as of one moment, and makes the parts of a backup
-/// of them: the head, log entries that put rows, and an empty part, which ends it. Holds a part at
-/// a time in memory. One thread at a time.
+/// Scans a consistent view of each metadata group and produces the parts of a backup: the header,
+/// log entries that put the rows, and an empty terminating part. Buffers one part at a time. Not
+/// thread-safe.
 public final class BackupScan implements AutoCloseable {
   private static final List<Table> TABLES = List.of(Table.values());
   private static final byte[] ANYTHING = new byte[0];
   private static final byte[] END = new byte[0];
 
-  /// A part ends with the row that reaches this.
+  /// Target part size. The row that reaches it is the last one in the part.
   private static final int PART_BYTES = 1 << 20;
 
   private static final int MAX_ROWS = 4_096;
 
-  /// Rows that may be large: some are contents, others tell of a whole batch.
+  /// Scan limit for tables with large rows, such as inline data or the events of a whole batch.
   private static final int MAX_LARGE_ROWS = 32;
 
   private final byte[] head;
@@ -38,30 +38,30 @@ public final class BackupScan implements AutoCloseable {
   private long number;
   private boolean ended;
 
-  /// One group as of one moment.
+  /// A point-in-time view of one metadata group.
   public record Source(GroupIdentity identity, View rows) {}
 
-  /// @param key in clear what the head has wrapped
-  /// @param sources data groups first: group 0 must know whatever they rest on
+  /// @param key the plaintext of the key that is wrapped in the header
+  /// @param sources data groups first, so that the root group contains everything they reference
   public BackupScan(BackupHeader head, byte[] key, List<Source> sources) {
     this.head = head.encoded();
     this.encrypt = new BackupCipher(key, this.head);
     this.sources = List.copyOf(sources);
   }
 
-  /// The next part.
+  /// Returns the next part.
   ///
-  /// @throws IllegalStateException behind the last one
+  /// @throws IllegalStateException if the last part has already been returned
   public byte[] next() {
     if (ended) {
-      throw new IllegalStateException("the backup has ended");
+      throw new IllegalStateException("the backup has no more parts");
     }
     long now = number;
     number++;
     return now == 0 ? head : encrypt.encrypt(now, entry());
   }
 
-  /// Whether the last part was made.
+  /// Returns whether the last part has been returned.
   public boolean ended() {
     return ended;
   }
@@ -108,7 +108,7 @@ public final class BackupScan implements AutoCloseable {
     return page;
   }
 
-  /// Lets go of all rows.
+  /// Closes the views of all sources.
   @Override
   public void close() {
     sources.forEach(from -> from.rows().close());

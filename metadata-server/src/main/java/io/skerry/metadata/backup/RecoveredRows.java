@@ -15,16 +15,17 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Makes groups fit together that have ended each at a moment of its own (ADR 0077). In a backup
-/// group 0 is the newest and knows whatever the others rest on; here it may have to learn from
-/// them.
+/// Reconciles metadata groups that were recovered at different points in time after quorum loss
+/// (ADR 0077). In a regular backup the root group is the newest and contains everything the data
+/// groups reference. After quorum loss it may lag behind and must be updated from them.
 public final class RecoveredRows {
-  /// Files may belong to people that group 0 has not heard of: nobody else gets their numbers.
+  /// Number of uids and gids to skip. Files may belong to accounts that the recovered root group
+  /// lacks, and their IDs must not be reused.
   private static final int ACCOUNTS_GAP = 100;
 
   private RecoveredRows() {}
 
-  /// Gives group 0 back what a data group had adopted from a later state of it.
+  /// Copies into the root group the rows that data groups imported from a newer cluster map.
   public static void catchUp(Overlay root, List<? extends StateReader> data) {
     long own = version(root);
     List<StateReader> ahead = new ArrayList<>(data);
@@ -45,10 +46,10 @@ public final class RecoveredRows {
     root.add(Counter.Kind.GID, 0, ACCOUNTS_GAP);
   }
 
-  /// Marks as destroyed the versions of a namespace's key that its files may need and group 0 has
-  /// dropped: rotations and backups would wait for them for ever.
+  /// Marks as destroyed the namespace key versions that files may still need but that the root
+  /// group has dropped. Key rotations and backups would otherwise wait for them forever.
   ///
-  /// @return whether there were any
+  /// @return whether any version was missing
   public static boolean giveUpKeys(Overlay root, StateReader data, Namespace namespace) {
     List<Integer> lacked = RewrapFileKeys.lackedKeys(root, data, namespace);
     lacked.forEach(version -> root.put(new RetiredKey(namespace.id(), version, new byte[0])));
@@ -64,7 +65,7 @@ public final class RecoveredRows {
       root.scan(RetiredKey.of(newer.id()), Integer.MAX_VALUE)
           .forEach(key -> root.put(new RetiredKey(key.namespace(), key.version(), new byte[0])));
     }
-    // The same key may be under a later master key there than all else is here.
+    // The data group may have the same key wrapped by a master key newer than the root group's.
     Namespace fitting =
         root.get(newer.key())
             .filter(known -> known.keyVersion() == newer.keyVersion() && !newer.erased())

@@ -49,24 +49,26 @@ import io.skerry.proto.types.FileType;
 import java.util.List;
 import java.util.Optional;
 
-/// What becomes of each row of a backup in the restored cluster (ADR 0049). Names and contents stay
-/// as they were. What was promised to somebody after the backup must not come true for somebody
-/// else: sessions are over, and numbers go on far behind those that may have been given out since.
-/// And nothing is believed of storage nodes, which have gone on since: members of placement groups
-/// have to show every chunk again, and what the rows do not know is nobody's garbage.
+/// Transforms the rows of a backup for the restored cluster (ADR 0049). File names and data are
+/// unchanged.
 ///
-/// @param incarnation of the restored cluster
-/// @param backup that it is restored from, which is held until then
+/// IDs and leases issued after the backup must not become valid for other objects or users, so
+/// sessions are invalidated and ID counters skip ahead. Storage nodes have also changed since the
+/// backup, so every placement group member must confirm each chunk again, and chunks unknown to the
+/// metadata are not treated as garbage.
+///
+/// @param incarnation the incarnation of the restored cluster
+/// @param backup ID of the source backup, whose data is retained until `untilMillis`
 public record RestoredRows(long incarnation, long backup, long untilMillis) {
-  /// Nobody gave out so many numbers between a backup and the loss of the cluster.
+  /// Exceeds the number of IDs that can be issued between a backup and the loss of the cluster.
   static final long GAP = 1L << 32;
 
-  /// The same for placement groups and backups, whose numbers people read.
+  /// Smaller gap for placement group and backup IDs, which are shown to operators.
   static final int SMALL_GAP = 1_000;
 
   private static final String NOBODY = "";
 
-  /// The row as it is restored, if it is.
+  /// Returns the row to store in the restored cluster, or empty if the row is dropped.
   public Optional<Row> restored(Row row) {
     return switch (row) {
       case ClusterIdentity r ->
@@ -84,20 +86,20 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
               ? Optional.empty()
               : Optional.of(new Counter(r.kind(), r.scope(), r.last() + gap(r.kind())));
       case MapVersion r -> Optional.of(new MapVersion(r.version() + GAP));
-      // The servers are others.
+      // The restored cluster has different metadata servers.
       case MetadataGroup r -> Optional.of(MetadataGroup.usual(r.number()));
       case PlacementGroup r -> Optional.of(distrusted(r));
-      // It ends by itself, and lets go of what else it has.
+      // No client can renew the session, so it expires and releases its resources.
       case Session r -> Optional.of(r.withPrincipal(NOBODY));
-      // Its chunks may have been committed since: they are not to be deleted.
+      // Allocated chunks may have been committed after the backup and must not be deleted.
       case Allocation r -> r.isChunk() ? Optional.empty() : Optional.of(r);
       case Secret r -> r.kind() == Secret.Kind.MAC ? Optional.empty() : Optional.of(r);
-      // What the others need, and had died before this one, is not known here.
+      // Other backups may need chunks that were already unreferenced when this one was taken.
       case Backup r -> r.id() == backup ? Optional.of(r.completed(untilMillis)) : Optional.empty();
-      // What was dead then may have been deleted since.
+      // An unreferenced chunk may have been deleted after the backup.
       case Chunk r -> r.liveBytes() == 0 ? Optional.empty() : Optional.of(placed(r));
       case RetainedChunk _ -> Optional.empty();
-      // Maybe used or revoked since.
+      // Tokens may have been used or revoked after the backup.
       case Token _, AccessToken _ -> Optional.empty();
       case MissingReplica _, Garbage _, Sweep _, Inconsistency _ -> Optional.empty();
       case OutcomeRecord _, Peer _, JobPause _ -> Optional.empty();
@@ -112,18 +114,18 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
     };
   }
 
-  /// Copies beside fragments were kept for older backups only, and may be gone.
+  /// Replicas of an erasure-coded chunk were retained only for older backups and may be deleted.
   private static Chunk placed(Chunk chunk) {
-    return chunk.coded().map(coded -> chunk.withShards(coded, /* copies= */ false)).orElse(chunk);
+    return chunk.coded().map(coded -> chunk.withShards(coded, /* replicas= */ false)).orElse(chunk);
   }
 
-  /// How much further the numbers of a kind go on.
+  /// Returns how far a counter skips ahead.
   private static long gap(Counter.Kind kind) {
     return switch (kind) {
       case INODE, FILE_KEY, SESSION, FENCE -> GAP;
       case PLACEMENT_GROUP, BACKUP -> SMALL_GAP;
-      // Chunk ids and places in feeds name the incarnation, people keep their numbers, and the last
-      // ones count what is there.
+      // Chunk IDs and feed cursors include the incarnation, users keep their IDs, and the remaining
+      // counters describe current state.
       case CHUNK, FEED, FEED_TRIMMED, UID, GID, DETACHED, NAMESPACE, NODE -> 0;
       case INODES_LIVE, BYTES_LIVE, CODED_BYTES, INLINE_BYTES, HELD_BYTES -> 0;
       case TRASH, TRASH_GONE, ROOM_WANTED, INODES_WANTED -> 0;
@@ -131,7 +133,8 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
     };
   }
 
-  /// Every member is filling: for each chunk it gets a debt, which its receipt clears.
+  /// Marks every member as backfilling. Each chunk then counts as a missing replica until the
+  /// member sends a receipt for it.
   private static PlacementGroup distrusted(PlacementGroup group) {
     int next = group.epoch() + 1;
     List<PlacementGroup.Member> members =

@@ -1,7 +1,8 @@
-/// Backups of the metadata: all rows of all groups as sealed parts, and what becomes of them when a
-/// cluster is restored. Parts are log entries, so that there is one way in which rows leave a
-/// server. Knows no gRPC and keeps nothing. Start with {@link io.skerry.metadata.backup.BackupScan}
-/// for the way out and {@link io.skerry.metadata.backup.RestoredRows} for the way back.
+/// The metadata backup format and the row transformations applied on restore. A backup stores all
+/// rows of all metadata groups as encrypted parts, which reuse the log entry encoding. This package
+/// has no gRPC dependency and no persistent state. Start with {@link
+/// io.skerry.metadata.backup.BackupScan} for backup and {@link
+/// io.skerry.metadata.backup.RestoredRows} for restore.
 @NullMarked
 package io.skerry.metadata.backup;
 

@@ -11,7 +11,7 @@ import io.skerry.proto.stored.BackupRow;
 import io.skerry.proto.stored.HeldChunkRow;
 import io.skerry.proto.types.ChunkId;
 
-/// Rows about backups, both ways.
+/// Converts backup rows to and from protobuf.
 final class BackupRows {
   private BackupRows() {}
 

@@ -15,7 +15,7 @@ import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.InodeId;
 import java.util.Optional;
 
-/// Rows of chunks, both ways.
+/// Converts chunk, inline data and compaction rows to and from protobuf.
 final class ChunkRows {
   private ChunkRows() {}
 

@@ -1,6 +1,7 @@
 package io.skerry.metadata.codec;
 
-/// Stored bytes that this version cannot read: another format, an unknown table, or damage.
+/// Thrown when stored bytes cannot be decoded because of an unsupported format, an unknown table or
+/// corruption.
 public final class CodecException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -5,13 +5,13 @@ import io.skerry.metadata.model.Table;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/// One change as the log carries it. The row is encoded once, by the leader; every replica stores
+/// A change as it appears in the Raft log. The leader encodes each row once, and all replicas store
 /// the same bytes.
 ///
-/// @param key of the row in its table
-/// @param body the encoded row; empty for a removal, or the key up to which all rows go, which
-///   stays
-/// @param row what the body says, where that is known without decoding it
+/// @param key the row's key within its table
+/// @param body the encoded row for a put; empty for a delete; the exclusive end key for a range
+///   delete
+/// @param row the decoded body, if it is already available
 @SuppressWarnings("ArrayRecordComponent") // compared by content below
 public record EncodedChange(
     Table table, byte[] key, byte[] body, boolean delete, @Nullable Row row) {
@@ -19,7 +19,6 @@ public record EncodedChange(
     this(table, key, body, delete, null);
   }
 
-  /// Whether rows up to another key go, too.
   public boolean range() {
     return delete && body.length > 0;
   }

@@ -16,8 +16,8 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.List;
 
-/// Rows of names that were: of the change feed and of the trash, both ways. Positions are stored
-/// from 1 on, so that none is 0.
+/// Converts change feed, trash and hard link rows to and from protobuf. Directory indexes are
+/// stored 1-based, so that "none" is 0.
 final class FeedRows {
   private FeedRows() {}
 
@@ -98,7 +98,7 @@ final class FeedRows {
     return row.build();
   }
 
-  /// @throws IllegalArgumentException if a value is none that the record allows
+  /// @throws IllegalArgumentException if a field has an invalid value
   static Row batch(FeedRow r) {
     List<FeedBatch.Directory> directories =
         r.getDirectoriesList().stream().map(FeedRows::directory).toList();

@@ -4,7 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.skerry.proto.stored.StateIdentity;
 
-/// What a state, a log entry and a snapshot belong to. Data of another identity is never mixed in.
+/// Identifies the metadata group that a database, log entry or snapshot belongs to. Data with a
+/// different identity is rejected.
 public record GroupIdentity(String cluster, int group, long incarnation) {
   /// Precedes the protobuf message: a zero byte, which no protobuf parser accepts as a tag, and the
   /// format version.
@@ -21,7 +22,7 @@ public record GroupIdentity(String cluster, int group, long incarnation) {
   }
 
   /// Returns whether the bytes are an identity in another format version, as opposed to a current
-  /// or a damaged one. Pre-release builds wrote the message without a header.
+  /// or a corrupt one. Pre-release builds wrote the message without a header.
   public static boolean incompatible(byte[] bytes) {
     if (bytes.length > HEADER.size() && bytes[0] == 0) {
       return bytes[1] > HEADER.byteAt(1);
@@ -33,20 +34,20 @@ public record GroupIdentity(String cluster, int group, long incarnation) {
     }
   }
 
-  /// @throws CodecException if the bytes are no identity
+  /// @throws CodecException if the bytes are not a valid identity
   public static GroupIdentity decode(byte[] bytes) {
     ByteString encoded = ByteString.copyFrom(bytes);
     if (!encoded.startsWith(HEADER)) {
-      throw new CodecException("not an identity: unknown header");
+      throw new CodecException("invalid group identity: unknown header");
     }
     StateIdentity stored;
     try {
       stored = StateIdentity.parseFrom(encoded.substring(HEADER.size()));
     } catch (InvalidProtocolBufferException e) {
-      throw new CodecException("not an identity: " + e.getMessage(), e);
+      throw new CodecException("invalid group identity: " + e.getMessage(), e);
     }
     if (stored.getCluster().isEmpty()) {
-      throw new CodecException("an identity without a cluster");
+      throw new CodecException("invalid group identity: missing cluster ID");
     }
     return new GroupIdentity(stored.getCluster(), stored.getGroup(), stored.getIncarnation());
   }

@@ -6,7 +6,7 @@ import io.skerry.metadata.model.JobPause;
 import io.skerry.metadata.model.Row;
 import io.skerry.proto.stored.JobPauseRow;
 
-/// Rows about background jobs.
+/// Converts background job rows to and from protobuf.
 final class JobRows {
   private JobRows() {}
 

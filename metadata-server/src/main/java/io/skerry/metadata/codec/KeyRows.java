@@ -11,7 +11,7 @@ import io.skerry.proto.stored.FileKeyRow;
 import io.skerry.proto.stored.FormerKeyRow;
 import io.skerry.proto.stored.MasterKeyRow;
 
-/// Rows of wrapped keys, both ways.
+/// Converts key rows to and from protobuf.
 final class KeyRows {
 
   private KeyRows() {}

@@ -8,7 +8,7 @@ import io.skerry.proto.stored.LockHoldingRow;
 import io.skerry.proto.stored.LockRow;
 import io.skerry.proto.types.InodeId;
 
-/// Rows of locks, both ways.
+/// Converts lock rows to and from protobuf.
 final class LockRows {
   private LockRows() {}
 
@@ -38,7 +38,7 @@ final class LockRows {
         .build();
   }
 
-  /// @throws IllegalArgumentException if a value is none that the record allows
+  /// @throws IllegalArgumentException if a field has an invalid value
   static Row lock(LockRow r) {
     return new Lock(
         r.getNamespace(),

@@ -12,16 +12,17 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Log entries: the changes of one batch and what they belong to.
+/// Encodes and decodes Raft log entries, each of which holds one batch's changes and the group
+/// identity.
 public final class LogEntryCodec {
-  /// Version of the entry as a whole; grows when an older reader would misread it.
+  /// The entry format version. Increment it whenever an older reader would misinterpret an entry.
   static final int FORMAT = 2;
 
   private static final byte[] NOTHING = new byte[0];
 
   private LogEntryCodec() {}
 
-  /// One entry of the log.
+  /// A decoded log entry.
   public record Entry(GroupIdentity identity, List<EncodedChange> changes) {
     public Entry {
       changes = List.copyOf(changes);
@@ -32,7 +33,8 @@ public final class LogEntryCodec {
     return encode(entry(identity, changes));
   }
 
-  /// What decoding an entry with these changes would answer; its rows are known.
+  /// Builds the entry that {@link #decode} would return for these changes, with the decoded rows
+  /// attached.
   public static Entry entry(GroupIdentity identity, List<Change> changes) {
     List<EncodedChange> encoded = new ArrayList<>(changes.size());
     for (Change change : changes) {
@@ -73,11 +75,11 @@ public final class LogEntryCodec {
     try {
       entry = LogEntry.parseFrom(bytes);
     } catch (InvalidProtocolBufferException e) {
-      throw new CodecException("a log entry cannot be read: " + e.getMessage(), e);
+      throw new CodecException("cannot decode log entry: " + e.getMessage(), e);
     }
     if (entry.getFormat() != FORMAT) {
       throw new CodecException(
-          "log entry of format " + entry.getFormat() + ", this version reads " + FORMAT);
+          "unsupported log entry format " + entry.getFormat() + "; expected " + FORMAT);
     }
     List<EncodedChange> changes = new ArrayList<>(entry.getChangesCount());
     for (RowChange change : entry.getChangesList()) {

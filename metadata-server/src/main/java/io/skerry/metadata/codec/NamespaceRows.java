@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Namespaces to stored messages and back.
+/// Converts namespace rows to and from protobuf.
 final class NamespaceRows {
   private NamespaceRows() {}
 
@@ -73,7 +73,7 @@ final class NamespaceRows {
             r.getInlineBytes(),
             Compression.ofNumber(r.getCompression())
                 .orElseThrow(
-                    () -> new IllegalArgumentException("compression " + r.getCompression())),
+                    () -> new IllegalArgumentException("unknown compression " + r.getCompression())),
             r.getCodingData() == 0
                 ? Optional.empty()
                 : Optional.of(
@@ -107,6 +107,6 @@ final class NamespaceRows {
 
   private static NamespaceRole role(int number) {
     return NamespaceRole.ofNumber(number)
-        .orElseThrow(() -> new IllegalArgumentException("namespace role " + number));
+        .orElseThrow(() -> new IllegalArgumentException("unknown namespace role " + number));
   }
 }

@@ -11,7 +11,7 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.Optional;
 
-/// Rows of directories' quotas.
+/// Converts directory quota rows to and from protobuf.
 final class QuotaRows {
   private QuotaRows() {}
 

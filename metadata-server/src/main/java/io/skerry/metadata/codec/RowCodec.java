@@ -7,54 +7,55 @@ import io.skerry.metadata.model.Table;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 
-/// Rows as bytes. A body is the protobuf message of a row, as the log carries it; a stored value is
-/// a body behind the format version and the Raft index of the row's last change.
+/// Encodes and decodes rows. A *body* is a row's protobuf message, as it appears in the Raft log. A
+/// *stored value* is a body prefixed with the format version and the Raft index of the row's last
+/// change.
 public final class RowCodec {
-  /// Version of stored values.
+  /// The format version of stored values.
   public static final byte VERSION = 1;
 
   private static final int HEADER = 1 + Long.BYTES;
 
   private RowCodec() {}
 
-  /// The body of a row.
+  /// Returns the body of a row.
   public static byte[] encode(Row row) {
     MessageLite message = RowEncoder.message(row);
     return message.toByteArray();
   }
 
-  /// @throws CodecException if the bytes are no row of the table
+  /// @throws CodecException if the bytes are not a valid row of the table
   public static Row decode(Table table, byte[] body) {
     return decode(table, ByteBuffer.wrap(body));
   }
 
-  /// A body as it is kept in the store.
+  /// Returns the stored value for a body written at the given Raft index.
   public static byte[] stored(long index, byte[] body) {
     return ByteBuffer.allocate(HEADER + body.length).put(VERSION).putLong(index).put(body).array();
   }
 
-  /// The row of a stored value.
+  /// Decodes a stored value.
   ///
-  /// @throws CodecException if the value is of another version or no row of the table
+  /// @throws CodecException if the version is unsupported or the body is invalid
   public static Row decodeStored(Table table, byte[] value) {
     ByteBuffer buffer = ByteBuffer.wrap(value);
     checkedIndex(table, buffer);
     return decode(table, buffer);
   }
 
-  /// The Raft index of the last change of a stored value.
+  /// Returns the Raft index at which a stored value was last changed.
   public static long storedIndex(Table table, byte[] value) {
     return checkedIndex(table, ByteBuffer.wrap(value));
   }
 
-  /// The table of this number.
+  /// Returns the table with this number.
   ///
-  /// @throws CodecException if this version knows none
+  /// @throws CodecException if the number is unknown
   public static Table table(int number) {
     try {
       return Table.ofNumber(number);
     } catch (IllegalArgumentException e) {
-      throw new CodecException("this version knows no table " + number, e);
+      throw new CodecException("unknown table " + number, e);
     }
   }
 
@@ -63,11 +64,11 @@ public final class RowCodec {
       byte version = buffer.get();
       if (version != VERSION) {
         throw new CodecException(
-            "row of " + table + " in version " + version + ", this version reads " + VERSION);
+            "row of " + table + " has unsupported version " + version + "; expected " + VERSION);
       }
       return buffer.getLong();
     } catch (BufferUnderflowException e) {
-      throw new CodecException("row of " + table + " is cut short", e);
+      throw new CodecException("row of " + table + " is truncated", e);
     }
   }
 
@@ -75,7 +76,7 @@ public final class RowCodec {
     try {
       return RowDecoder.row(table, body);
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
-      throw new CodecException("row of " + table + " cannot be read: " + e.getMessage(), e);
+      throw new CodecException("row of " + table + " cannot be decoded: " + e.getMessage(), e);
     }
   }
 }

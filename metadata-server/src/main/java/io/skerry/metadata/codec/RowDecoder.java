@@ -85,11 +85,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// From the messages that are stored to records. {@link RowEncoder} is the way there.
+/// Converts protobuf messages to rows. The inverse of {@link RowEncoder}.
 final class RowDecoder {
   private RowDecoder() {}
 
-  /// @throws IllegalArgumentException if a value is none that the record allows
+  /// @throws IllegalArgumentException if a field has an invalid value
   static Row row(Table table, ByteBuffer body) throws InvalidProtocolBufferException {
     return switch (table) {
       case INODE -> inode(InodeRow.parseFrom(body));
@@ -238,7 +238,7 @@ final class RowDecoder {
 
   private static Row outcome(OutcomeRow r) {
     if (r.getChunksCount() % 2 != 0) {
-      throw new IllegalArgumentException(r.getChunksCount() + " halves of chunk ids");
+      throw new IllegalArgumentException(r.getChunksCount() + " is an odd number of chunk ID halves");
     }
     List<ChunkId> chunks = new ArrayList<>(r.getChunksCount() / 2);
     for (int i = 0; i < r.getChunksCount(); i += 2) {
@@ -281,7 +281,7 @@ final class RowDecoder {
 
   private static Row placementGroup(PlacementGroupRow r) {
     if (r.getStatesCount() != r.getNodesCount() || r.getSinceCount() != r.getNodesCount()) {
-      throw new IllegalArgumentException("placement group " + r.getId() + " is not whole");
+      throw new IllegalArgumentException("placement group " + r.getId() + " has member lists of different lengths");
     }
     List<PlacementGroup.Member> members = new ArrayList<>(r.getNodesCount());
     for (int i = 0; i < r.getNodesCount(); i++) {
@@ -345,7 +345,7 @@ final class RowDecoder {
   }
 
   private static Role role(int number) {
-    return Role.ofNumber(number).orElseThrow(() -> new IllegalArgumentException("role " + number));
+    return Role.ofNumber(number).orElseThrow(() -> new IllegalArgumentException("unknown role " + number));
   }
 
   private static Row metadataGroup(MetadataGroupRow r) {

@@ -73,7 +73,7 @@ import io.skerry.proto.stored.SweepRow;
 import io.skerry.proto.stored.UserGroupRow;
 import io.skerry.proto.types.ChunkId;
 
-/// From records to the messages that are stored. {@link RowDecoder} is the way back.
+/// Converts rows to protobuf messages. The inverse of {@link RowDecoder}.
 final class RowEncoder {
   private RowEncoder() {}
 

@@ -12,7 +12,7 @@ import io.skerry.proto.stored.TokenRow;
 import io.skerry.proto.types.TokenScope;
 import java.util.HexFormat;
 
-/// Rows of tokens, both ways.
+/// Converts token rows to and from protobuf.
 final class TokenRows {
   private TokenRows() {}
 

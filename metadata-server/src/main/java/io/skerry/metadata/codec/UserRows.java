@@ -7,7 +7,7 @@ import io.skerry.metadata.model.User;
 import io.skerry.proto.stored.IdRangeRow;
 import io.skerry.proto.stored.UserRow;
 
-/// Rows of people, both ways.
+/// Converts user rows to and from protobuf.
 final class UserRows {
   private UserRows() {}
 

@@ -1,6 +1,6 @@
-/// Translates rows and log entries to the bytes that are stored, and back; reads every version ever
-/// written. A row without an arm here does not compile. What it cannot read is an error that says
-/// so. Start with {@link io.skerry.metadata.codec.RowCodec}.
+/// Serializes rows and Raft log entries. The switches are exhaustive, so a row type without a codec
+/// does not compile. Unreadable input raises {@link io.skerry.metadata.codec.CodecException}. Start
+/// with {@link io.skerry.metadata.codec.RowCodec}.
 @NullMarked
 package io.skerry.metadata.codec;
 

@@ -4,20 +4,20 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
-/// Everything that can happen. `decide` reads the state, writes its changes into the overlay it is
-/// given and says what came of it; it knows no clock, no randomness, no I/O. Time, ids of random
-/// origin, wrapped keys and the caller come in as values. Only the leader runs it; the log carries
-/// the changes.
+/// A metadata mutation. A command reads the state, writes its changes to an overlay and returns an
+/// outcome. It uses no clock, randomness or I/O: the time, random values, wrapped keys and the
+/// caller are passed in. Only the leader executes commands; Raft replicates the resulting changes.
 ///
-/// A command that is rejected has its overlay thrown away.
+/// The overlay of a rejected command is discarded. In the documentation of a command, "Outcome:"
+/// lists the values of {@link Outcome.Done}.
 @FunctionalInterface
 public interface Command {
-  /// The rule.
+  /// Executes the command against `state`.
   ///
-  /// @throws RejectedException if the rule says no; what was written into the overlay is then void
+  /// @throws RejectedException if the command is rejected; the caller must then discard the overlay
   Outcome decide(Overlay state) throws RejectedException;
 
-  /// Decides; a refusal is an outcome like any other.
+  /// Like {@link #execute}, but returns a rejection as an outcome.
   default Outcome apply(Overlay state) {
     try {
       return decide(state);

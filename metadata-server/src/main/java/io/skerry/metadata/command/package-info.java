@@ -1,5 +1,5 @@
-/// The verbs: everything that can happen to the metadata, one record a file with its rule. What is
-/// not here cannot happen. Start with {@link io.skerry.metadata.command.Command}.
+/// Defines {@link io.skerry.metadata.command.Command}, the interface of all metadata mutations. The
+/// subpackages contain one record per command, grouped by topic; `batch` executes them.
 @NullMarked
 package io.skerry.metadata.command;
 

@@ -18,16 +18,18 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/// Who waits for locks of a group, in the leader's memory only; clients ask a new leader again.
-/// Nothing is granted here: who waits is told when the lock may be free, first come first served,
-/// and takes it by a command like everybody. Knows no time: who asks ends his wait.
+/// The queues of clients waiting for file locks in one metadata group. They exist only in the
+/// leader's memory; clients queue again after a failover. Thread-safe.
+///
+/// This class grants no locks. It notifies waiters in FIFO order when a lock may be available, and
+/// they acquire it with a regular command. Callers implement timeouts with [#cancel].
 public final class LockWaiters {
   public static final int MAX_WAITS = 10_000;
 
-  /// A circle of more owners is not looked for.
+  /// Maximum number of lock owners that deadlock detection visits.
   static final int MAX_OWNERS = 64;
 
-  /// Nor is one among more waits: each costs a look at the locks of its file.
+  /// Maximum number of waits that deadlock detection follows. Each may read a file's locks.
   static final int MAX_FOLLOWED = 4 * MAX_OWNERS;
 
   private static final int TERM_SHIFT = 32;
@@ -38,7 +40,7 @@ public final class LockWaiters {
   private long serial;
   private int count;
 
-  /// A file of the group.
+  /// Identifies a file within the metadata group.
   public record File(int namespace, InodeId inode) {}
 
   private record Seat(long place, long serial) implements Comparable<Seat> {
@@ -49,19 +51,19 @@ public final class LockWaiters {
     }
   }
 
-  /// What who waits is told, once.
+  /// The result of a wait, delivered exactly once.
   public enum Answer {
-    /// Nothing stands against the lock, or did a moment ago.
+    /// No conflicting lock existed at the time of the check.
     FREE,
-    /// It was waited for long enough.
+    /// The wait timed out or was cancelled.
     HELD,
-    /// Those who have it wait for the asker.
+    /// A holder of the lock is waiting, directly or indirectly, for the requester.
     DEADLOCK,
-    /// Too many wait already.
+    /// The limit on the number of waiters has been reached.
     CROWDED
   }
 
-  /// One who waits. Compared by identity.
+  /// One queued lock request. Compared by identity.
   public static final class Wait {
     private final File file;
     private final LockRequest wish;
@@ -76,40 +78,41 @@ public final class LockWaiters {
       this.principal = principal;
     }
 
-    /// Where it stands in the queue, to come back to.
+    /// Returns the queue position, which a retry can pass to [LockWaiters#add] to keep its turn.
     public long place() {
       return seat.place;
     }
   }
 
-  /// An answer on its way out of the lock.
+  /// A result to deliver after the monitor has been released.
   private record Telling(Wait waiting, Answer response) {
     void run() {
       waiting.principal.accept(response);
     }
   }
 
-  /// This replica begins to lead.
+  /// Called when this replica becomes leader.
   public synchronized void lead(long term) {
     places = term << TERM_SHIFT;
   }
 
-  /// Those who wait now.
+  /// Returns the current number of waiters.
   public synchronized int count() {
     return count;
   }
 
-  /// Lets somebody wait, who must be looked at after it with rows that were read after it.
+  /// Enqueues a waiter. To avoid a lost wakeup, the caller must then call [#check] with a view
+  /// opened after this call.
   ///
-  /// @param place 0: behind everybody
-  /// @param principal told once, by any thread; must not wait
+  /// @param position the position of an earlier wait, or 0 for the end of the queue
+  /// @param callback invoked once, on any thread; must not block
   public Wait add(
       int namespace, InodeId inode, LockRequest wish, long place, Consumer<Answer> principal) {
     Wait wait;
     boolean crowded;
     synchronized (this) {
-      long own = place == 0 ? ++places : place;
-      wait = new Wait(new File(namespace, inode), wish, new Seat(own, ++serial), principal);
+      long assigned = place == 0 ? ++places : place;
+      wait = new Wait(new File(namespace, inode), wish, new Seat(assigned, ++serial), principal);
       crowded = count >= MAX_WAITS;
       if (crowded) {
         wait.told = true;
@@ -125,7 +128,7 @@ public final class LockWaiters {
     return wait;
   }
 
-  /// Answers if it need not wait, or would wait for ever.
+  /// Completes the wait if the lock is available or waiting would deadlock.
   public void look(Wait wait, StateReader rows) {
     List<Telling> tellings = new ArrayList<>();
     synchronized (this) {
@@ -141,10 +144,11 @@ public final class LockWaiters {
     tellings.forEach(Telling::run);
   }
 
-  /// Locks on these files have changed: tells, in their order, those who can have theirs together.
+  /// Wakes, in queue order, the waiters on these files whose requests conflict neither with the
+  /// current locks nor with each other.
   public void changed(Collection<File> files, StateReader rows) {
     if (files.isEmpty()) {
-      return; // most batches: their answers do not wait for this monitor
+      return; // common case: do not make responses contend for the monitor
     }
     List<Telling> tellings = new ArrayList<>();
     synchronized (this) {
@@ -173,7 +177,7 @@ public final class LockWaiters {
         && one.range().overlaps(other.range());
   }
 
-  /// The wait is over, whatever came of it.
+  /// Ends a wait with [Result#HELD] unless it has already completed.
   public void end(Wait wait) {
     List<Telling> tellings = new ArrayList<>();
     synchronized (this) {
@@ -184,7 +188,7 @@ public final class LockWaiters {
     tellings.forEach(Telling::run);
   }
 
-  /// This replica leads no longer.
+  /// Cancels all waits when this replica loses leadership.
   public void cease() {
     List<Telling> tellings = new ArrayList<>();
     synchronized (this) {
@@ -216,18 +220,18 @@ public final class LockWaiters {
     return new FileLocks(rows, wait.file.namespace, wait.file.inode).against(wait.wish);
   }
 
-  /// Whether those who hold what it waits for wait, through others or not, for its owner. Whole
-  /// files are not looked at: flock(2) does not either.
+  /// Returns whether the wait closes a cycle in the wait-for graph. As with flock(2), whole-file
+  /// locks are not checked.
   private boolean inCircle(Wait wait, StateReader rows) {
-    Lock.Owner principal = wait.wish.owner();
+    Lock.Owner requester = wait.wish.owner();
     Set<Lock.Owner> seen = new HashSet<>();
     Map<File, FileLocks> read = new HashMap<>();
     int followed = 0;
     Deque<Lock.Owner> holders = new ArrayDeque<>();
     against(wait, rows).forEach(lock -> holders.add(lock.owner()));
-    while (principal.kind() == Lock.Kind.RANGE && !holders.isEmpty() && seen.size() < MAX_OWNERS) {
+    while (requester.kind() == Lock.Kind.RANGE && !holders.isEmpty() && seen.size() < MAX_OWNERS) {
       Lock.Owner holder = holders.remove();
-      if (holder.equals(principal)) {
+      if (holder.equals(requester)) {
         return true;
       }
       if (seen.add(holder)) {

@@ -13,13 +13,13 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/// What clients have open, in the leader's memory only: files, by sessions, and single chunks that
-/// are read though nothing refers to them any more. Clients say so again and again; what is not
-/// said again in time is held no longer. A new leader, who has not heard of anybody yet, takes
-/// everything as held for that time, unless there are no sessions (ADR 0029).
+/// Tracks open-file leases in the leader's memory: the files that each session has open, and
+/// unreferenced chunks that clients are still reading. A lease expires unless the client renews it.
+/// A new leader treats every file and chunk as leased for one TTL, unless the metadata group has no
+/// sessions (ADR 0029). Thread-safe.
 public final class OpenFileTable implements OpenFileLeases {
-  /// Files, each counted for every session that holds it. More are not remembered; until there is
-  /// room again everything is taken as held.
+  /// Maximum number of (file, session) leases. While the table overflows, everything is treated as
+  /// leased.
   static final int MAX_FILES = 500_000;
 
   static final int MAX_CHUNKS = 2_000_000;
@@ -30,18 +30,18 @@ public final class OpenFileTable implements OpenFileLeases {
   private final AtomicInteger holds = new AtomicInteger();
   private final Map<ChunkId, Long> chunks = new ConcurrentHashMap<>();
 
-  /// Until then not everybody has been heard; the clock begins anywhere.
+  /// End of the grace period in which clients may not yet have reported to a new leader.
   private volatile long unheardUntilNanos;
 
   private volatile long fullUntilNanos;
 
   private record File(int namespace, InodeId inode) {}
 
-  /// @param again whether the session has opened the file while it held it. Its word that it has
-  ///   closed the file may then be older than that, so the hold ends by time alone.
+  /// @param reopened whether the session opened the file again while it had a lease. A close
+  ///   notification may predate that open, so such a lease ends only by expiry.
   private record Hold(long untilNanos, boolean again) {}
 
-  /// @param life of a hold that is not stated again
+  /// @param ttl how long a lease lasts without renewal
   public OpenFileTable(Duration life, LongSupplier nanoClock) {
     this.life = life;
     this.nanoClock = nanoClock;
@@ -49,9 +49,9 @@ public final class OpenFileTable implements OpenFileLeases {
     this.fullUntilNanos = unheardUntilNanos;
   }
 
-  /// This replica begins to lead.
+  /// Resets the table when this replica becomes leader.
   ///
-  /// @param sessions whether there are any: only they hold something
+  /// @param hasSessions whether any session exists; if none does, no grace period is needed
   public void lead(boolean sessions) {
     long now = nanoClock.getAsLong();
     unheardUntilNanos = sessions ? now + life.toNanos() : now;
@@ -60,7 +60,7 @@ public final class OpenFileTable implements OpenFileLeases {
     chunks.clear();
   }
 
-  /// Whether everything must be taken as held.
+  /// Returns whether the table may be incomplete, so that everything must be treated as leased.
   public boolean unheard() {
     long now = nanoClock.getAsLong();
     return unheardUntilNanos - now > 0 || fullUntilNanos - now > 0;
@@ -82,7 +82,7 @@ public final class OpenFileTable implements OpenFileLeases {
 
   private boolean inForce(Map<Long, Hold> holders) {
     long now = nanoClock.getAsLong();
-    for (Hold hold : holders.values()) { // asked for every file that is to be purged
+    for (Hold hold : holders.values()) { // hot path: runs for every purged file
       if (hold.untilNanos() - now > 0) {
         return true;
       }
@@ -110,7 +110,7 @@ public final class OpenFileTable implements OpenFileLeases {
     return holders.size() > 1 || holders.values().stream().anyMatch(Hold::again);
   }
 
-  /// A session says that it still has the file open.
+  /// Renews a session's lease on an open file.
   public void stated(int namespace, InodeId inode, long session) {
     hold(new File(namespace, inode), session, /* opens= */ false);
   }
@@ -126,7 +126,7 @@ public final class OpenFileTable implements OpenFileLeases {
           Hold before = holders.get(session);
           Hold hold = new Hold(end(), before != null && (opens || before.again()));
           if (holders.isEmpty() || (holders.size() == 1 && holders.containsKey(session))) {
-            return Map.of(session, hold); // the usual case, which costs the least memory
+            return Map.of(session, hold); // compact map for the common case
           }
           Map<Long, Hold> more = new HashMap<>(holders);
           more.put(session, hold);
@@ -134,7 +134,7 @@ public final class OpenFileTable implements OpenFileLeases {
         });
   }
 
-  /// A session no longer has the file open.
+  /// Releases a session's lease on a file that it has closed.
   public void closed(int namespace, InodeId inode, long session) {
     drop(
         new File(namespace, inode),
@@ -151,7 +151,7 @@ public final class OpenFileTable implements OpenFileLeases {
         });
   }
 
-  /// Holders are read without a lock, so they are replaced and never changed.
+  /// Updates a file's holders by copy-on-write, because readers take no lock.
   private void change(File file, UnaryOperator<Map<Long, Hold>> how) {
     files.compute(
         file,
@@ -163,7 +163,7 @@ public final class OpenFileTable implements OpenFileLeases {
         });
   }
 
-  /// Somebody still reads these chunks.
+  /// Renews the leases on chunks that a client is still reading.
   public void keep(List<ChunkId> read) {
     if (chunks.size() + read.size() > MAX_CHUNKS) {
       fullUntilNanos = end();
@@ -173,13 +173,13 @@ public final class OpenFileTable implements OpenFileLeases {
     read.forEach(chunk -> chunks.put(chunk, until));
   }
 
-  /// Whether somebody may still read the chunk.
+  /// Returns whether a client may still be reading the chunk.
   public boolean kept(ChunkId chunk) {
     Long until = chunks.get(chunk);
     return unheard() || (until != null && until - nanoClock.getAsLong() > 0);
   }
 
-  /// Forgets what was not stated again.
+  /// Removes expired leases.
   public void sweep() {
     long now = nanoClock.getAsLong();
     chunks.values().removeIf(until -> until - now <= 0);

@@ -15,13 +15,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Names every file of which something cannot be read, once for each of its names (ADR 0082).
+/// Reports every file with unreadable data, once per hard link (ADR 0082).
 final class AvailabilityChecks {
   private final FsckContext sight;
   private final ChunkAvailability reach;
   private Optional<Extent> last = Optional.empty();
 
-  // Of the file at hand, or of all that only backups hold.
+  // Totals for the current file, or for all chunks retained for backups.
   private final Map<ChunkAvailability.Kind, Long> bytes =
       new EnumMap<>(ChunkAvailability.Kind.class);
   private final Map<ChunkAvailability.Kind, Set<String>> nodes =
@@ -44,7 +44,7 @@ final class AvailabilityChecks {
       endFile();
     }
     last = Optional.of(row);
-    // That the row of a chunk is missing is for the other examination to say.
+    // A missing chunk row is reported by ContentChecks.
     Optional<Chunk> chunk = sight.state().get(Chunk.key(row.chunk()));
     if (chunk.isPresent()) {
       count(chunk.get(), row.length());
@@ -54,7 +54,7 @@ final class AvailabilityChecks {
     }
   }
 
-  /// Backups have keys of their own.
+  /// Keys are not checked, because backups contain their own.
   private void held(RetainedChunk row) {
     sight.state().get(Chunk.key(row.chunk())).ifPresent(chunk -> count(chunk, chunk.length()));
   }
@@ -78,10 +78,10 @@ final class AvailabilityChecks {
   }
 
   private void endHeld() {
-    taken().ifPresent(what -> sight.add(new FsckFinding("what only backups hold", what)));
+    taken().ifPresent(what -> sight.add(new FsckFinding("data retained only for backups", what)));
   }
 
-  /// What was counted since the last time, in words.
+  /// Describes the accumulated problems and resets the totals.
   private Optional<String> taken() {
     List<String> parts = new ArrayList<>();
     bytes.forEach((kind, count) -> parts.add(words(kind, count)));
@@ -94,13 +94,13 @@ final class AvailabilityChecks {
     String names = String.join(", ", nodes.getOrDefault(kind, new TreeSet<>()));
     return switch (kind) {
       case UNSURE ->
-          count + " bytes may still be on " + names + ", being replaced: try to read them";
-      case AWAY -> count + " bytes are out of reach, on " + names;
-      case LOST -> "of " + count + " bytes no good copy is known";
+          count + " bytes may still be on " + names + " (being replaced); read the file to check";
+      case AWAY -> count + " bytes are unavailable, stored on " + names;
+      case LOST -> "no good replica is known for " + count + " bytes";
       case FORMER ->
-          "former copies of %d bytes may still be on %s: they go if the file is deleted"
+          "old replicas of %d bytes may still be on %s; deleting the file discards them"
               .formatted(count, names);
-      case ERASED -> "the key of " + count + " bytes was erased";
+      case ERASED -> "the encryption key for " + count + " bytes was erased";
     };
   }
 }

@@ -3,22 +3,23 @@ package io.skerry.metadata.fsck;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.InodeId;
 
-/// What rows count of others, each counted again by a {@link Ledger}.
+/// The stored counts that a {@link CountReconciler} verifies. Each message takes the recorded value
+/// and then the actual one.
 enum CheckedCount {
-  LIVE_BYTES(What.CHUNK, "says that files refer to %d of its bytes; they refer to %d"),
-  HELD_CHUNK(What.CHUNK, "is noted %d times as held for backups only, and should be %d times"),
-  INLINE_CHUNK(What.CHUNK, "has its bytes here %d times, and should %d times"),
-  NAMELESS(What.INODE, "is %d times in the trash or waits to be purged, and should be %d times"),
-  KEY_CHUNKS(What.KEY, "says that it sealed %d chunks; it sealed %d"),
-  KEY_FILES(What.KEY, "says that it is the key of %d files; it is that of %d"),
-  ACL_USES(What.ACL, "says that it is used %d times; it is used %d times"),
-  INODES(What.NAMESPACE, "counts %d inodes; it has %d"),
-  QUOTA_INODES(What.INODE, "counts %d inodes for its quota; it has %d"),
-  QUOTA_BYTES(What.INODE, "counts %d bytes for its quota; its files have %d"),
-  BYTES(What.NAMESPACE, "counts %d bytes; its files have %d"),
-  CODED_BYTES(What.NAMESPACE, "counts %d bytes in fragments; it has %d"),
-  INLINE_BYTES(What.GROUP, "counts %d bytes of files that it keeps itself; it keeps %d"),
-  HELD_BYTES(What.GROUP, "counts %d bytes held for backups; it holds %d");
+  LIVE_BYTES(What.CHUNK, "records %d live bytes, but extents reference %d"),
+  HELD_CHUNK(What.CHUNK, "has %d backup retention rows, but should have %d"),
+  INLINE_CHUNK(What.CHUNK, "has %d inline data rows, but should have %d"),
+  NAMELESS(What.INODE, "has %d trash or purge entries, but should have %d"),
+  KEY_CHUNKS(What.KEY, "records %d chunks, but encrypts %d"),
+  KEY_FILES(What.KEY, "records %d files, but is used by %d"),
+  ACL_USES(What.ACL, "records %d references, but has %d"),
+  INODES(What.NAMESPACE, "records %d inodes, but has %d"),
+  QUOTA_INODES(What.INODE, "records a quota usage of %d inodes, but has %d"),
+  QUOTA_BYTES(What.INODE, "records a quota usage of %d bytes, but its files have %d"),
+  BYTES(What.NAMESPACE, "records %d bytes, but its files have %d"),
+  CODED_BYTES(What.NAMESPACE, "records %d erasure-coded bytes, but has %d"),
+  INLINE_BYTES(What.GROUP, "records %d inline bytes, but stores %d"),
+  HELD_BYTES(What.GROUP, "records %d bytes retained for backups, but retains %d");
 
   private final What what;
   private final String text;
@@ -28,7 +29,7 @@ enum CheckedCount {
     this.text = text;
   }
 
-  /// Something that is counted, by two numbers that together name it.
+  /// Identifies one count of one subject. The subject's ID consists of `high` and `low`.
   record Thing(CheckedCount count, long high, long low) {
     FsckFinding finding(long says, long found) {
       return new FsckFinding(count.name(high, low), String.format(count.text, says, found));
@@ -49,12 +50,12 @@ enum CheckedCount {
       case INODE -> FsckContext.number((int) high, new InodeId(low));
       case KEY -> "file key " + low + " of namespace " + high;
       case ACL -> "ACL " + low + " of namespace " + high;
-      case NAMESPACE -> "namespace number " + high;
+      case NAMESPACE -> "namespace " + high;
       case GROUP -> "metadata group";
     };
   }
 
-  /// What the two numbers name.
+  /// The kind of object that a key identifies.
   private enum What {
     CHUNK,
     INODE,

@@ -15,28 +15,29 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Whether a chunk can be read, as far as the rows say. No storage node is asked.
+/// Determines from the metadata alone whether a chunk is readable. Does not contact storage nodes.
 ///
-/// @param without nodes that count as down
+/// @param excludedNodes nodes to treat as down
 record ChunkAvailability(StateReader state, Set<Integer> without) {
-  /// What is wrong with a chunk.
+  /// The reason why a chunk may be unreadable.
   enum Kind {
-    /// Only members that are being replaced are up, and no row says whether they have it.
+    /// Only members that are being replaced are up, and it is unknown whether they store the chunk.
     UNSURE,
-    /// It lies on nodes that are down.
+    /// The chunk is on nodes that are down.
     AWAY,
-    /// No good copy is known.
+    /// No good replica is known.
     LOST,
-    /// Fragments are missing, and its copies have waited for them. No reader is sent there.
+    /// Shards are missing, so the original replicas have not been deleted. Readers are not directed
+    /// to them.
     FORMER,
-    /// Nobody can open its key.
+    /// The chunk's key has been destroyed.
     ERASED
   }
 
-  /// @param nodes that may have it, or whose return would help
+  /// @param nodes nodes that may store the chunk, or whose recovery would help
   record Trouble(Kind kind, List<Node> nodes) {}
 
-  /// Of its bytes; empty if they can be had.
+  /// Returns an empty list if the chunk's data is available.
   List<Trouble> troubles(Chunk chunk) {
     if (chunk.inline() || enough(chunk, copy -> copy.sure() && copy.up())) {
       return List.of();
@@ -55,7 +56,7 @@ record ChunkAvailability(StateReader state, Set<Integer> without) {
     return troubles.isEmpty() ? List.of(new Trouble(Kind.LOST, List.of())) : troubles;
   }
 
-  /// Who had a chunk before it was cut into fragments, and has not deleted it yet.
+  /// Returns the nodes that have not yet deleted their replica of an erasure-coded chunk.
   private List<Node> formerHolders(Chunk chunk) {
     return state.get(Garbage.key(chunk.id())).filter(row -> chunk.placeless()).stream()
         .flatMap(row -> row.nodes().stream())
@@ -64,7 +65,7 @@ record ChunkAvailability(StateReader state, Set<Integer> without) {
         .toList();
   }
 
-  /// Of a chunk or of one of its fragments.
+  /// A possible location of a chunk or shard.
   private record Copy(Node node, boolean up, boolean sure) {}
 
   private boolean enough(Chunk chunk, Predicate<Copy> counts) {
@@ -99,8 +100,8 @@ record ChunkAvailability(StateReader state, Set<Integer> without) {
                 state.get(Node.key(member.node())).map(it -> copy(it, member, chunk)).stream());
   }
 
-  /// One that leaves may have been filled before, and not with everything; and it may have taken a
-  /// chunk that was committed only afterwards.
+  /// A leaving member is uncertain: it may not have finished backfilling, or it may have received a
+  /// chunk that was committed only later.
   private Copy copy(Node node, Member member, Chunk chunk) {
     boolean sure =
         member.writes() || (member.state() == State.MOVING && chunk.epoch() < member.since());
@@ -113,7 +114,7 @@ record ChunkAvailability(StateReader state, Set<Integer> without) {
     return should && state.get(MissingReplica.key(member.node(), chunk.pg(), chunk.id())).isEmpty();
   }
 
-  /// Whether a member that comes has been told to fetch the chunk.
+  /// Returns whether the member's backfill sweep has passed the chunk.
   private boolean told(Member member, Chunk chunk) {
     return state
         .get(Sweep.key(chunk.pg(), member.node()))

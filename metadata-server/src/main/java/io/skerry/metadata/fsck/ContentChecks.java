@@ -19,7 +19,8 @@ import io.skerry.proto.types.FileType;
 import java.util.List;
 import java.util.Optional;
 
-/// Contents: every extent lies in a chunk that is there and has a key, every chunk is referred to.
+/// Checks data references: every extent lies within an existing chunk that has a key, and every
+/// chunk is referenced.
 final class ContentChecks {
   private static final byte[] ALL = new byte[0];
   private static final int LARGE_ROWS = 64;
@@ -52,7 +53,7 @@ final class ContentChecks {
     Optional<Inode> file =
         sight.inode(row.namespace(), row.inode()).filter(inode -> inode.type() == FileType.REGULAR);
     String about = FsckContext.number(row.namespace(), row.inode());
-    sight.require(file.isPresent(), about, "has extents and is no file");
+    sight.require(file.isPresent(), about, "has extents but is not a regular file");
     file.ifPresent(
         inode -> {
           long quota = inode.extras().quota();
@@ -66,7 +67,7 @@ final class ContentChecks {
           sight.require(
               !overlaps && row.length() > 0 && row.end() <= inode.size(),
               inode,
-              "has an extent at " + row.offset() + " that overlaps or lies beyond its end");
+              "has an extent at offset " + row.offset() + " that is empty, overlaps another or extends past the end of the file");
           boolean inside =
               sight
                   .state()
@@ -77,13 +78,13 @@ final class ContentChecks {
           sight.require(
               inside,
               inode,
-              "has lost "
+              "is missing "
                   + row.length()
-                  + " bytes at "
+                  + " bytes at offset "
                   + row.offset()
                   + ": chunk "
                   + row.chunk()
-                  + " does not have them");
+                  + " does not contain them");
         });
     extent = Optional.of(row);
   }
@@ -97,17 +98,17 @@ final class ContentChecks {
     if (row.inline()) {
       ledger.found(CheckedCount.INLINE_BYTES.of(0, 0), row.length());
       ledger.found(CheckedCount.INLINE_CHUNK.of(row.id()), 1);
-      sight.require(row.liveBytes() > 0, about, "is kept here and nothing refers to it");
+      sight.require(row.liveBytes() > 0, about, "is stored inline but is not referenced");
     } else {
       sight.require(
           row.placeless() || sight.state().get(PlacementGroup.key(row.pg())).isPresent(),
           about,
-          "is in placement group " + row.pg() + ", which is not there");
+          "is in placement group " + row.pg() + ", which does not exist");
     }
     sight.require(
         row.coded().stream().flatMap(it -> it.shards().stream()).allMatch(id -> part(id, row)),
         about,
-        "has lost a fragment");
+        "is missing a shard");
     if (row.partOf().isPresent()) {
       sight.require(
           sight
@@ -117,7 +118,7 @@ final class ContentChecks {
               .filter(whole -> whole.shards().contains(row.id()))
               .isPresent(),
           about,
-          "is a fragment of no chunk");
+          "is a shard without a parent chunk");
       return;
     }
     ledger.says(CheckedCount.LIVE_BYTES.of(row.id()), row.liveBytes());
@@ -146,7 +147,7 @@ final class ContentChecks {
     sight.require(
         chunk.filter(it -> it.checksum() == BlockLayout.checksum(row.encrypted())).isPresent(),
         "chunk " + row.chunk(),
-        "has bytes here that are damaged or of no file");
+        "has corrupt or orphaned inline data");
   }
 
   private void key(FileKey row) {
@@ -155,7 +156,7 @@ final class ContentChecks {
     sight.require(
         row.chunks() > 0 || row.fileLives(),
         "file key " + row.id() + " of namespace " + row.namespace(),
-        "is of no use");
+        "is not referenced");
     int version = row.wrapped().version();
     sight.require(
         sight
@@ -164,7 +165,7 @@ final class ContentChecks {
             .filter(namespace -> version >= 1 && version <= namespace.keyVersion())
             .isPresent(),
         "file key " + row.id() + " of namespace " + row.namespace(),
-        "is wrapped by version " + version + " of the namespace's key, which there never was");
+        "is wrapped by version " + version + " of the namespace key, which never existed");
   }
 
   private void allocation(Allocation row) {
@@ -174,7 +175,7 @@ final class ContentChecks {
   }
 
   private void missingReplica(MissingReplica row) {
-    // Those of a removed node go bit by bit, and nothing adds to them.
+    // The rows of a removed node are purged gradually, and no new ones are added.
     boolean leaving =
         sight
             .state()
@@ -184,6 +185,6 @@ final class ContentChecks {
     sight.require(
         leaving || sight.state().get(Chunk.key(row.chunk())).isPresent(),
         "chunk " + row.chunk(),
-        "is owed by node " + row.node() + " and is not there");
+        "is recorded as missing on node " + row.node() + " but does not exist");
   }
 }

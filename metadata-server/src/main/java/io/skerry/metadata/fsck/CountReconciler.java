@@ -5,13 +5,13 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Compares two sums for each of any number of things, in bounded memory: what rows say of
-/// themselves, and what others say of them. At first only sums over many things are kept. Those
-/// that do not come out even are added up again, thing by thing.
+/// Compares recorded and actual counts for any number of keys in bounded memory. The first pass
+/// keeps only one checksum per hash bucket. If any bucket is unbalanced, a second pass totals its
+/// keys individually.
 final class CountReconciler {
   private static final int BUCKETS = 1 << 13;
 
-  /// Things that are told apart; of more that are wrong some are not named.
+  /// Maximum number of keys tracked in the second pass. Mismatches beyond it are not reported.
   private static final int MAX_NAMED = 20_000;
 
   private static final long MIX = 0x9e3779b97f4a7c15L;
@@ -21,12 +21,12 @@ final class CountReconciler {
   private final Map<CheckedCount.Thing, long[]> named = new LinkedHashMap<>();
   private boolean again;
 
-  /// What a thing says of itself.
+  /// Adds to the count that the metadata records.
   void says(CheckedCount.Thing thing, long amount) {
     add(thing, 0, amount);
   }
 
-  /// What is found of it elsewhere.
+  /// Adds to the count derived from the referencing rows.
   void found(CheckedCount.Thing thing, long amount) {
     add(thing, 1, amount);
   }
@@ -35,7 +35,7 @@ final class CountReconciler {
     long hash = mixed(thing);
     int bucket = (int) (hash >>> 51);
     if (!again) {
-      // Times an odd number of its own, so that two things that are wrong do not make up for it.
+      // An odd per-key weight keeps two errors from canceling each other out.
       sums[bucket] += (side == 0 ? amount : -amount) * (hash | 1);
     } else if (uneven.contains(bucket) && (named.size() < MAX_NAMED || named.containsKey(thing))) {
       named.computeIfAbsent(thing, any -> new long[2])[side] += amount;
@@ -48,9 +48,9 @@ final class CountReconciler {
     return (hash ^ hash >>> 32) * MIX;
   }
 
-  /// Ends the first time.
+  /// Ends the first pass.
   ///
-  /// @return whether everything comes out even; else all has to be added once more
+  /// @return whether all buckets balance; if not, the caller must add all counts again
   boolean even() {
     for (int bucket = 0; bucket < BUCKETS; bucket++) {
       if (sums[bucket] != 0) {
@@ -61,12 +61,12 @@ final class CountReconciler {
     return uneven.isEmpty();
   }
 
-  /// Takes a thing that says one sum of itself while another was found.
+  /// Receives a key whose recorded and actual counts differ.
   interface Difference {
     void take(CheckedCount.Thing thing, long says, long found);
   }
 
-  /// What the second time has shown.
+  /// Reports the mismatches found in the second pass.
   void differences(Difference to) {
     named.forEach(
         (thing, sides) -> {

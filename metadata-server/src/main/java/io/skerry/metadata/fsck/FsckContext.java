@@ -9,15 +9,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The rows that are examined, and where findings go.
+/// The snapshot being checked and the findings collected so far.
 final class FsckContext {
-  /// Directories on a path of 4,096 bytes.
+  /// The maximum depth of a 4,096-byte path.
   private static final int MAX_DEPTH = 2_048;
 
   private final StateReader state;
   private final List<FsckFinding> findings = new ArrayList<>();
 
-  /// Whether rows are gone through for ledgers only.
+  /// Set during the second pass, which only reconciles counts and must not repeat findings.
   private boolean muted;
 
   FsckContext(StateReader state) {
@@ -36,7 +36,7 @@ final class FsckContext {
     findings.add(finding);
   }
 
-  /// Complains unless something holds.
+  /// Adds a finding unless the condition holds.
   void require(boolean holds, Inode about, String what) {
     if (!holds && !muted) {
       add(new FsckFinding(path(about), what));
@@ -49,7 +49,7 @@ final class FsckContext {
     }
   }
 
-  /// What was found since the last time.
+  /// Returns and clears the findings.
   List<FsckFinding> taken() {
     List<FsckFinding> taken = List.copyOf(findings);
     findings.clear();
@@ -60,7 +60,7 @@ final class FsckContext {
     return state.get(Inode.key(namespace, id));
   }
 
-  /// Every path that leads to a file; if none does, words for that.
+  /// Returns all paths of a file, or a description if it has none.
   List<String> names(Inode file) {
     List<String> paths = new ArrayList<>();
     if (file.links() > 0) {
@@ -71,12 +71,12 @@ final class FsckContext {
     }
     if (paths.isEmpty()) {
       String where = top(file.namespace()).orElse("namespace " + file.namespace());
-      paths.add("removed file " + file.id() + " of " + where + " (in the trash, or still open)");
+      paths.add("deleted file " + file.id() + " in " + where + " (in the trash, or still open)");
     }
     return paths;
   }
 
-  /// The path by which an inode knows itself, or its number if that leads nowhere.
+  /// Returns an inode's primary path, or its ID if that path does not reach the root.
   private String path(Inode about) {
     Optional<String> path =
         about.id().equals(InodeId.ROOT)

@@ -1,6 +1,6 @@
 package io.skerry.metadata.fsck;
 
-/// Rows that do not fit together.
+/// A problem found by fsck.
 ///
-/// @param subject a path where there is one, otherwise what the row is and its id
+/// @param subject a path if there is one; otherwise the row's type and ID
 public record FsckFinding(String subject, String what) {}

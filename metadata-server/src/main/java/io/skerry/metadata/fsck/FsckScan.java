@@ -9,9 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Goes through all rows of one group as of one moment, a few thousand at a time. What is counted
-/// somewhere is counted again; if that does not come out even, all is gone through once more to
-/// find out where. One thread at a time.
+/// Incrementally checks a snapshot of one metadata group. All stored counts are recomputed; if any
+/// differ, a second pass identifies them. Not thread-safe.
 public final class FsckScan {
   private final FsckContext sight;
   private final CountReconciler ledger = new CountReconciler();
@@ -28,9 +27,9 @@ public final class FsckScan {
     passes.addAll(new ContentChecks(sight, ledger).passes());
   }
 
-  /// One that looks for something else: files of which not all can be read.
+  /// Creates a scan that reports files with unreadable data instead of checking consistency.
   ///
-  /// @param without storage nodes that count as down
+  /// @param excludedNodes storage nodes to treat as down
   public FsckScan(StateReader state, Set<Integer> without) {
     this.sight = new FsckContext(state);
     passes.addAll(new AvailabilityChecks(sight, without).passes());
@@ -41,15 +40,15 @@ public final class FsckScan {
     passes.addAll(new RootChecks(root).passes());
   }
 
-  /// One of group 0, which has other tables.
+  /// Creates a scan of the root group's tables.
   public static FsckScan ofRoot(StateReader state) {
     return new FsckScan(new FsckContext(state));
   }
 
-  /// Goes on through some more rows.
+  /// Checks the next rows.
   ///
-  /// @param maxRows about as many
-  /// @return what was found in them
+  /// @param maxRows approximate number of rows to check
+  /// @return the findings of this step
   public List<FsckFinding> step(int maxRows) {
     int left = maxRows;
     while (left > 0 && !ended) {
@@ -58,12 +57,11 @@ public final class FsckScan {
     return sight.taken();
   }
 
-  /// Whether all rows have been looked at.
   public boolean ended() {
     return ended;
   }
 
-  /// Rows looked at so far, those of a second time counted again.
+  /// Returns the number of rows read so far, including those of a second pass.
   public long rows() {
     return rows;
   }

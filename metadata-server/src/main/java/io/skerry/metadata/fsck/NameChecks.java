@@ -18,24 +18,24 @@ import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
 
-/// The tree: every entry names an inode that knows it, and directories count what is in them.
+/// Checks the directory tree: every entry refers to an inode with a matching back reference, and
+/// all entry, link and usage counts are correct.
 final class NameChecks {
   private static final byte[] ALL = new byte[0];
   private static final int LARGE_ROWS = 64;
 
-  /// What an attribute counts for besides its name and value.
 
   private final FsckContext sight;
 
   private final CountReconciler ledger;
 
-  /// The directory whose entries come now, how many they were, and how many of them directories.
+  /// The last entry scanned, and the running entry and subdirectory counts of its directory.
   private Optional<Dentry> entry = Optional.empty();
 
   private long entries;
   private int directories;
 
-  /// The same of attributes.
+  /// The last extended attribute scanned, and the running total for its inode.
   private Optional<ExtendedAttribute> attribute = Optional.empty();
 
   private long attributeBytes;
@@ -85,30 +85,30 @@ final class NameChecks {
     if (inode.links() == 0) {
       ledger.found(CheckedCount.NAMELESS.of(namespace, inode.id().value()), 1);
     } else if (!inode.id().equals(InodeId.ROOT)) {
-      sight.require(named(inode), inode, "has no entry under the name that it knows");
+      sight.require(named(inode), inode, "has no directory entry for its primary link");
     }
     if (inode.directory()) {
       boolean empty = sight.state().scan(Dentry.of(namespace, inode.id()), 1).isEmpty();
       sight.require(
-          empty == (inode.children() == 0), inode, "counts " + inode.children() + " entries");
+          empty == (inode.children() == 0), inode, "has an incorrect count of " + inode.children() + " entries");
       sight.require(
-          !empty || inode.links() == 0 || inode.links() == 2, inode, "is empty and has links");
+          !empty || inode.links() == 0 || inode.links() == 2, inode, "is empty but has an incorrect link count");
     } else if (inode.links() > 0) {
       int others = inode.links() == 1 ? 0 : names(inode);
-      sight.require(inode.links() == 1 + others, inode, "counts " + inode.links() + " names");
+      sight.require(inode.links() == 1 + others, inode, "has an incorrect count of " + inode.links() + " links");
     }
     if (inode.extras().attributeBytes() > 0) {
       boolean none = sight.state().scan(ExtendedAttribute.of(namespace, inode.id()), 1).isEmpty();
-      sight.require(!none, inode, "counts extended attributes and has none");
+      sight.require(!none, inode, "records extended attributes but has none");
     }
   }
 
-  /// @param number of a row; 0 for none
+  /// @param id a row ID; 0 for none
   private static int used(long number) {
     return number == 0 ? 0 : 1;
   }
 
-  /// It has what the inodes say that name it, and what further ones below it have.
+  /// A quota's usage is that of the inodes assigned to it plus that of its nested quotas.
   private void quota(DirectoryQuota row) {
     int namespace = row.namespace();
     ledger.says(CheckedCount.QUOTA_INODES.of(namespace, row.directory().value()), row.inodes());
@@ -119,7 +119,6 @@ final class NameChecks {
     }
   }
 
-  /// Whether the entry is there that the inode says is its first.
   private boolean named(Inode inode) {
     if (inode.extras().name().isEmpty() || inode.parent() < 1) {
       return false;
@@ -154,11 +153,11 @@ final class NameChecks {
             + row.name().value()
             + "\" in "
             + FsckContext.number(row.namespace(), row.parent());
-    sight.require(child.isPresent(), about, "names inode " + row.child() + ", which is not there");
+    sight.require(child.isPresent(), about, "refers to inode " + row.child() + ", which does not exist");
     child.ifPresent(
         inode -> {
-          sight.require(inode.type() == row.type(), inode, "is of another type than its entry");
-          sight.require(knows(inode, row), inode, "does not know of its " + about);
+          sight.require(inode.type() == row.type(), inode, "has a different type than its directory entry");
+          sight.require(knows(inode, row), inode, "has no back reference to " + about);
         });
   }
 
@@ -176,17 +175,17 @@ final class NameChecks {
           sight.require(
               parent.filter(Inode::directory).isPresent(),
               about,
-              "has entries and is no directory");
+              "has entries but is not a directory");
           parent.ifPresent(
               inode -> {
                 sight.require(
                     inode.children() == entries,
                     inode,
-                    "counts " + inode.children() + " entries and has " + entries);
+                    "records " + inode.children() + " entries, but has " + entries);
                 sight.require(
                     inode.links() == 0 || inode.links() == 2 + directories,
                     inode,
-                    "counts " + inode.links() + " links and has " + (2 + directories));
+                    "records " + inode.links() + " links, but has " + (2 + directories));
               });
         });
     entry = Optional.empty();
@@ -194,7 +193,7 @@ final class NameChecks {
     directories = 0;
   }
 
-  /// A name more than the first needs its entry, and a file that counts it.
+  /// Each additional link needs a matching entry and must be included in the file's link count.
   private void name(LinkName row) {
     Optional<Dentry> there =
         sight
@@ -206,7 +205,7 @@ final class NameChecks {
     sight.require(
         there.isPresent() && counted,
         FsckContext.number(row.namespace(), row.inode()),
-        "has a name \"" + row.name().value() + "\" left over");
+        "has a stale back reference to \"" + row.name().value() + "\"");
   }
 
   private void attribute(ExtendedAttribute row) {
@@ -228,7 +227,7 @@ final class NameChecks {
           sight.require(
               inode.filter(it -> it.extras().attributeBytes() == attributeBytes).isPresent(),
               FsckContext.number(last.namespace(), last.inode()),
-              "does not count its extended attributes right, or is not there");
+              "has an incorrect extended attribute size or does not exist");
         });
     attribute = Optional.empty();
     attributeBytes = 0;
@@ -242,7 +241,7 @@ final class NameChecks {
       case INLINE_BYTES -> ledger.says(CheckedCount.INLINE_BYTES.of(0, 0), row.last());
       case HELD_BYTES -> ledger.says(CheckedCount.HELD_BYTES.of(0, 0), row.last());
       default -> {
-        // numbers that were given out
+        // The other counters cannot be recomputed here.
       }
     }
   }

@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Group 0: what a row names is there, and no number will be given a second time. Nodes, placement
-/// groups, namespaces and groups of users keep their rows for ever, removed and erased ones, too.
+/// Checks the root group: all references resolve and no ID can be issued twice. Relies on the rows
+/// of nodes, placement groups, namespaces and user groups never being deleted, even after removal
+/// or erasure.
 final class RootChecks {
   private final FsckContext sight;
   private final Set<Integer> gids = new TreeSet<>();
@@ -39,7 +40,7 @@ final class RootChecks {
     sight.require(
         sight.state().get(Counter.key(kind, 0)).filter(it -> it.last() >= number).isPresent(),
         about,
-        "has a number that will be given again");
+        "has an ID above the ID counter, so it would be issued again");
   }
 
   private void placementGroup(PlacementGroup row) {
@@ -49,14 +50,14 @@ final class RootChecks {
       sight.require(
           sight.state().get(Node.key(node)).filter(it -> it.role() == Role.STORAGE).isPresent(),
           about,
-          "has member " + node + ", which is no storage node");
+          "has member " + node + ", which is not a storage node");
     }
-    // The groups of a stripe have consecutive numbers.
+    // The placement groups of a stripe have consecutive IDs.
     if (row.striped() && row.stripe() != row.id()) {
       sight.require(
           sight.state().get(PlacementGroup.key(row.id() - 1)).filter(row::sharesChunks).isPresent(),
           about,
-          "is of stripe " + row.stripe() + ", which lacks placement group " + (row.id() - 1));
+          "belongs to stripe " + row.stripe() + ", which lacks placement group " + (row.id() - 1));
     }
   }
 
@@ -69,20 +70,20 @@ final class RootChecks {
         (row.group() >= 1 && row.group() <= usual)
             || sight.state().get(MetadataGroup.key(row.group())).isPresent(),
         about,
-        "is in metadata group " + row.group() + ", which is not there");
+        "is in metadata group " + row.group() + ", which does not exist");
   }
 
   private void formerKey(RetiredKey row) {
     sight.require(
         sight.state().get(Namespace.key(row.namespace())).isPresent(),
         "namespace " + row.namespace(),
-        "has version " + row.version() + " of a key and is not there");
+        "has retired key version " + row.version() + " but does not exist");
   }
 
   private void user(User row) {
     sight.require(
         gids.contains(row.gid()) && gids.containsAll(row.groups()),
         "user " + row.name(),
-        "is in a group that is not there");
+        "belongs to a group that does not exist");
   }
 }

@@ -4,11 +4,11 @@ import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowRange;
 import java.util.function.Consumer;
 
-/// One way through a table, in key order.
+/// One pass over a table in key order.
 ///
-/// @param pageRows rows that are read at once; fewer where they are large
-/// @param row looks at the next row
-/// @param end looks at what the last rows came to
+/// @param pageRows number of rows read at once; lower for large rows
+/// @param onRow called for each row
+/// @param onEnd called after the last row
 record TableScan<R extends Row>(RowRange<R> range, int pageRows, Consumer<R> row, Runnable end) {
   private static final int ROWS = 1_024;
 

@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// Read-only checks of metadata consistency and data availability, behind `skerry fsck`. Start with
+/// {@link io.skerry.metadata.fsck.FsckScan}.
 @NullMarked
 package io.skerry.metadata.fsck;
 

@@ -11,9 +11,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 
-/// Keys of rows about chunks that have changed, in the order of the log, for somebody who follows.
-/// Whoever begins to follow is told of everything behind {@link #since}. With too many that nobody
-/// has taken it stops: who follows must begin anew.
+/// Buffers the keys of changed chunk, garbage and allocation rows, in log order, for one consumer.
+/// Thread-safe.
+///
+/// The consumer sees every change after {@link #since}. If the buffer overflows, tracking stops and
+/// the consumer must start over.
 public final class ChangedKeys {
   private static final int MAX_KEYS = 65_536;
   private static final Set<Table> TABLES = EnumSet.of(Table.CHUNK, Table.GARBAGE, Table.ALLOCATION);
@@ -25,7 +27,8 @@ public final class ChangedKeys {
 
   private record Changed(long index, RowKey<Row> key) {}
 
-  /// Called before the changes are in the store, so whoever sees them there finds them here.
+  /// Must be called before the changes reach the store, so that any change visible there is already
+  /// recorded here.
   public synchronized void add(long index, List<EncodedChange> changes) {
     newest = index;
     if (!followed) {
@@ -41,7 +44,7 @@ public final class ChangedKeys {
     }
   }
 
-  /// From now on.
+  /// Starts tracking with an empty buffer.
   public synchronized void begin() {
     keys.clear();
     since = newest;
@@ -53,12 +56,12 @@ public final class ChangedKeys {
     followed = false;
   }
 
-  /// Whether nothing has been left out since the beginning.
+  /// Returns whether every change since {@link #start} has been recorded.
   public synchronized boolean complete() {
     return followed;
   }
 
-  /// Changes up to this index may have been told to nobody.
+  /// Returns the log index at which tracking started. Changes up to that index may be missing.
   public synchronized long since() {
     return since;
   }
@@ -67,7 +70,7 @@ public final class ChangedKeys {
     return keys.size();
   }
 
-  /// Takes the keys of all entries up to one.
+  /// Removes and returns the keys changed by log entries up to and including `index`.
   public synchronized List<RowKey<?>> until(long index) {
     List<RowKey<?>> taken = new ArrayList<>();
     while (!keys.isEmpty() && keys.peekFirst().index() <= index) {

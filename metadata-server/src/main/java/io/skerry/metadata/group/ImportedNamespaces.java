@@ -8,16 +8,16 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 
-/// Which namespaces the data groups here have taken over from group 0. A namespace once adopted
-/// stays so.
+/// Tracks which namespaces the local data groups have imported from the root group. An import is
+/// permanent, so positive results are cached.
 public final class ImportedNamespaces {
   private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
 
   private final Set<Integer> adopted = ConcurrentHashMap.newKeySet();
 
-  /// Waits until the group's state here has the namespace.
+  /// Waits until the local replica contains exactly this version of the namespace.
   ///
-  /// @return whether it has, within the patience
+  /// @return false on timeout or interrupt
   public boolean awaitAdopted(GroupReplica replica, Namespace namespace, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!isAdopted(replica, namespace)) {
@@ -35,12 +35,12 @@ public final class ImportedNamespaces {
     }
   }
 
-  /// Whether it was seen to be adopted, so that nothing need be read.
+  /// Returns whether the import is already cached. Does not read the store.
   public boolean known(int namespace) {
     return adopted.contains(namespace);
   }
 
-  /// Whether the group's state here has the namespace.
+  /// Returns whether the local replica contains the namespace.
   public boolean isAdopted(GroupReplica replica, int namespace) {
     if (known(namespace)) {
       return true;

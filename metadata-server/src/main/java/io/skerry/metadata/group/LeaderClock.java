@@ -5,8 +5,9 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/// The time of group 0's leader, by which storage nodes judge rights: as it last told, carried on
-/// by the monotonic clock. The own clock where this server is that leader or has not heard of it.
+/// Estimates the root group leader's time, against which storage nodes check capability expiry. The
+/// last reported time is advanced with the monotonic clock. Falls back to the local clock if this
+/// server is the leader or has no recent sample.
 public final class LeaderClock implements InstantSource {
   private static final Duration BELIEVED_FOR = Duration.ofSeconds(30);
 
@@ -19,12 +20,12 @@ public final class LeaderClock implements InstantSource {
     this.own = own;
   }
 
-  /// The leader has answered with its time.
+  /// Records the time in a response from the leader.
   public void told(long leaderMillis) {
     told = Optional.of(new Told(leaderMillis, System.nanoTime()));
   }
 
-  /// This server leads.
+  /// Switches to the local clock. Called when this server is the leader.
   public void leads() {
     told = Optional.empty();
   }

@@ -11,7 +11,8 @@ import java.util.function.IntFunction;
 import java.util.function.IntSupplier;
 import java.util.stream.Stream;
 
-/// This server's replicas: group 0 and the data groups, of which more may come and none goes.
+/// This server's replicas of the root group and all data groups. Groups can be added but are never
+/// removed. Thread-safe.
 public final class LocalGroups implements AutoCloseable {
 
   private final GroupReplica root;
@@ -19,16 +20,17 @@ public final class LocalGroups implements AutoCloseable {
   private final Duration timeout;
   private final List<Consumer<GroupReplica>> preparations = new ArrayList<>();
 
-  /// By their numbers.
+  /// Indexed by group ID.
   private volatile List<GroupReplica> replicas;
 
   private volatile boolean closed;
 
-  /// What is waited on. Not this object: an opening holds that, on a disk that hangs for ever.
+  /// Monitor for waiters. Separate from `this`, which is held while a replica opens and may never
+  /// be released if the disk hangs.
   private final Object news = new Object();
 
-  /// @param last the highest number of a group, as group 0 has it here
-  /// @param timeout with a group that is being opened
+  /// @param lastGroupId supplies the highest group ID in the local root group replica
+  /// @param timeout how long to wait for a group that is being opened
   public LocalGroups(GroupReplica root, IntSupplier last, Duration timeout) {
     this.root = root;
     this.last = last;
@@ -40,10 +42,11 @@ public final class LocalGroups implements AutoCloseable {
     return root;
   }
 
-  /// Every group that group 0 knows here, itself first. Waits for one that is being opened: who
-  /// left it out would take copies for unneeded that its files need.
+  /// Returns all groups known to the local root group replica, root group first. Waits for groups
+  /// that are still opening: a caller that skipped one could treat its chunk replicas as
+  /// unreferenced.
   ///
-  /// @throws IllegalStateException if it is not opened in time
+  /// @throws IllegalStateException if a group does not open in time
   public List<GroupReplica> all() {
     int wanted = last.getAsInt();
     if (replicas.size() <= wanted) {
@@ -52,27 +55,28 @@ public final class LocalGroups implements AutoCloseable {
     return replicas;
   }
 
-  /// The same without group 0.
+  /// Like [#all], without the root group.
   public List<GroupReplica> data() {
     List<GroupReplica> all = all();
     return all.subList(1, all.size());
   }
 
-  /// One that is open; never waits.
+  /// Returns the replica if it is open. Never blocks.
   public Optional<GroupReplica> group(int number) {
     List<GroupReplica> open = replicas;
     return number >= 0 && number < open.size() ? Optional.of(open.get(number)) : Optional.empty();
   }
 
-  /// Does something for every replica, those to come included, before anybody else sees those.
+  /// Runs an initializer on all current and future replicas. A future replica is initialized before
+  /// it becomes visible to other callers.
   ///
-  /// @param preparation must not ask for [#all]
+  /// @param initializer must not call [#all]
   public synchronized void prepare(Consumer<GroupReplica> preparation) {
     replicas.forEach(preparation);
     preparations.add(preparation);
   }
 
-  /// The same for those of data groups.
+  /// Like [#addInitializer], for data groups only.
   public void prepareData(Consumer<GroupReplica> preparation) {
     prepare(
         replica -> {
@@ -82,7 +86,7 @@ public final class LocalGroups implements AutoCloseable {
         });
   }
 
-  /// Opens those that are missing up to a number.
+  /// Opens all missing replicas up to and including `groupId`.
   public synchronized void openUpTo(int number, IntFunction<GroupReplica> opener) {
     while (!closed && replicas.size() <= number) {
       GroupReplica replica = opener.apply(replicas.size());
@@ -105,14 +109,14 @@ public final class LocalGroups implements AutoCloseable {
         while (replicas.size() <= number) {
           long left = end - System.nanoTime();
           if (closed || left <= 0) {
-            throw new IllegalStateException("group " + number + " is not open here");
+            throw new IllegalStateException("group " + number + " is not open on this server");
           }
           TimeUnit.NANOSECONDS.timedWait(news, left);
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while group " + number + " was opened", e);
+      throw new IllegalStateException("interrupted while group " + number + " was being opened", e);
     }
   }
 

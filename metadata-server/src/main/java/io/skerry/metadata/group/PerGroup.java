@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/// One of something for every replica of this server, made when that is opened.
+/// Holds one value per local metadata group, created when the group's replica is opened.
 public final class PerGroup<T> {
   private final Map<Integer, T> parts = new ConcurrentHashMap<>();
 

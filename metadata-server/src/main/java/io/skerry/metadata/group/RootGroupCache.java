@@ -11,13 +11,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
-/// Group 0 as this server's replica has it, read again only when it has changed, and whether a
-/// majority has confirmed the replica lately.
+/// Caches a snapshot of the local root group replica and reloads it when the applied index changes.
+/// Also tracks when a quorum last confirmed the replica. Thread-safe.
 public final class RootGroupCache {
-  /// How often contact is confirmed.
+  /// Interval between quorum checks.
   public static final Duration PROBE = Duration.ofSeconds(5);
 
-  /// Without contact for this long, rights may have been taken away without this server knowing.
+  /// After this long without quorum contact, the server may have missed a permission revocation.
   public static final Duration TRUSTED_FOR = Duration.ofSeconds(30);
 
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(4);
@@ -33,7 +33,7 @@ public final class RootGroupCache {
     this.confirmedAtNanos = System.nanoTime();
   }
 
-  /// The rows as applied here.
+  /// Returns the locally applied state.
   public RootGroupSnapshot current() {
     Optional<RootGroupSnapshot> ready = ready();
     if (ready.isPresent()) {
@@ -44,12 +44,12 @@ public final class RootGroupCache {
     }
   }
 
-  /// The same if they need not be read.
+  /// Returns the cached snapshot if it matches the applied index. Does not read the store.
   public Optional<RootGroupSnapshot> ready() {
     return Optional.ofNullable(cached).filter(rows -> rows.index() == root.appliedIndex());
   }
 
-  /// The rows as of now: asks the majority first. Waits.
+  /// Returns the latest committed state, using a blocking linearizable read.
   public RootGroupSnapshot confirmed()
       throws InterruptedException, ExecutionException, TimeoutException {
     try (View view = root.linearizableView().get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -58,18 +58,18 @@ public final class RootGroupCache {
     }
   }
 
-  /// Whether what `current` answers was confirmed recently enough to decide about rights.
+  /// Returns whether [#current] was confirmed recently enough to be used for authorization.
   public boolean fresh() {
     return System.nanoTime() - confirmedAtNanos < TRUSTED_FOR.toNanos();
   }
 
-  /// How much longer a node may be silent without being taken for lost.
+  /// Returns the time left in a node's maintenance window, during which it is not marked out.
   public Duration absence(int node) {
     long now = clock.millis();
     return current().node(node).map(known -> known.away(now)).orElse(Duration.ZERO);
   }
 
-  /// How much longer a background job rests; zero if it does not.
+  /// Returns the remaining pause of a background job, or zero if it is not paused.
   public Duration pause(Job job) {
     return current().pause(job, clock.millis());
   }

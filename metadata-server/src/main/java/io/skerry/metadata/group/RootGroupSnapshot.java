@@ -34,8 +34,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Group 0 as of one index, arranged for look-ups: who people are, where namespaces live, which
-/// nodes there are. Small beside the namespaces themselves, so it is kept whole.
+/// Immutable, indexed snapshot of the root group at one log index: users, namespaces, nodes and
+/// placement groups. The root group is small enough to be held in memory in full.
 public final class RootGroupSnapshot {
   private final long index;
   private final Optional<ClusterIdentity> cluster;
@@ -108,7 +108,7 @@ public final class RootGroupSnapshot {
     return cluster;
   }
 
-  /// What every server must support.
+  /// Returns the format level that every server must support.
   public int formatLevel() {
     return cluster.map(ClusterIdentity::formatLevel).orElse(FormatLevel.INITIAL);
   }
@@ -121,7 +121,7 @@ public final class RootGroupSnapshot {
     return Optional.ofNullable(users.get(name));
   }
 
-  /// Whether users and their groups are as they were.
+  /// Returns whether users and user groups are unchanged since an earlier snapshot.
   public boolean sameUsers(RootGroupSnapshot earlier) {
     return users.equals(earlier.users) && groups.equals(earlier.groups);
   }
@@ -130,12 +130,12 @@ public final class RootGroupSnapshot {
     return List.copyOf(users.values());
   }
 
-  /// Users whose certificates were revoked at some time.
+  /// Returns the users whose certificates have ever been revoked.
   public List<User> revoked() {
     return revoked;
   }
 
-  /// Access tokens that were taken back within the life of a certificate, oldest first.
+  /// Returns the access tokens revoked within the last certificate lifetime, oldest first.
   public List<RevokedToken> revokedTokens() {
     return revokedTokens;
   }
@@ -144,12 +144,11 @@ public final class RootGroupSnapshot {
     return revokedTokenIds.contains(id);
   }
 
-  /// The user's name, or the number where nobody has it.
+  /// Returns the user name, or the numeric uid if it is unknown.
   public String userName(int uid) {
     return userOf(uid).map(User::name).orElseGet(() -> Integer.toUnsignedString(uid));
   }
 
-  /// The user who has this number.
   public Optional<User> userOf(int uid) {
     return Optional.ofNullable(usersByNumber.get(uid));
   }
@@ -162,13 +161,12 @@ public final class RootGroupSnapshot {
     return List.copyOf(groups.values());
   }
 
-  /// The group's name, or the number where there is none.
+  /// Returns the user group name, or the numeric gid if it is unknown.
   public String groupName(int gid) {
     String name = groupNames.get(gid);
     return name == null ? Integer.toUnsignedString(gid) : name;
   }
 
-  /// Whether a group of the cluster has this number.
   public boolean knowsGroup(int gid) {
     return groupNames.containsKey(gid);
   }
@@ -181,22 +179,21 @@ public final class RootGroupSnapshot {
     return List.copyOf(namespaces.values());
   }
 
-  /// A node of the cluster; empty for one that has been removed.
+  /// Returns the node, or empty if it is unknown or was removed.
   public Optional<Node> node(int id) {
     return Optional.ofNullable(nodes.get(id)).filter(RootGroupSnapshot::present);
   }
 
-  /// The nodes of the cluster.
+  /// Returns all nodes that have not been removed.
   public List<Node> nodes() {
     return nodes.values().stream().filter(RootGroupSnapshot::present).toList();
   }
 
-  /// The rows of all nodes that there ever were.
   public List<Node> nodesEver() {
     return List.copyOf(nodes.values());
   }
 
-  /// A storage node or worker that there is or was.
+  /// Looks up a storage node or worker by name.
   public Optional<Node> nodeEver(Role role, String name) {
     return Optional.ofNullable(nodesByName.get(role + "/" + name));
   }
@@ -213,44 +210,43 @@ public final class RootGroupSnapshot {
     return List.copyOf(placementGroups.values());
   }
 
-  /// Every metadata server that there is or was, by name; none until the first ones are written
-  /// down.
+  /// Returns all metadata servers, ordered by name. Empty until the initial peers are recorded.
   public List<Peer> peersEver() {
     return peers;
   }
 
-  /// The metadata server of this name, a removed one too.
+  /// Looks up a metadata server by name, including removed ones.
   public Optional<Peer> peer(String name) {
     return peers.stream().filter(peer -> peer.name().equals(name)).findFirst();
   }
 
-  /// Used tokens of servers that have never sent a heartbeat.
+  /// Returns the redeemed join tokens of servers that have never sent a heartbeat.
   public List<Token> unreported() {
     return unreported;
   }
 
-  /// What is wanted of a group, group 0 included.
+  /// Returns the desired configuration of the root group or a data group.
   public MetadataGroup metadataGroup(int number) {
     return metadataGroups.getOrDefault(number, MetadataGroup.usual(number));
   }
 
-  /// Whether a group was made later or has had voters of its own.
+  /// Returns whether the group was created after bootstrap or has ever had custom voters.
   public boolean special(int number) {
     return metadataGroups.containsKey(number);
   }
 
-  /// The highest number of a group; 0 until the cluster is bootstrapped.
+  /// Returns the highest metadata group ID, or 0 before bootstrap.
   public int lastGroup() {
     return cluster.map(it -> MetadataGroup.last(it, metadataGroups.values())).orElse(0);
   }
 
-  /// Whether a server is in a group what it shall be there, a voter or a learner.
+  /// Returns whether the peer has its desired Raft role, voter or learner, in the group.
   public boolean seated(Peer peer, GroupReplica group) {
     boolean votes = metadataGroup(group.group()).votes(peer);
     return (votes ? group.members() : group.learners()).contains(peer.address());
   }
 
-  /// Backups that data is held for, oldest first.
+  /// Returns the backups that retain data, oldest first.
   public List<Backup> backups() {
     return backups;
   }
@@ -260,17 +256,17 @@ public final class RootGroupSnapshot {
     return macSecrets;
   }
 
-  /// Keys of namespaces that are on their way out, or were destroyed.
+  /// Returns the namespace keys that are being retired or have been destroyed.
   public List<RetiredKey> formerKeys() {
     return formerKeys;
   }
 
-  /// The master key that wraps everything; empty until it was changed for the first time.
+  /// Returns the active master key. Empty until the first rotation.
   public Optional<ActiveMasterKey> masterKey() {
     return masterKey;
   }
 
-  /// Of the cluster's authority, wrapped.
+  /// Returns the wrapped private key of the cluster CA.
   public Optional<Secret> authorityKey() {
     return authorityKey;
   }
@@ -283,7 +279,7 @@ public final class RootGroupSnapshot {
     return masterKey.map(ActiveMasterKey::version).orElse(ActiveMasterKey.FIRST);
   }
 
-  /// How much longer a background job rests; zero if it does not.
+  /// Returns the remaining pause of a background job, or zero if it is not paused.
   public Duration pause(Job job, long nowMillis) {
     return pauses.stream()
         .filter(pause -> pause.job() == job && pause.untilMillis() > nowMillis)
@@ -292,7 +288,7 @@ public final class RootGroupSnapshot {
         .orElse(Duration.ZERO);
   }
 
-  /// Where some nodes stand.
+  /// Returns the distribution of the given nodes over sites.
   public SiteReplicas sitesOf(List<Integer> ids) {
     return new SiteReplicas(
         ids.stream().flatMap(id -> node(id).stream()).map(node -> node.place().site()).toList());

@@ -1,17 +1,17 @@
 package io.skerry.metadata.group;
 
-/// Cuts a round through rows short that new rows at its end would keep going for ever, so that the
-/// first ones get another turn. Each round may be twice as long as the one before: rows that are
-/// merely many are all reached.
+/// Limits the length of a scan round, so that continuously appended rows cannot starve the rows at
+/// the start. Each round may be twice as long as the previous one, so a large table is eventually
+/// scanned in full.
 public final class ScanRoundLimit {
   private static final int MIN_STEPS = 64;
 
   private long maxSteps = MIN_STEPS;
   private long steps;
 
-  /// Counts a step.
+  /// Counts one step.
   ///
-  /// @return whether the round ends with it
+  /// @return true if the round must end now
   public synchronized boolean step() {
     if (++steps < maxSteps) {
       return false;
@@ -20,7 +20,7 @@ public final class ScanRoundLimit {
     return true;
   }
 
-  /// The round has come to the last row.
+  /// Ends the round. Called when the scan reaches the last row.
   public synchronized void ended() {
     maxSteps = Math.max(MIN_STEPS, 2 * steps);
     steps = 0;

@@ -10,13 +10,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/// Submits commands of the service itself and waits for them, not for ever.
+/// Submits internal commands as the service principal and waits for them with a timeout.
 public final class ServiceCommands {
   private static final long TIMEOUT_MILLIS = 5_000;
 
   private ServiceCommands() {}
 
-  /// The ids of the outcome.
+  /// Submits the command and returns its outcome.
   ///
   /// @throws IllegalStateException if the command was rejected
   public static Outcome.Done submit(GroupReplica replica, Command command)

@@ -14,31 +14,33 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
-/// The leases of one group's sessions, in the leader's memory only. One that is idle and has no
-/// locks, so that nobody waits for its end, rests: it lasts much longer (ADR 0075). A session that
-/// this leader sees for the first time has a full lease, and rests if it may.
+/// Tracks the session leases of one metadata group in the leader's memory.
+///
+/// An idle session without locks blocks no other client, so it gets a much longer idle lease (ADR
+/// 0075). A session that is new to this leader gets a full lease, or an idle lease if it is
+/// eligible.
 public final class SessionLeases {
-  /// A session that rests lasts for so many leases, and is renewed after so many.
+  /// Duration of an idle lease and (below) its renewal interval, as multiples of the normal lease.
   private static final int RESTING_LEASES = 35;
 
   private static final int SILENT_LEASES = 30;
 
-  /// Between two readings of all rows, for each of them: reading one takes some microseconds.
+  /// Delay between full scans, per session row. Reading a row takes a few microseconds.
   private static final long PAUSE_NANOS = 10_000_000;
 
   private static final int MAX_PAUSE_LEASES = 5;
 
-  /// Of one principal in one group: five times what the design plans for all.
+  /// Limit per principal and group: five times the design target for all principals together.
   static final int MAX_SESSIONS = 50_000;
 
   private final Duration lease;
   private final LongSupplier nanoClock;
   private final Map<Long, Heard> heard = new ConcurrentHashMap<>();
 
-  /// Sessions of each principal when the rows were last read, and those asked for since.
+  /// Sessions per principal at the last scan, plus those requested since.
   private volatile Map<String, Integer> opened = new ConcurrentHashMap<>();
 
-  /// The term that the times are of. Answers of an earlier one may still come when it is over.
+  /// Raft term in which the leases were recorded. Responses from an earlier term may arrive late.
   private long term = -1;
 
   private long nextLookNanos;
@@ -46,13 +48,13 @@ public final class SessionLeases {
   private enum State {
     AWAKE,
     RESTING,
-    /// It is not renewed any more, and ends when its lease has run out.
+    /// Cannot be renewed; ends when the current lease expires.
     DISMISSED,
-    /// It is being ended, and is not renewed any more.
+    /// Is being ended and cannot be renewed.
     ENDING
   }
 
-  /// @param timeoutNanos for how long its client's calls wait
+  /// @param timeoutNanos the client's request timeout
   private record Heard(long nanos, State state, long timeoutNanos) {
     Heard(long nanos, State state) {
       this(nanos, state, 0);
@@ -69,7 +71,7 @@ public final class SessionLeases {
     this.nextLookNanos = nanoClock.getAsLong();
   }
 
-  /// Those of every group of this server.
+  /// Creates a tracker for each local metadata group.
   public static PerGroup<SessionLeases> of(LocalGroups groups, int leaseMillis) {
     return new PerGroup<>(
         groups,
@@ -85,29 +87,30 @@ public final class SessionLeases {
     return (int) lease.toMillis();
   }
 
-  /// For how long the client of a resting session is silent.
+  /// Returns the renewal interval for idle sessions.
   public int restMillis() {
     return SILENT_LEASES * leaseMillis();
   }
 
-  /// Whether nobody would wait for the end of a session. One without a name is over already.
+  /// Returns whether the session is eligible for an idle lease. A session with an empty principal
+  /// has already ended.
   public static boolean mayRest(Session session) {
     return session.locks() == 0 && !session.principal().isEmpty();
   }
 
-  /// Counts a session that is about to be opened; false if its owner has too many.
+  /// Counts a session that is about to be opened. Returns false if the principal is over the limit.
   public boolean admit(String principal) {
     return opened.merge(principal, 1, Integer::sum) <= MAX_SESSIONS;
   }
 
-  /// The session's client has been heard of.
+  /// Renews the lease.
   ///
-  /// @return whether that was in time
+  /// @return false if the session can no longer be renewed
   public boolean renew(long session) {
     return note(session, State.AWAKE);
   }
 
-  /// The same, and it is told to be silent.
+  /// Like [#renew], but grants an idle lease.
   public boolean rest(long session) {
     return note(session, State.RESTING);
   }
@@ -122,21 +125,23 @@ public final class SessionLeases {
     return noted.state() == state && noted.nanos() == now.nanos();
   }
 
-  /// While it has no locks, a session that was just renewed outlasts its lease by as long as its
-  /// client waits for an answer, up to the length of a rest (ADR 0131).
+  /// Extends a just-renewed lease by the client's request timeout, up to the length of an idle
+  /// lease. The extension applies only while the session holds no locks (ADR 0131).
   public void bearWith(long session, Duration timeout) {
     long nanos = Math.clamp(timeout.toNanos(), 0, (RESTING_LEASES - 1) * lease.toNanos());
     heard.computeIfPresent(session, (_, old) -> new Heard(old.nanos(), old.state(), nanos));
   }
 
-  /// Renews a session no more. It does not end at once: its client relies on the lease that it has.
+  /// Blocks further renewals. The session does not end immediately, because the client relies on
+  /// its current lease.
   ///
-  /// @return whether that is new
+  /// @return false if renewals were already blocked
   public boolean dismiss(long session) {
     return note(session, State.DISMISSED);
   }
 
-  /// Whether a session that had run out is still to be ended; it cannot be renewed from now on.
+  /// Marks the session as ending if its lease is still expired, which blocks renewals. Returns
+  /// whether the session must be ended.
   public boolean ends(Session session) {
     long now = nanoClock.getAsLong();
     Heard last =
@@ -159,7 +164,8 @@ public final class SessionLeases {
     };
   }
 
-  /// Forgets what has ended and answers the sessions whose lease has run out. One thread.
+  /// Returns the sessions with expired leases and drops entries of ended sessions. Must not be
+  /// called concurrently.
   public List<Session> expired(long inTerm, StateReader rows) {
     long now = nanoClock.getAsLong();
     if (term != inTerm) {
@@ -185,8 +191,9 @@ public final class SessionLeases {
     return expired;
   }
 
-  /// Finds the sessions that this leader has not heard of, and those that rest with a lock: its
-  /// command may have overtaken the renewal, or its own renewal may be yet to come.
+  /// Adds sessions unknown to this leader, and moves idle sessions that hold a lock back to a
+  /// normal lease. The lock command may have overtaken the idle renewal, or its own renewal may
+  /// still be pending.
   private void compare(List<Session> sessions, long now) {
     nextLookNanos =
         now + Math.min(PAUSE_NANOS * sessions.size(), MAX_PAUSE_LEASES * lease.toNanos());

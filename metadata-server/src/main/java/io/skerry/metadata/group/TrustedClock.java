@@ -6,9 +6,8 @@ import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
-/// The time of day, for ending what cannot be had again. A leader whose clock is wrong hands
-/// leadership to another server within seconds (ADR 0015), and must have ended nothing by then. One
-/// thread.
+/// Wall clock for irreversible expiry decisions. A leader with a skewed clock transfers leadership
+/// within seconds (ADR 0015) and must not expire anything before then. Not thread-safe.
 public final class TrustedClock {
   private static final Duration PROOF = Duration.ofSeconds(30);
   private static final Duration JUMP = Duration.ofSeconds(5);
@@ -19,15 +18,14 @@ public final class TrustedClock {
   private Instant instantThen = Instant.EPOCH;
   private long nanosThen;
 
-  /// @param nanos as System.nanoTime()
+  /// @param nanos monotonic clock, such as `System.nanoTime()`
   public TrustedClock(InstantSource clock, LongSupplier nanos) {
     this.clock = clock;
     this.nanos = nanos;
   }
 
-  /// The time, if this server has led for half a minute in which its clock did not jump.
-  ///
-  /// @param current the term in which it leads
+  /// Returns the time, or empty unless this server has been leader for 30 seconds without a clock
+  /// jump.
   public Optional<Instant> now(long current) {
     Instant instant = clock.instant();
     long nano = nanos.getAsLong();

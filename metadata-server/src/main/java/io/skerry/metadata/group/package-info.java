@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// The metadata groups hosted by this server, and the state that RPC handlers and background tasks
+/// share: the root group cache, session leases and clocks.
 @NullMarked
 package io.skerry.metadata.group;
 

@@ -12,11 +12,11 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Optional;
 
-/// What backups and a restore mean for the cluster, in words.
+/// Health messages about backups and restores.
 public final class BackupReport {
   private BackupReport() {}
 
-  /// Bytes of chunks that nothing but backups refers to, each counted once.
+  /// Returns the total size of the chunks referenced only by backups. Each chunk is counted once.
   public static long heldBytes(List<GroupReplica> data) {
     long bytes = 0;
     for (GroupReplica replica : data) {
@@ -27,7 +27,7 @@ public final class BackupReport {
     return bytes;
   }
 
-  /// What is held back by which backup; empty if nothing is.
+  /// Describes the data retained for backups, if any.
   static Optional<String> held(RootGroupSnapshot rows, List<GroupReplica> data) {
     long bytes = heldBytes(data);
     if (bytes == 0 || rows.backups().isEmpty()) {
@@ -35,7 +35,7 @@ public final class BackupReport {
     }
     Backup oldest = rows.backups().get(0);
     return Optional.of(
-        "%d MiB of deleted data are held for backups (%d), the oldest is %d of %s, held until %s"
+        "%d MiB of deleted data retained for %d backup(s); the oldest is backup %d (created %s, expires %s)"
             .formatted(
                 (bytes + (1 << 20) - 1) >> 20,
                 rows.backups().size(),
@@ -44,16 +44,16 @@ public final class BackupReport {
                 time(oldest.expiresAtMillis())));
   }
 
-  /// The same as a problem, when storage nodes are short of space.
+  /// Reports retained data as a problem. Used when storage nodes are low on space.
   static HealthProblem shortage(String held) {
     return new HealthProblem(
         "backups",
-        held + "; storage nodes are short of space",
-        "it is deleted when no backup needs it any more",
-        "release a backup that you can do without: skerry backup list, skerry backup release ID");
+        held + "; storage nodes are low on space",
+        "the data is deleted once no backup references it",
+        "release unneeded backups: skerry backup list, skerry backup release ID");
   }
 
-  /// What a person must do after a restore.
+  /// Reports a restore that the operator has not finalized.
   static Optional<HealthProblem> restored(RootGroupSnapshot rows) {
     return rows.cluster()
         .filter(cluster -> cluster.older() == ClusterIdentity.Older.KEPT)
@@ -61,11 +61,9 @@ public final class BackupReport {
             cluster ->
                 new HealthProblem(
                     "restore",
-                    "the cluster was restored from a backup; what was written after that is on the"
-                        + " storage nodes still, and unknown",
-                    "storage nodes show what they hold, chunk by chunk; unknown chunks are kept",
-                    "see whether your files are there; then: skerry backup accept, which lets"
-                        + " unknown chunks be deleted"));
+                    "restore from backup is not finalized; chunks written after the backup remain unreferenced on the storage nodes",
+                    "verifying the chunks on each storage node; unreferenced chunks are retained",
+                    "verify your files, then allow deletion of unreferenced chunks: skerry backup finalize-restore"));
   }
 
   private static String time(long millis) {

@@ -11,15 +11,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// How many areas of files wait for workers, in words.
+/// Health messages about the compaction backlog.
 public final class CompactionReport {
-  /// Areas are counted up to here.
+  /// Maximum number of ranges counted per metadata group.
   private static final int MAX_COUNTED = 10_000;
 
-  /// Without a worker it matters from so many areas on ...
+  /// Number of pending ranges at which the lack of a worker is reported.
   private static final int AREAS_NOTABLE = 64;
 
-  /// ... or when so many extents have come to one.
+  /// Number of extents added to a single range at which the lack of a worker is reported.
   private static final int PIECES_NOTABLE = 5_000;
 
   private final List<CompactionCandidate> areas;
@@ -40,21 +40,21 @@ public final class CompactionReport {
     }
   }
 
-  /// Areas of one group, up to ten thousand.
+  /// Returns the number of pending ranges in one group, capped at 10,000.
   public static int count(GroupReplica replica) {
     return waiting(replica).size();
   }
 
-  /// What workers have before them; empty if nothing waits.
+  /// Describes the backlog, if any.
   Optional<String> activity() {
     return areas.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "%d stretches of files, up to 64 MiB each, are in many pieces; workers compact them"
+            "%d fragmented file range(s) of up to 64 MiB pending compaction"
                 .formatted(areas.size()));
   }
 
-  /// That nobody compacts files, once it matters.
+  /// Reports a significant backlog when no worker is up.
   Optional<HealthProblem> problem(RootGroupSnapshot rows) {
     boolean worker = rows.nodes().stream().anyMatch(CompactionReport::works);
     boolean notable =
@@ -65,8 +65,8 @@ public final class CompactionReport {
         : Optional.of(
             new HealthProblem(
                 "files",
-                "some are in very many pieces, and no worker runs that could compact them",
-                "they are read and written all the same, more slowly, and take more space",
+                "some files are heavily fragmented and no worker is up to compact them",
+                "the files remain available, but I/O is slower and they use more space",
                 "start a worker: skerry server worker --config FILE"));
   }
 

@@ -16,7 +16,8 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Whether contents that are to lie in fragments can, and whether these can be read.
+/// Health messages about erasure coding: whether data can be encoded, and whether encoded data is
+/// at risk.
 public final class ErasureCodingReport {
   private static final int MAX_NAMED = 8;
 
@@ -41,8 +42,8 @@ public final class ErasureCodingReport {
             new HealthProblem(
                 "namespace " + namespace.name(),
                 tooFewNodes(kind),
-                "they stay in copies, which are as safe and take more room",
-                "add storage nodes, or give it up: skerry namespace set %s erasure-coding=none"
+                "data stays replicated, which is equally durable but uses more space",
+                "add storage nodes, or disable erasure coding: skerry namespace set %s erasure-coding=none"
                     .formatted(namespace.name())));
       }
     }
@@ -52,8 +53,8 @@ public final class ErasureCodingReport {
       problems.add(
           new HealthProblem(
               "files",
-              "old contents are to lie in fragments, and no worker runs that could cut them",
-              "they stay in copies, which are as safe and take more room",
+              "erasure coding is enabled but no worker is up",
+              "data stays replicated, which is equally durable but uses more space",
               "start a worker: skerry server worker --config FILE"));
     }
     List<Integer> risky = risky();
@@ -61,8 +62,8 @@ public final class ErasureCodingReport {
       problems.add(
           new HealthProblem(
               "placement groups",
-              "at risk, no more fragments may be lost: " + named(risky),
-              "what is missing is made of the other fragments, where there are nodes for it",
+              "at risk, cannot tolerate the loss of another shard: " + named(risky),
+              "missing shards are rebuilt from the remaining shards if target nodes are available",
               "start the storage nodes that are down: skerry node list"));
     }
     return problems;
@@ -72,7 +73,7 @@ public final class ErasureCodingReport {
     SiteReplicas shares = kind.shares();
     List<Node> up = rows.nodes().stream().filter(node -> node.takesData() && node.up()).toList();
     String wanted =
-        "old contents are to lie in %d fragments, each on another storage node"
+        "erasure coding requires %d storage nodes, one per shard"
             .formatted(kind.shards());
     if (shares.anywhere()) {
       return "%s; %d are up".formatted(wanted, up.size());
@@ -86,22 +87,20 @@ public final class ErasureCodingReport {
     return "%s, at %s; %s are up".formatted(wanted, shares, there);
   }
 
-  /// What an operator should know of fragments, though nothing is wrong.
+  /// Returns informational messages that do not affect the health status.
   public List<String> activities() {
     List<List<PlacementGroup>> stripes = List.copyOf(Stripes.of(rows.placementGroups()));
     List<String> lines = new ArrayList<>();
     List<Integer> closed = ids(stripes.stream().filter(stripe -> stripe.getFirst().closed()));
     if (!closed.isEmpty()) {
       lines.add(
-          ("%d stripes are of a coding that no namespace has now, and are dissolved when their"
-                  + " fragments are deleted or written anew (skerry namespace recode): %s")
+          ("%d stripe(s) use an obsolete erasure scheme and will be removed once their shards are deleted or transcoded (skerry namespace transcode): %s")
               .formatted(closed.size(), named(closed)));
     }
     List<Integer> weak = ids(stripes.stream().filter(this::lostWithOneOfItsSites));
     if (!weak.isEmpty()) {
       lines.add(
-          ("the fragments in %d stripes may not outlive the loss of one of their sites, which takes"
-                  + " more sites or more parity (rs-3-3 at two, rs-4-2 at three): %s")
+          ("%d stripe(s) may not survive a site failure; add sites or parity (rs-3-3 for two sites, rs-4-2 for three): %s")
               .formatted(weak.size(), named(weak)));
     }
     return lines;
@@ -109,7 +108,7 @@ public final class ErasureCodingReport {
 
   private boolean lostWithOneOfItsSites(List<PlacementGroup> stripe) {
     if (stripe.getFirst().closed() && stripe.getFirst().bound().isEmpty()) {
-      return false; // nobody says any more how much of it is parity
+      return false; // the parity count is no longer known
     }
     SiteReplicas there =
         rows.sitesOf(stripe.stream().flatMap(it -> it.writers().stream().limit(1)).toList());
@@ -128,7 +127,7 @@ public final class ErasureCodingReport {
         .collect(Collectors.joining(", "));
   }
 
-  /// Stripes in which as many fragments are missing as may be.
+  /// Returns the stripes with no redundancy left.
   private List<Integer> risky() {
     return ids(
         Stripes.of(rows.placementGroups()).stream()
@@ -146,8 +145,8 @@ public final class ErasureCodingReport {
         .anyMatch(member -> rows.node(member.node()).filter(Node::up).isPresent());
   }
 
-  /// Fragments that may be lost in a stripe. Of one that namespaces with any coding of its size may
-  /// share, as few as one of them says.
+  /// Returns the number of shard losses a stripe tolerates. If namespaces with different schemes of
+  /// the same width may share the stripe, returns the smallest parity among them.
   private int parity(List<PlacementGroup> stripe) {
     Optional<SiteErasureCoding> bound = stripe.getFirst().bound();
     if (bound.isPresent()) {

@@ -23,13 +23,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// What is wrong with the cluster, as far as the leader of group 0 sees it, and who does something
-/// about it.
+/// Builds the cluster health report on the root group leader. Each problem states what is wrong,
+/// what the cluster does automatically, and what the operator should do.
 public final class HealthCheck {
-  /// A node with less than this part of its capacity free is low on space.
+  /// A node is low on space when less than its capacity divided by this value is free.
   private static final int LOW_SPACE_PARTS = 20;
 
-  /// Debts are counted up to here.
+  /// Limit per metadata group.
   private static final int MAX_MISSING_REPLICAS_COUNTED = 100_000;
 
   private final LocalGroups groups;
@@ -46,21 +46,22 @@ public final class HealthCheck {
     this.clock = clock;
   }
 
-  /// How bad it is.
+  /// Overall severity.
   public enum Status {
-    /// Everything is as the policies say.
+    /// All policies are satisfied.
     OK,
-    /// Something is missing; files are read and written all the same.
+    /// There are problems, but files can still be read and written.
     DEGRADED,
     /// Some files cannot be written or read.
     FAILED
   }
 
-  /// The whole.
+  /// The result of a health check.
   ///
-  /// @param missingReplicas copies still to be made
-  /// @param inconsistent pairs of a placement group and a storage node that differ
-  /// @param activities what the cluster does although nothing is wrong, a line each
+  /// @param missingReplicas number of replicas that have yet to be created
+  /// @param inconsistent number of (placement group, storage node) pairs that differ from the
+  ///   metadata
+  /// @param activities informational messages about background work, one line each
   /// @param warnings configured lack of redundancy, such as a single replica; does not affect the
   ///   status
   public record Report(
@@ -77,7 +78,7 @@ public final class HealthCheck {
     }
   }
 
-  /// Notes how far repair is; now and then, by one thread.
+  /// Samples repair progress. Called periodically, never concurrently.
   public void measure() {
     RootGroupSnapshot rows = directory.current();
     List<PlacementGroup> all = groups.root().leading() ? rows.placementGroups() : List.of();
@@ -89,7 +90,7 @@ public final class HealthCheck {
     }
   }
 
-  /// Looks at everything now.
+  /// Runs all checks against the current state.
   public Report report() {
     RootGroupSnapshot rows = directory.current();
     List<HealthProblem> problems = new ArrayList<>();
@@ -168,15 +169,15 @@ public final class HealthCheck {
     if (lacking > 0) {
       problems.add(
           new HealthProblem(
-              "copies",
-              lacking + (lacking == 1 ? " copy is" : " copies are") + " still to be made",
-              "the nodes that should have them fetch them when they are up",
+              "replicas",
+              lacking + (lacking == 1 ? " replica is" : " replicas are") + " missing",
+              "the assigned nodes fetch missing replicas once they are up",
               ""));
     }
   }
 
   private static String unreported(Token token) {
-    return "%s %s has a certificate and has never reported: start it, or: skerry node revoke %s"
+    return "%s %s was issued a certificate but has never sent a heartbeat; start it, or run: skerry node revoke %s"
         .formatted(token.role().word(), token.name(), token.name());
   }
 
@@ -186,7 +187,8 @@ public final class HealthCheck {
         facts -> new InconsistencyReport(facts.groups(), rows).addProblems(problems));
   }
 
-  /// Whether every group has a leader. Group 0 has: its leader is the one that looks.
+  /// Returns whether every data group has a leader. The root group has one, since this check runs
+  /// on it.
   private boolean addGroupProblems(List<HealthProblem> problems) {
     boolean led = true;
     for (GroupReplica replica : groups.data()) {
@@ -194,17 +196,17 @@ public final class HealthCheck {
         led = false;
         problems.add(
             new HealthProblem(
-                "group " + replica.group(),
-                "no leader is known: its namespaces can be neither read nor changed, and no drain"
-                    + " or backup ends",
-                "it elects one as soon as a majority of its metadata servers answers",
+                "metadata group " + replica.group(),
+                "no leader; its namespaces are unavailable, and drains and backups cannot complete",
+                "a leader is elected as soon as a quorum of its voters is reachable",
                 "start the metadata servers that are down: skerry node list"));
       }
     }
     return led;
   }
 
-  /// Whether half of its voters are down: a learner never notices that its leader is gone.
+  /// Returns whether at least half of the voters are down. Needed because a learner never detects
+  /// the loss of its leader.
   private boolean outvoted(GroupReplica replica) {
     List<String> members = replica.members();
     long down =
@@ -218,9 +220,9 @@ public final class HealthCheck {
         problems.add(
             new HealthProblem(
                 "worker " + node.name(),
-                "down, last heard of %d s ago".formatted(ledger.silence(node.id()).toSeconds()),
-                "nothing waits for it",
-                "start it: skerry server worker --config FILE, on its machine"));
+                "down, last heartbeat %d s ago".formatted(ledger.silence(node.id()).toSeconds()),
+                "no requests are blocked",
+                "start it on its host: skerry server worker --config FILE"));
       }
     }
   }
@@ -231,9 +233,9 @@ public final class HealthCheck {
       problems.add(
           new HealthProblem(
               subject,
-              "down, last heard of %d s ago".formatted(ledger.silence(node.id()).toSeconds()),
+              "down, last heartbeat %d s ago".formatted(ledger.silence(node.id()).toSeconds()),
               repair.doingAbout(node),
-              "start it, or see why " + node.address() + " is not reached"));
+              "start the node, or check connectivity to " + node.address()));
     }
     repair.drainProblem(node).ifPresent(problems::add);
     Node.Space space = space(node);
@@ -241,17 +243,17 @@ public final class HealthCheck {
       problems.add(
           new HealthProblem(
               subject,
-              "the disk of %s is full: nothing of its %d MiB is free beyond its reserve"
+              "the disk of %s is full: only reserved space is left (capacity %d MiB)"
                   .formatted(node.name(), mebibytes(space.capacityBytes())),
-              "new chunks go to other nodes; it is read and deletes go on",
+              "new chunks go to other nodes; reads and deletes continue",
               "delete files, free space on its disk or add storage nodes"));
     } else if (low(node)) {
       problems.add(
           new HealthProblem(
               subject,
-              "%d MiB free of %d MiB"
+              "low on space: %d MiB free of %d MiB"
                   .formatted(mebibytes(space.freeBytes()), mebibytes(space.capacityBytes())),
-              "it refuses new chunks below its reserve",
+              "the node rejects new chunks once only reserved space is left",
               "delete files or add storage nodes"));
     }
   }
@@ -265,7 +267,7 @@ public final class HealthCheck {
     return ledger.space(node.id()).orElse(node.space());
   }
 
-  /// Whether every namespace can be written.
+  /// Returns whether every namespace is writable.
   private boolean addPlacementProblems(
       RootGroupSnapshot rows, List<Node> storage, List<HealthProblem> problems) {
     boolean writable = true;
@@ -283,25 +285,25 @@ public final class HealthCheck {
         problems.add(
             new HealthProblem(
                 "namespace " + namespace.name(),
-                "bound to %s, and %d storage nodes are up at %s"
+                "site constraint %s is not met: %d storage node(s) up at %s"
                     .formatted(sites, at(up, lacking.get()), lacking.get()),
-                "the copies of that site are made nowhere else",
+                "replicas assigned to that site are not placed at other sites",
                 "start or add storage nodes at " + lacking.get()));
       } else if (!placed) {
         problems.add(
             new HealthProblem(
                 "namespace " + namespace.name(),
-                "no placement group of %d copies, %d storage nodes are up"
+                "no placement group with %d replica(s); %d storage node(s) up"
                     .formatted(replicas, up.size()),
-                "groups are made as soon as there are enough nodes",
-                "start %d storage nodes".formatted(replicas)));
+                "placement groups are created as soon as enough nodes are up",
+                "ensure that at least %d storage node(s) are up".formatted(replicas)));
       }
       writable &= placed && replicasOn(roomy, sites) >= namespace.policy().minReplicas();
     }
     return writable;
   }
 
-  /// How many copies of one chunk these nodes may take.
+  /// Returns how many replicas of one chunk the nodes can hold under the site constraint.
   private static long replicasOn(List<Node> nodes, SiteReplicas sites) {
     return sites.anywhere()
         ? nodes.size()

@@ -15,31 +15,32 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Storage nodes that do not hold what the rows say, in words.
+/// Health messages about storage nodes whose chunks differ from the metadata.
 final class InconsistencyReport {
   private static final int MAX_ROWS = 10_000;
   private static final int MAX_NAMED = 8;
 
-  /// Debts among which those of damaged copies are looked for, and how many of these are looked at.
+  /// Maximum number of missing-replica rows scanned for corrupt replicas, and (below) of matches
+  /// examined.
   private static final int MAX_MISSING_REPLICAS = 100_000;
 
   private static final int MAX_REPLICAS = 1_000;
 
-  /// After so many searches without an end a person should know.
+  /// Number of unsuccessful searches after which the operator is asked to intervene.
   private static final int SEARCHES_MANY = 5;
 
   private final List<StateReader> groups;
   private final RootGroupSnapshot rows;
 
-  /// @param groups one reader of each data group
+  /// @param groups one reader per data group
   InconsistencyReport(List<StateReader> groups, RootGroupSnapshot rows) {
     this.groups = groups;
     this.rows = rows;
   }
 
-  /// Adds what is wrong.
+  /// Appends the problems found.
   ///
-  /// @return pairs of a placement group and a node that differ
+  /// @return the number of inconsistent (placement group, node) pairs
   long addProblems(List<HealthProblem> problems) {
     Map<Integer, List<Inconsistency>> byNode = new TreeMap<>();
     long unreplaced = 0;
@@ -53,18 +54,17 @@ final class InconsistencyReport {
     if (unreplaced > 0) {
       problems.add(
           new HealthProblem(
-              "copies",
-              "data may be lost: of %d chunks no good copy is known, a bad one is kept"
+              "replicas",
+              "possible data loss: %d chunk(s) have no known good replica; corrupt replicas are retained"
                   .formatted(unreplaced),
-              "they are replaced as soon as a node comes that has a good copy",
-              "start the storage nodes that are down: skerry node list; or restore the files from"
-                  + " a backup: skerry fsck --contents names them"));
+              "the chunks are repaired as soon as a node with a good replica is up",
+              "start the storage nodes that are down (skerry node list), or restore the affected files from a backup (skerry fsck --data lists them)"));
     }
     return byNode.values().stream().flatMap(List::stream).filter(Inconsistency::differs).count();
   }
 
   private String name(int node) {
-    return rows.node(node).map(Node::name).orElse("number " + node);
+    return rows.node(node).map(Node::name).orElse("ID " + node);
   }
 
   private void addProblems(String node, List<Inconsistency> found, List<HealthProblem> problems) {
@@ -75,15 +75,13 @@ final class InconsistencyReport {
       problems.add(
           new HealthProblem(
               "storage node " + node,
-              "does not hold what it should in %d placement groups: %s"
+              "inconsistent with the metadata in %d placement group(s): %s"
                   .formatted(differing.size(), named(differing)),
-              "what differs is looked for; missing chunks are fetched from other members, and what"
-                  + " nothing refers to is "
-                  + (restored() ? "kept" : "deleted"),
+              "locating the differences; missing chunks are fetched from other members, and unreferenced chunks are "
+                  + (restored() ? "retained" : "deleted"),
               !many || restored()
                   ? ""
-                  : "it has not ended by itself: restart the node; if that does not help, drain it:"
-                      + " skerry node drain "
+                  : "automatic repair has not converged; restart the node, and if that does not help, drain it: skerry node drain "
                       + node));
     }
     List<Inconsistency> unverified =
@@ -94,28 +92,25 @@ final class InconsistencyReport {
       problems.add(
           new HealthProblem(
               "storage node " + node,
-              "its copies are not compared in %d placement groups, so a loss would not show: %s"
+              "replicas are unverified in %d placement group(s), so a loss would go undetected: %s"
                   .formatted(unverified.size(), named(unverified)),
-              "it is compared as soon as it answers and not too many of its chunks are being"
-                  + " deleted, written or fetched",
-              "if it stays so: see that reclaim and repair are not paused (skerry job list), look"
-                  + " into the node's log, and restart clients that have been writing for long"));
+              "verification resumes once the node responds and its backlog of deletes, writes and fetches is small enough",
+              "if this persists, check that gc and repair are not paused (skerry job list), check the node's log, and restart clients with long-running writes"));
     }
     if (kept > 0) {
       problems.add(
           new HealthProblem(
               "storage node " + node,
-              "has %d chunks that nothing refers to and that are not of this incarnation"
+              "has %d unreferenced chunk(s) from another cluster incarnation"
                   .formatted(kept),
-              "they are kept",
+              "the chunks are retained",
               restored()
-                  ? "skerry backup accept, once you are content with what was restored"
-                  : "if they are not needed, drain the node and join it again with an empty"
-                      + " folder"));
+                  ? "verify the restored files, then run: skerry backup finalize-restore"
+                  : "if the chunks are not needed, drain the node and rejoin it with an empty data directory"));
     }
   }
 
-  /// Whether unknown chunks are kept for a person to decide about.
+  /// Returns whether unreferenced chunks are retained until the operator finalizes a restore.
   private boolean restored() {
     return rows.cluster()
         .filter(cluster -> cluster.older() == ClusterIdentity.Older.KEPT)
@@ -131,7 +126,7 @@ final class InconsistencyReport {
     return rows.size() > MAX_NAMED ? names + ", ..." : names;
   }
 
-  /// Chunks that a node has lost or holds damaged and that no other full member has.
+  /// Counts the chunks that are lost or corrupt on one node and present on no other member.
   private static long withoutGoodCopy(StateReader state) {
     return state.scan(MissingReplica.all(), MAX_MISSING_REPLICAS).stream()
         .filter(MissingReplica::replace)

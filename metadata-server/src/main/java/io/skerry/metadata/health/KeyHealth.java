@@ -8,8 +8,8 @@ import io.skerry.metadata.security.AvailableMasterKeys;
 import java.util.List;
 import java.util.Optional;
 
-/// What is wrong with the master keys of metadata servers. They go on with what they have in
-/// memory, and notice only when they start again.
+/// Reports master key problems on metadata servers. An affected server keeps running on the keys in
+/// memory, so the problem would otherwise surface only at its next restart.
 final class KeyHealth {
   private final RootGroupSnapshot rows;
 
@@ -35,9 +35,8 @@ final class KeyHealth {
           new HealthProblem(
               subject,
               "cannot use its master key: " + held.problem(),
-              "it goes on with the keys in memory; restarts, backups, new namespaces and changes of"
-                  + " keys have to wait",
-              "see to it before the server is started again"));
+              "the server runs on keys cached in memory; restarts, backups, namespace creation and key rotation are blocked",
+              "restore access to the master key before restarting the server"));
     }
     Optional<String> lacks =
         rows.masterKey()
@@ -47,8 +46,8 @@ final class KeyHealth {
         name ->
             new HealthProblem(
                 subject,
-                "lacks master key " + name + ", which wraps the cluster's secrets",
-                "it goes on with the keys in memory, and cannot be started again",
-                "copy the master key file of another metadata server there"));
+                "missing master key " + name + ", which wraps the cluster's secrets",
+                "the server runs on keys cached in memory but cannot be restarted",
+                "copy the master key file from another metadata server"));
   }
 }

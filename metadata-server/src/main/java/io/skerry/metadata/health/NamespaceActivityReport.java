@@ -18,21 +18,21 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
-/// What the trash, recoding and the count for a first quota have to do, in words. Reads a few
-/// counters of each namespace and one row of its trash. Every user may ask for `health`, so no file
-/// is named.
+/// Describes pending trash expiry, transcoding and quota scans. Reads a few counters and one trash
+/// row per namespace. Any user may run `health`, so messages never contain file names.
 public final class NamespaceActivityReport {
   private final Instant now;
   private final List<String> lines = new ArrayList<>();
 
-  /// Namespaces whose trash only waits. That is how they usually are, so they share one line.
+  /// Number of namespaces whose trash has only unexpired entries. This is the normal state, so they
+  /// share one line.
   private int waiting;
 
   public NamespaceActivityReport(Instant now) {
     this.now = now;
   }
 
-  /// As this server's replicas have it.
+  /// Builds the report from the local replicas.
   static NamespaceActivityReport of(RootGroupSnapshot rows, List<GroupReplica> data, Instant now) {
     NamespaceActivityReport work = new NamespaceActivityReport(now);
     for (GroupReplica replica : data) {
@@ -45,10 +45,10 @@ public final class NamespaceActivityReport {
     return work;
   }
 
-  /// @param state of its group
+  /// @param state reader of the namespace's metadata group
   public void add(StateReader state, Namespace namespace) {
     if (QuotaScanWalk.scannedDirectory(state, namespace.id()) != 0) {
-      say(namespace, "counts a large directory for its first quota, which is not exact until then");
+      say(namespace, "is running an initial quota scan of a large directory; usage is approximate until it completes");
     }
     addTranscode(state, namespace);
     ExpireTrash.oldest(state, namespace.id()).ifPresent(row -> addTrash(state, namespace, row));
@@ -59,12 +59,12 @@ public final class NamespaceActivityReport {
     if (left == 0) {
       return;
     }
-    String line = "has up to %d MiB left to recode".formatted(Math.ceilDiv(left, 1 << 20));
+    String line = "has up to %d MiB left to transcode".formatted(Math.ceilDiv(left, 1 << 20));
     ClusterMap map = ClusterMap.of(state);
     if (map.nodes().stream().noneMatch(node -> node.role() == Role.WORKER && node.up())) {
-      line += "; that waits for a worker: skerry server worker --config FILE";
+      line += "; waiting for a worker: skerry server worker --config FILE";
     } else if (!BackgroundWriteHeadroom.suffices(map, namespace.policy())) {
-      line += "; that waits for storage nodes that are up and a tenth free: skerry node list";
+      line += "; waiting for storage nodes that are up and have 10% free space: skerry node list";
     }
     say(namespace, line);
   }
@@ -72,16 +72,16 @@ public final class NamespaceActivityReport {
   private void addTrash(StateReader state, Namespace namespace, TrashedInode oldest) {
     Instant due = Instant.ofEpochSecond(namespace.trashSeconds(), oldest.removedNanos());
     if (TrashEviction.lacking(state, namespace)) {
-      say(namespace, "is short of quota: the oldest things leave its trash before their time");
+      say(namespace, "is low on quota; evicting the oldest trash entries early");
     } else if (due.isBefore(now)) {
       long seconds = Duration.between(due, now).toSeconds();
-      say(namespace, "lets go of old things in its trash; one was due " + seconds + " s ago");
+      say(namespace, "is purging expired trash entries; the oldest expired " + seconds + " s ago");
     } else {
       waiting++;
     }
   }
 
-  /// `explain` finds the lines of a namespace by how they begin.
+  /// `skerry explain` relies on the `/NAME ` prefix to find the lines of a namespace.
   private void say(Namespace namespace, String what) {
     lines.add("/" + namespace.name() + ' ' + what);
   }
@@ -90,7 +90,7 @@ public final class NamespaceActivityReport {
     List<String> all = new ArrayList<>(lines);
     if (waiting > 0) {
       all.add(
-          "the trash of %d %s holds things whose time is not over"
+          "unexpired trash entries in %d %s"
               .formatted(waiting, waiting == 1 ? "namespace" : "namespaces"));
     }
     return all;

@@ -8,16 +8,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Which background jobs an administrator has paused, for `health`. Without repair the next loss
-/// may be one too many, and without comparing it would not show, so these are problems; the others
-/// can wait.
+/// Health messages about paused background jobs. Pausing repair risks data loss on the next
+/// failure, and pausing anti-entropy hides such a loss, so both are reported as problems. Other
+/// pauses are informational.
 ///
-/// @param left how much longer each of them rests
+/// @param remaining remaining pause of each paused job
 record PauseReport(Map<Job, Duration> left) {
   private static final Map<Job, String> MISSED =
       Map.of(
-          Job.REPAIR, "missing copies are not made",
-          Job.COMPARE, "a loss would not show, and no copy that has moved is given up");
+          Job.REPAIR, "missing replicas are not restored",
+          Job.COMPARE, "replica loss goes undetected, and moved replicas are not deleted from their old nodes");
 
   static PauseReport of(RootGroupCache directory) {
     Map<Job, Duration> left = new TreeMap<>();
@@ -37,10 +37,10 @@ record PauseReport(Map<Job, Duration> left) {
             entry ->
                 new HealthProblem(
                     entry.getKey().word(),
-                    "paused for %s more: %s"
+                    "paused for another %s: %s"
                         .formatted(words(entry.getValue()), MISSED.get(entry.getKey())),
                     "",
-                    "let it go on as soon as you can: skerry job resume " + entry.getKey().word()))
+                    "resume the job as soon as possible: skerry job resume " + entry.getKey().word()))
         .toList();
   }
 
@@ -49,7 +49,7 @@ record PauseReport(Map<Job, Duration> left) {
         .filter(entry -> !MISSED.containsKey(entry.getKey()))
         .map(
             entry ->
-                "%s is paused for %s more; skerry job resume %s"
+                "%s is paused for another %s; to resume: skerry job resume %s"
                     .formatted(
                         entry.getKey().word(), words(entry.getValue()), entry.getKey().word()))
         .toList();

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// What is wrong with the metadata servers as voters: who is down, who comes or goes, and whether
-/// their number makes sense.
+/// Reports Raft membership problems: metadata servers that are down, joining or leaving, failed
+/// links between them, and an unsuitable number of voters.
 final class PeerHealth {
-  /// What a cluster needs to survive the loss of one.
+  /// Number of voters needed to survive one failure.
   private static final int FEW = 3;
 
   private final LocalGroups groups;
@@ -39,7 +39,7 @@ final class PeerHealth {
       } else if (voter.report().isEmpty()) {
         problems.add(
             new HealthProblem(
-                subject(voter), "stopped, or not heard of by this leader yet", "", todo(voter)));
+                subject(voter), "stopped, or no heartbeat received by the current leader yet", "", todo(voter)));
       } else {
         addJoining(rows, voter, problems);
       }
@@ -57,9 +57,9 @@ final class PeerHealth {
           problems.add(
               new HealthProblem(
                   subject(from),
-                  "its line to %s is broken, in one direction or both".formatted(to.name()),
-                  "groups are led by a server that reaches both, if there is one",
-                  "see to the line between %s and %s: routes, firewalls, the size of packets (MTU)"
+                  "network link to %s is down in one or both directions".formatted(to.name()),
+                  "leadership moves to a server that can reach both, if there is one",
+                  "check the network between %s and %s: routes, firewalls, MTU"
                       .formatted(from.address(), to.address())));
         }
       }
@@ -69,32 +69,32 @@ final class PeerHealth {
   private static HealthProblem down(HeartbeatTracker.Voter voter, String doing) {
     return new HealthProblem(
         subject(voter),
-        "down, last heard of %d s ago".formatted(voter.silence().toSeconds()),
+        "down, last heartbeat %d s ago".formatted(voter.silence().toSeconds()),
         doing,
         todo(voter));
   }
 
   private static String todo(HeartbeatTracker.Voter silent) {
-    return "start it, or see why %s is not reached; if it is lost: skerry node remove %s --lost"
+    return "start the server, or check connectivity to %s; if it is permanently lost: skerry node remove %s --lost"
         .formatted(silent.address(), silent.name());
   }
 
   private String goingOn(RootGroupSnapshot rows, Peer down, long up, int all) {
     if (down.votes()) {
-      return "the other %d go on; %d of %d are needed".formatted(up, all / 2 + 1, all);
+      return "continuing with %d voter(s); quorum is %d of %d".formatted(up, all / 2 + 1, all);
     }
     String where = names(groups(group -> rows.metadataGroup(group.group()).votes(down)));
     return where.isEmpty()
-        ? "nobody waits for it; it has no vote"
-        : "its vote is missing in " + where;
+        ? "quorum is unaffected; the server is not a voter"
+        : "running with one voter fewer in " + where;
   }
 
   private HealthProblem leaving(HeartbeatTracker.Voter voter) {
     String where = names(groups(group -> group.has(voter.address())));
     return new HealthProblem(
         subject(voter),
-        where.isEmpty() ? "leaving: is in no group any more" : "leaving: still in " + where,
-        "the leader of each group takes it out, as soon as a majority of the others answers",
+        where.isEmpty() ? "leaving: removed from all metadata groups" : "leaving: still a member of " + where,
+        "each group leader removes it once a quorum of the remaining voters is reachable",
         "");
   }
 
@@ -105,8 +105,8 @@ final class PeerHealth {
       problems.add(
           new HealthProblem(
               subject(voter),
-              "joining: does not vote or follow as it shall yet in " + missing,
-              "it gets what there is; then the leader of each group adds it, group 0's first",
+              "joining: does not yet have its assigned role (voter or learner) in " + missing,
+              "the server is catching up; each group leader then adds it, starting with the root group",
               ""));
     }
   }
@@ -123,7 +123,8 @@ final class PeerHealth {
     return numbers.stream().map(number -> "group " + number).collect(Collectors.joining(", "));
   }
 
-  /// A cluster that never had three was meant so.
+  /// Reports too few voters or an even number. A cluster that never had three servers is assumed to
+  /// be small on purpose.
   static void addNumber(List<Peer> peersEver, List<HealthProblem> problems) {
     long wanted = peersEver.stream().filter(Peer::votes).count();
     long ever = peersEver.stream().filter(peer -> !peer.address().isEmpty()).count();
@@ -132,14 +133,14 @@ final class PeerHealth {
     }
     String what =
         wanted < FEW
-            ? "%d left to vote: the loss of one stops the cluster".formatted(wanted)
-            : "%d of them survive the loss of %d, as %d would"
+            ? "only %d voter(s) left; one failure makes the cluster unavailable".formatted(wanted)
+            : "even number of voters: %d tolerate %d failure(s), the same as %d"
                 .formatted(wanted, (wanted - 1) / 2, wanted - 1);
     String more =
         peersEver.stream().anyMatch(Peer::learns)
-            ? "let a learner vote (skerry node voter NAME)"
-            : "add one (skerry token create metadata NAME, then skerry join)";
-    String fewer = ", or remove one or take its vote (skerry node remove, skerry node learner)";
+            ? "promote a learner (skerry node voter NAME)"
+            : "add a metadata server (skerry token create metadata NAME, then skerry join)";
+    String fewer = ", or remove or demote a voter (skerry node remove, skerry node learner)";
     problems.add(
         new HealthProblem("metadata servers", what, "", wanted < FEW ? more : more + fewer));
   }

@@ -21,12 +21,12 @@ import java.util.Optional;
 import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 
-/// How far the placement groups are from what they should be, in words.
+/// Health messages about placement groups that are degraded, backfilling, draining or rebalancing.
 final class RepairReport {
-  /// Groups that are named one by one.
+  /// Maximum number of items listed in one message.
   private static final int MAX_NAMED = 8;
 
-  /// Copies to make are counted up to here.
+  /// Maximum number of missing replicas counted per member.
   private static final int MAX_COUNTED = 100_000;
 
   private final LocalGroups groups;
@@ -39,38 +39,38 @@ final class RepairReport {
     this.ledger = ledger;
   }
 
-  /// Whether a node is lost and others have everything that it had: the cluster is well without it.
+  /// Returns whether the node is out and all its data has been re-replicated, so that it no longer
+  /// affects health.
   boolean replaced(Node node) {
     return ledger.out(node.id()) && !groupsOf(node).isEmpty() && !needs(node);
   }
 
-  /// What is done about a node that is down.
+  /// Describes how the cluster is handling a node that is down.
   String doingAbout(Node node) {
     int left = needing(node).size();
     Duration absence = ledger.absence(node.id());
     if (!absence.isZero()) {
-      return "it is in maintenance for %d s more; the other members of its placement groups serve"
+      return "in maintenance for another %d s; the other members of its placement groups serve requests"
           .formatted(absence.toSeconds());
     }
     if (!ledger.out(node.id())) {
-      return "reads and writes go to the other members of its placement groups; if it stays away"
-          + " for %d s, its copies are made on other nodes".formatted(ledger.nodeOut().toSeconds());
+      return "reads and writes go to the other members of its placement groups; its data is re-replicated after %d s of downtime".formatted(ledger.nodeOut().toSeconds());
     }
     if (left > 0) {
-      return "its copies are made on other nodes, where there are any: %d placement groups left"
+      return "re-replicating its data to other nodes, where available: %d placement group(s) remaining"
           .formatted(left);
     }
-    return needs(node) ? "it is checked that others have what it had" : "nothing is on it";
+    return needs(node) ? "verifying that all its data exists on other nodes" : "the node holds no data";
   }
 
-  /// What is still to be moved off a node that is drained; empty when nothing is.
+  /// Reports the remaining work for a draining node, if any.
   Optional<HealthProblem> drainProblem(Node node) {
     if (node.duty() != Node.Duty.DRAINING || !needs(node)) {
       return Optional.empty();
     }
     List<PlacementGroup> left = needing(node);
     String what =
-        "draining, a member of %d placement groups, %d copies still to be made elsewhere"
+        "draining: member of %d placement group(s), %d replica(s) left to move"
             .formatted(groupsOf(node).size(), replacements(left));
     HealthProblem problem = drain(node, what, left, this::sound);
     return Optional.of(
@@ -82,12 +82,11 @@ final class RepairReport {
                         problem.subject(),
                         what,
                         problem.doing() + "; " + writers,
-                        "if that is too long: have those files closed; or stop the node, and their"
-                            + " writes fail"))
+                        "to finish sooner, close those files, or stop the node (their writes will fail)"))
             .orElse(problem));
   }
 
-  /// That members which leave or move wait for writers; empty while none does.
+  /// Describes leaving or moving members that are blocked by open writers, if any.
   Optional<String> awaited() {
     return awaited(rows.placementGroups());
   }
@@ -109,39 +108,39 @@ final class RepairReport {
             .limit(MAX_NAMED)
             .collect(Collectors.joining(", "));
     return Optional.of(
-        "members that leave %s wait, for a day at most, until open files of %s are committed"
+        "members leaving %s are waiting up to one day for open files of %s to be committed"
             .formatted(named(waiting), who));
   }
 
-  /// A node that is lost waits for nobody.
+  /// A node that is out never waits for writers.
   private boolean mayWait(PlacementGroup group) {
     return group.holders().stream()
         .anyMatch(node -> !group.writers().contains(node) && !ledger.out(node));
   }
 
-  /// @param left the groups that the node has not been replaced in
+  /// @param remaining the placement groups in which the node has not been replaced yet
   static HealthProblem drain(
       Node node, String what, List<PlacementGroup> left, IntPredicate sound) {
     String subject = "storage node " + node.name();
     if (left.isEmpty() || left.stream().anyMatch(group -> !group.in(State.FILLING).isEmpty())) {
-      return new HealthProblem(subject, what, "its copies are made on other nodes", "");
+      return new HealthProblem(subject, what, "copying its replicas to other nodes", "");
     }
     if (left.stream().anyMatch(group -> whole(group, sound))) {
       return new HealthProblem(
-          subject, what, "it waits until those who took over are up, and writers are through", "");
+          subject, what, "waiting for the replacement nodes to be up and for open writes to finish", "");
     }
     return new HealthProblem(
         subject,
         what,
-        "it waits for nodes that can take its copies",
-        "if it stays so: add a storage node, or make room on the others");
+        "waiting for nodes that can accept its replicas",
+        "if this persists, add a storage node or free space on the others");
   }
 
   private static boolean whole(PlacementGroup group, IntPredicate sound) {
     return group.full().stream().filter(sound::test).count() >= group.replicas();
   }
 
-  /// Whether a node is neither lost nor drained.
+  /// Returns whether the node is neither out nor draining.
   boolean sound(int node) {
     return rows.node(node).filter(Node::takesData).isPresent() && !ledger.out(node);
   }
@@ -159,7 +158,7 @@ final class RepairReport {
                 .sum());
   }
 
-  /// Whether something on the node has not yet been shown to be elsewhere.
+  /// Returns whether the node holds data that is not yet confirmed to exist elsewhere.
   private boolean needs(Node node) {
     return RepairState.of(groups.data(), facts -> !facts.unneeded(node.id(), groupsOf(node)));
   }
@@ -170,7 +169,7 @@ final class RepairReport {
         .toList();
   }
 
-  /// The groups that a node has not been replaced in.
+  /// Returns the placement groups in which the node has not been replaced yet.
   private List<PlacementGroup> needing(Node node) {
     return groupsOf(node).stream()
         .filter(
@@ -182,7 +181,7 @@ final class RepairReport {
         .toList();
   }
 
-  /// Groups in which one more loss would hurt, and groups that are being filled.
+  /// Reports placement groups that are at risk, backfilling, undersized or misplaced.
   List<HealthProblem> groupProblems() {
     List<HealthProblem> problems = new ArrayList<>();
     List<PlacementGroup> risky =
@@ -191,10 +190,9 @@ final class RepairReport {
       problems.add(
           new HealthProblem(
               "placement groups",
-              "at risk, at most one full member is up: " + named(risky),
-              "they are filled first from what is up",
-              "start the storage nodes that are down: skerry node list; files that cannot be read"
-                  + " meanwhile: skerry fsck --contents"));
+              "at risk, at most one complete replica is available: " + named(risky),
+              "these groups are backfilled first, from the members that are up",
+              "start the storage nodes that are down: skerry node list; to list unreadable files: skerry fsck --data"));
     }
     List<PlacementGroup> filling =
         rows.placementGroups().stream()
@@ -205,13 +203,13 @@ final class RepairReport {
       problems.add(
           new HealthProblem(
               "placement groups",
-              "%d of %d get new members, %d copies still to be made: %s"
+              "%d of %d backfilling, %d replica(s) left to copy: %s"
                   .formatted(
                       filling.size(),
                       rows.placementGroups().size(),
                       replacements(filling),
                       named(filling)),
-              "the new members fetch from the others",
+              "the new members are fetching chunks from the existing members",
               ""));
     }
     lacking().ifPresent(problems::add);
@@ -219,8 +217,8 @@ final class RepairReport {
     return problems;
   }
 
-  /// Whether there are copies of which none is on a node that is up; one that is being filled has
-  /// none.
+  /// Returns whether any replicated placement group has no live member. Backfilling members do not
+  /// count.
   boolean anyOutOfReach() {
     return rows.placementGroups().stream()
         .filter(group -> !group.striped() && !group.nodes().isEmpty())
@@ -231,7 +229,7 @@ final class RepairReport {
                     .noneMatch(this::up));
   }
 
-  /// Groups whose member was removed while no node could take its place.
+  /// Reports placement groups that lost a member when no replacement was available.
   private Optional<HealthProblem> lacking() {
     List<PlacementGroup> lacking =
         rows.placementGroups().stream()
@@ -243,13 +241,14 @@ final class RepairReport {
     return Optional.of(
         new HealthProblem(
             "placement groups",
-            "%d lack a member, so their contents lack a copy or a fragment: %s"
+            "%d undersized, missing a replica or shard: %s"
                 .formatted(lacking.size(), named(lacking)),
-            "they wait for a storage node that can take it",
-            "if it stays so: add a storage node, or make room on the others"));
+            "waiting for an eligible storage node",
+            "if this persists, add a storage node or free space on the others"));
   }
 
-  /// Groups whose sites have changed, until each site has its copies and no other has any.
+  /// Reports placement groups whose site constraint changed, until their replicas are at exactly
+  /// the required sites.
   private Optional<HealthProblem> misplaced() {
     List<PlacementGroup> moving = rows.placementGroups().stream().filter(this::misplaced).toList();
     if (moving.isEmpty()) {
@@ -258,10 +257,10 @@ final class RepairReport {
     return Optional.of(
         new HealthProblem(
             "placement groups",
-            "%d are not yet at the sites that they are bound to, %d copies still to be made: %s"
+            "%d misplaced (site constraint not yet met), %d replica(s) left to copy: %s"
                 .formatted(moving.size(), replacements(moving), named(moving)),
-            "copies are made at their sites, and then deleted at others",
-            "if it stays so: make room at their sites; start or remove nodes that are down"));
+            "copying replicas to the required sites, then deleting them from other sites",
+            "if this persists, free space at the required sites, and start or remove nodes that are down"));
   }
 
   private boolean misplaced(PlacementGroup group) {
@@ -283,7 +282,7 @@ final class RepairReport {
     return rows.node(node).filter(Node::up).isPresent();
   }
 
-  /// That data moves to even out nodes, and why; empty while none does.
+  /// Describes the rebalancing in progress, if any.
   Optional<String> movement() {
     List<PlacementGroup> moving =
         rows.placementGroups().stream().filter(PlacementGroup::moving).toList();
@@ -297,8 +296,7 @@ final class RepairReport {
             .mapToLong(Node.Space::usedPercent)
             .summaryStatistics();
     return Optional.of(
-        ("data moves to emptier storage nodes (they are from %d %% to %d %% full), or to more sites"
-                + " and racks: %d of %d placement groups, %d copies still to be made")
+        ("rebalancing to even out utilization (%d%% to %d%%) or spread across sites and racks: %d of %d placement groups, %d replica(s) left to copy")
             .formatted(
                 used.getMin(),
                 used.getMax(),
@@ -307,7 +305,7 @@ final class RepairReport {
                 replacements(moving)));
   }
 
-  /// That groups or stripes could be spread further; empty while none could.
+  /// Describes placement groups and stripes that could span more failure domains.
   static List<String> crowding(RootGroupSnapshot rows) {
     List<PlacementGroup> crowded = SpreadPlanner.crowdedOf(rows.nodes(), rows.placementGroups());
     List<PlacementGroup> replicas = crowded.stream().filter(group -> !group.striped()).toList();
@@ -315,20 +313,18 @@ final class RepairReport {
     List<String> lines = new ArrayList<>();
     if (!replicas.isEmpty()) {
       lines.add(
-          ("%d placement groups lie at fewer sites or in fewer racks than they could, until"
-                  + " balancing finds room for them: %s")
+          ("%d placement group(s) span fewer sites or racks than possible; waiting for rebalancing to find free space: %s")
               .formatted(replicas.size(), named(replicas)));
     }
     if (!shards.isEmpty()) {
       lines.add(
-          ("%d stripes have more fragments at one site or in one rack than they need to, until"
-                  + " balancing finds room for them: %s")
+          ("%d stripe(s) have more shards in one site or rack than necessary; waiting for rebalancing to find free space: %s")
               .formatted(Stripes.of(shards).size(), named(shards)));
     }
     return lines;
   }
 
-  /// Whether a copy is owed only because it moves.
+  /// Returns whether the replica is missing only because it is being rebalanced.
   boolean moves(MissingReplica missingReplica) {
     return rows.placementGroup(missingReplica.pg())
         .filter(PlacementGroup::moving)

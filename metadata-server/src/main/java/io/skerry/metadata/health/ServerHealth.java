@@ -9,9 +9,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// What is wrong with the machines of the servers: disks, clocks, certificates, ports, clones.
+/// Reports host-level problems: disks, clock skew, certificates, unreachable ports and duplicate
+/// identities.
 final class ServerHealth {
-  /// Months after the next certificate should have come.
+  /// Remaining certificate lifetime that triggers a report. By then renewal is months overdue.
   private static final Duration SOON = Duration.ofDays(30);
 
   private final HeartbeatTracker ledger;
@@ -20,7 +21,7 @@ final class ServerHealth {
     this.ledger = ledger;
   }
 
-  /// Whether no metadata server that is up has room for a change.
+  /// Returns whether the disks of all live metadata servers are full.
   static boolean allFull(List<HeartbeatTracker.Voter> voters) {
     List<HeartbeatTracker.Report> known =
         voters.stream()
@@ -40,7 +41,7 @@ final class ServerHealth {
         String subject = "metadata server " + voter.name();
         addDisk(subject, voter.name(), report.get().space(), problems);
         addDamage(subject, report.get().damage(), problems);
-        String doing = "it does not lead while a better one can; rights go by the leader's time";
+        String doing = "a healthier server is preferred as leader; capability expiry uses the leader's clock";
         addClock(subject, report.get().skewMillis() - right, doing, problems);
         addCertificate(subject, report.get(), problems);
       }
@@ -55,7 +56,7 @@ final class ServerHealth {
         ledger.probes().problem(node).ifPresent(problems::add);
         addLostDisks(subject, report.get().lostDisks(), problems);
         addListDamage(subject, node.name(), report.get().damage(), problems);
-        String doing = "it serves on, since rights go by the leader's time; it may not start again";
+        String doing = "the node keeps serving because capability expiry uses the leader's clock, but it may fail to restart";
         addClock(subject, report.get().skewMillis() - right, doing, problems);
         addCertificate(subject, report.get(), problems);
       }
@@ -68,11 +69,10 @@ final class ServerHealth {
       problems.add(
           new HealthProblem(
               subject,
-              "the disk of %s is full: nothing of its %d MiB is free beyond its reserve"
+              "the disk of %s is full: only reserved space is left (capacity %d MiB)"
                   .formatted(name, space.capacityBytes() >> 20),
-              "others lead if they have room, else only deletions are taken; it stops before the"
-                  + " last of its reserve is gone",
-              "free space on its disk or give it a larger one"));
+              "leadership moves to a server with free space; if there is none, only deletions are accepted. The server shuts down before its reserve is exhausted",
+              "free space on the disk or enlarge it"));
     }
   }
 
@@ -81,11 +81,9 @@ final class ServerHealth {
       problems.add(
           new HealthProblem(
               subject,
-              "its disk has lost something: " + damage,
-              "it does not lead while another one can",
-              "stop it, move the whole directory of that group away and start it again: it then"
-                  + " takes the state from the others, which must all be up. See what the disk"
-                  + " says of itself (smartctl)"));
+              "corrupt metadata on disk: " + damage,
+              "another server is preferred as leader",
+              "make sure all other metadata servers are up. Then stop this server, move that group's entire directory aside and restart it to resync from its peers. Check the disk (smartctl)"));
     }
   }
 
@@ -94,10 +92,9 @@ final class ServerHealth {
       problems.add(
           new HealthProblem(
               subject,
-              "not all of its disks are in use: " + lost,
-              "it serves from the others, and fetches what it lacks as far as they have room",
-              "replace the disk, or take it out of dataDir in storage.yaml; then restart the"
-                  + " node"));
+              "disk(s) out of service: " + lost,
+              "the node serves from its remaining disks and refetches lost replicas as free space allows",
+              "replace the disk or remove it from dataDir in storage.yaml, then restart the node"));
     }
   }
 
@@ -107,10 +104,9 @@ final class ServerHealth {
       problems.add(
           new HealthProblem(
               subject,
-              "its list of chunks is damaged: " + damage,
-              "it serves what it can read, but what it holds is no longer compared or scrubbed",
-              ("skerry node drain %s; when that has ended, stop it, empty that directory, start it,"
-                      + " and skerry node resume %s. See what the disk says of itself (smartctl)")
+              "chunk index is corrupt: " + damage,
+              "the node serves the chunks it can read, but they are no longer verified or scrubbed",
+              ("run skerry node drain %s; when the drain completes, stop the node, empty that directory, start the node and run skerry node resume %s. Check the disk (smartctl)")
                   .formatted(name, name)));
     }
   }
@@ -122,10 +118,9 @@ final class ServerHealth {
       problems.add(
           new HealthProblem(
               subject,
-              "its certificate ends in %d days and was not renewed".formatted(left.get().toDays()),
-              "it asks for the next one every ten minutes",
-              "see its log for what keeps it from writing the certificate beside its"
-                  + " configuration"));
+              "certificate expires in %d day(s) and has not been renewed".formatted(left.get().toDays()),
+              "renewal is retried every 10 minutes",
+              "check the server's log, and that it can write the certificate next to its configuration"));
     }
   }
 
@@ -135,10 +130,10 @@ final class ServerHealth {
       problems.add(
           new HealthProblem(
               subject,
-              "its clock is %s of most metadata servers'"
+              "clock skew: %s relative to the majority of metadata servers"
                   .formatted(ClockSkewDetector.words(differenceMillis)),
               doing,
-              "set the clock of its machine right, and keep it so (chrony, ntpd)"));
+              "synchronize the host's clock (chrony, ntpd)"));
     }
   }
 }

@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// Builds the report shown by `skerry health`. `HealthCheck` is the entry point; each other class
+/// covers one area.
 @NullMarked
 package io.skerry.metadata.health;
 

@@ -36,8 +36,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Starts everything that runs by itself on this server, leader or not; each step asks whether it
-/// leads.
+/// Schedules all background tasks of a metadata server. Tasks are scheduled on every server;
+/// leader-only tasks check for leadership on each run.
 public final class BackgroundTasks {
   private static final Logger LOG = LoggerFactory.getLogger(BackgroundTasks.class);
 
@@ -61,16 +61,16 @@ public final class BackgroundTasks {
     this.clock = clock;
   }
 
-  /// Duties of group 0, and the probe of contact with it.
+  /// Starts the root group's tasks and its quorum probe.
   ///
-  /// @param founded told when the cluster has taken over the material
+  /// @param onBootstrapped called once the bootstrap material has been committed
   public void startRoot(
       NodeMonitor monitor,
       RepairMonitor repair,
       PeerMonitor peers,
       Optional<BootstrapMaterial> material,
       Runnable founded) {
-    housekeeping.every(RootGroupCache.PROBE, "probe of group 0", directory::confirmed);
+    housekeeping.every(RootGroupCache.PROBE, "root group probe", directory::confirmed);
     housekeeping.every(SECOND, "node leases", monitor::expire);
     housekeeping.every(HALF_SECOND, "placement", monitor::plan);
     housekeeping.every(HALF_SECOND, "repair", repair::repair);
@@ -83,18 +83,18 @@ public final class BackgroundTasks {
                 housekeeping.onNews("bootstrap", () -> bootstrap(groups.root(), found, founded))));
   }
 
-  /// What this server tells of itself, and the watch over its disk.
+  /// Starts peer heartbeats and the disk monitor.
   public void startReports(PeerHeartbeatSender reports, PeriodicTaskRunner.Step disk) {
-    housekeeping.every(SECOND, "report to the leader", reports::step);
-    housekeeping.every(SECOND, "watch of the disk", disk);
+    housekeeping.every(SECOND, "peer heartbeat", reports::step);
+    housekeeping.every(SECOND, "disk monitor", disk);
   }
 
-  /// The look at the certificates of calls that are under way.
+  /// Starts the periodic revalidation of the certificates of active calls.
   public void startCertificates(Consumer<RootGroupSnapshot> sweep) {
-    housekeeping.every(SECOND, "certificates of calls", () -> sweep.accept(directory.current()));
+    housekeeping.every(SECOND, "certificate revalidation", () -> sweep.accept(directory.current()));
   }
 
-  /// The changes of the voters of every group.
+  /// Starts voter reconciliation for every metadata group.
   ///
   /// @param self address of this server
   public PerGroup<VoterReconciler> startVoters(String self) {
@@ -109,17 +109,18 @@ public final class BackgroundTasks {
         });
   }
 
-  /// Tells a step of changes in group 0, and when this server begins to lead a group.
+  /// Triggers a task whenever the root group changes or this server becomes the leader of
+  /// `replica`.
   private void follow(GroupReplica replica, Runnable news) {
     groups.root().onApplied(index -> news.run());
     replica.onLeading(term -> news.run());
   }
 
-  /// The keys of namespaces: what is in memory, and what follows from a rotation.
+  /// Starts the tasks that refresh cached namespace keys and complete key rotations.
   public void startKeys(KeyRing keys) {
     NamespaceKeys namespaces = new NamespaceKeys(groups, directory, keys);
     follow(groups.root(), housekeeping.onNews("keys", namespaces::follow));
-    housekeeping.every(SECOND, "former keys", namespaces::drop);
+    housekeeping.every(SECOND, "retired keys", namespaces::drop);
     groups.prepareData(
         replica ->
             housekeeping.every(
@@ -128,31 +129,31 @@ public final class BackgroundTasks {
                 new FileKeyRewrapper(replica, directory, keys)::run));
   }
 
-  /// The comparison of storage nodes with the rows of every data group.
+  /// Starts anti-entropy for every data group.
   public void startConvergence(AntiEntropyGroups convergences) {
     groups.prepareData(
         replica ->
             housekeeping.every(
                 HALF_SECOND,
-                "convergence of group " + replica.group(),
+                "anti-entropy of group " + replica.group(),
                 convergences.group(replica.group()).orElseThrow()::step));
   }
 
-  /// The look at everything, and the measuring of how fast repair is that it needs.
+  /// Creates the health check and starts sampling repair progress for it.
   public HealthCheck startHealth(HeartbeatTracker ledger) {
     HealthCheck health = new HealthCheck(groups, directory, ledger, clock);
-    housekeeping.every(TEN_SECONDS, "progress of repair", health::measure);
+    housekeeping.every(TEN_SECONDS, "repair progress", health::measure);
     return health;
   }
 
-  /// The reading of all rows here.
+  /// Starts scrubbing the local metadata store.
   public void startScrub(MetadataScrubber scrub) {
-    housekeeping.every(SECOND, "scrub of rows", scrub::step);
+    housekeeping.every(SECOND, "metadata scrub", scrub::step);
   }
 
-  /// Duties of every group.
+  /// Starts the per-group tasks.
   ///
-  /// @param retention how long change feeds are kept
+  /// @param retention change feed retention limits
   public void startGroups(PerGroup<SessionLeases> leases, FeedRetention retention) {
     groups.prepare(replica -> startGroup(replica, leases.of(replica), retention));
   }
@@ -162,21 +163,21 @@ public final class BackgroundTasks {
     String name = " of group " + replica.group();
     housekeeping.every(SECOND, "session expiry" + name, steps::expireSessions);
     if (replica.group() == groups.root().group()) {
-      housekeeping.every(TEN_SECONDS, "ends of backups", steps.backups()::expire);
+      housekeeping.every(TEN_SECONDS, "backup expiry", steps.backups()::expire);
     } else {
-      housekeeping.every(TEN_SECONDS, "forfeited locks" + name, steps::dismissForfeited);
+      housekeeping.every(TEN_SECONDS, "unauthorized locks" + name, steps::dismissForfeited);
       InodePurger purge = new InodePurger(replica, clock);
       housekeeping.every(HALF_SECOND, "purge" + name, unlessPaused(Job.RECLAIM, purge::run));
       housekeeping.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);
-      housekeeping.every(SECOND, "recount" + name, unlessPaused(Job.RECOUNT, steps::quotaScan));
-      housekeeping.every(SECOND, "recoding" + name, steps::countTranscode);
-      housekeeping.every(TEN_SECONDS, "holds" + name, replica.holds()::sweep);
+      housekeeping.every(SECOND, "quota scan" + name, unlessPaused(Job.RECOUNT, steps::quotaScan));
+      housekeeping.every(SECOND, "transcode progress" + name, steps::countTranscode);
+      housekeeping.every(TEN_SECONDS, "open-file leases" + name, replica.holds()::sweep);
       housekeeping.every(TEN_SECONDS, "delegations" + name, replica.delegations()::sweep);
       housekeeping.every(
           TEN_SECONDS, "change feeds" + name, new FeedTrimmer(replica, retention, clock)::run);
-      follow(replica, housekeeping.onNews("adoption" + name, steps::adopt));
+      follow(replica, housekeeping.onNews("cluster map import" + name, steps::adopt));
       housekeeping.every(HALF_SECOND, "sweep" + name, unlessPaused(Job.REPAIR, steps::sweep));
-      housekeeping.every(SECOND, "held chunks" + name, steps.backups()::release);
+      housekeeping.every(SECOND, "retained chunks" + name, steps.backups()::release);
       housekeeping.every(SECOND, "removed nodes" + name, steps::forgetRemoved);
     }
   }

@@ -45,24 +45,25 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the leader of any group does by itself: end silent sessions, take over group 0's map and
-/// namespaces, and go through chunks for members of placement groups that come or go.
+/// Background tasks of a metadata group leader: expires sessions, imports the cluster map and
+/// namespaces from the root group, and sweeps chunks for joining and leaving placement group
+/// members.
 public final class GroupLeaderTasks {
   private static final Logger LOG = LoggerFactory.getLogger(GroupLeaderTasks.class);
   private static final int FORGOTTEN_ROWS = 4_000;
 
-  /// Steps of one run, so that other loops get their turn.
+  /// Maximum number of steps per run, so that other tasks are not starved.
   private static final int MAX_STEPS = 64;
 
-  /// At most 16,000 inodes a second for each namespace.
+  /// Limits a quota scan to 16,000 inodes per second and namespace.
   private static final int QUOTA_SCAN_STEPS = 32;
 
   private static final int QUOTA_SCAN_ROWS = 500;
 
-  /// Chunks that one step of a sweep looks at.
+  /// Number of chunks examined per sweep step.
   private static final int SWEEP_CHUNKS = 4_096;
 
-  /// While a node has this many copies to make, no more are listed for it.
+  /// The sweep schedules no more replicas for a node whose backlog has reached this size.
   private static final int MAX_MISSING_REPLICAS = 20_000;
 
   private static final long PASS_PAUSE_NANOS = 2_000_000_000L;
@@ -76,16 +77,17 @@ public final class GroupLeaderTasks {
   private final TranscodeBacklog transcode = new TranscodeBacklog();
   private final Set<Integer> forgotten = new HashSet<>();
 
-  /// The last garbage that was looked at for a removed node.
+  /// Last garbage row scanned, per removed node.
   private final Map<Integer, RowKey<Garbage>> forgottenUpTo = new HashMap<>();
 
-  /// Removed nodes of which this pass has found something: more may have come behind it.
+  /// Removed nodes for which the current pass found rows. They need another pass, because rows may
+  /// have been added behind the cursor.
   private final Set<Integer> foundInPass = new HashSet<>();
 
   private long sweptAtNanos = System.nanoTime();
   private long passPauseNanos;
 
-  /// Index of the newest rows that needed no sweep.
+  /// Latest applied index at which no sweep was needed.
   private long restingIndex = -1;
 
   public GroupLeaderTasks(
@@ -97,7 +99,7 @@ public final class GroupLeaderTasks {
     this.backups = new BackupExpiry(replica, directory, clock);
   }
 
-  /// Ends the sessions whose lease has run out.
+  /// Ends the sessions whose lease has expired.
   void expireSessions() throws InterruptedException, ExecutionException, TimeoutException {
     if (!replica.leading()) {
       return;
@@ -108,7 +110,7 @@ public final class GroupLeaderTasks {
     }
     for (Session session : expired) {
       if (!leases.ends(session)) {
-        continue; // its client is back
+        continue; // renewed in the meantime
       }
       LOG.atInfo()
           .addKeyValue("group", replica.group())
@@ -119,7 +121,7 @@ public final class GroupLeaderTasks {
     }
   }
 
-  /// Lets the sessions run out that have locks which the role of their user allows no more.
+  /// Blocks renewal of sessions that hold locks their user's role no longer permits.
   void dismissForfeited() {
     if (!replica.leading() || !directory.fresh()) {
       return;
@@ -141,7 +143,7 @@ public final class GroupLeaderTasks {
           LOG.atInfo()
               .addKeyValue("group", replica.group())
               .addKeyValue("session", session)
-              .log("session has locks that its user's role allows no more; it is not renewed");
+              .log("session renewal blocked: it holds locks that the user's role no longer permits");
         }
       }
     }
@@ -156,7 +158,7 @@ public final class GroupLeaderTasks {
     }
   }
 
-  /// Copies what is new in group 0 into this group's own log.
+  /// Imports changes from the root group into this group's log.
   void adopt() throws InterruptedException, ExecutionException, TimeoutException {
     if (!replica.leading()) {
       return;
@@ -174,7 +176,7 @@ public final class GroupLeaderTasks {
     try (View view = replica.appliedView()) {
       changed = changedNamespaces(rows, view);
       long adopted = view.get(MapVersion.only()).map(MapVersion::version).orElse(0L);
-      // What this server knows of group 0 may be older than what this group has adopted already.
+      // The local root group replica may lag behind what this group has already imported.
       if (adopted > rows.mapVersion() || (changed.isEmpty() && adopted == rows.mapVersion())) {
         return;
       }
@@ -191,7 +193,7 @@ public final class GroupLeaderTasks {
             changed));
   }
 
-  /// Counts large directories that have got their first quota.
+  /// Computes the usage of large directories that were given a quota for the first time.
   void quotaScan() throws InterruptedException, ExecutionException, TimeoutException {
     for (Namespace namespace : directory.current().namespaces()) {
       for (int step = 0; step < QUOTA_SCAN_STEPS && counting(namespace); step++) {
@@ -209,7 +211,7 @@ public final class GroupLeaderTasks {
     }
   }
 
-  /// Notes what is left to recode, and ends that when it is nothing.
+  /// Records the bytes left to transcode, and completes the transcode when none remain.
   void countTranscode() throws InterruptedException, ExecutionException, TimeoutException {
     if (!replica.leading() || directory.paused(Job.CODING)) {
       transcode.forget();
@@ -221,18 +223,17 @@ public final class GroupLeaderTasks {
     }
     for (RecordTranscodeProgress note : news) {
       if (ServiceCommands.submit(replica, note).ids().get(0) == 1 && note.bytesLeft() == 0) {
-        LOG.atInfo().addKeyValue("namespace", note.counted().namespace()).log("recoding is done");
+        LOG.atInfo().addKeyValue("namespace", note.counted().namespace()).log("transcode completed");
       }
     }
   }
 
-  /// Of this group.
   BackupExpiry backups() {
     return backups;
   }
 
-  /// Goes through chunks for members of placement groups that come or go. Waits while the nodes
-  /// have enough to fetch, and between passes that leave something for later.
+  /// Sweeps chunks for joining and leaving placement group members. Backs off while nodes have a
+  /// full fetch backlog, and between passes that leave work unfinished.
   void sweep() throws InterruptedException, ExecutionException, TimeoutException {
     if (!replica.leading() || System.nanoTime() - sweptAtNanos < passPauseNanos || !sweepDue()) {
       return;
@@ -270,7 +271,7 @@ public final class GroupLeaderTasks {
     }
   }
 
-  /// Forgets what removed nodes owe and were to delete.
+  /// Drops the missing replicas and pending deletions of removed nodes.
   void forgetRemoved() throws InterruptedException, ExecutionException, TimeoutException {
     if (!replica.leading()) {
       return;
@@ -290,8 +291,8 @@ public final class GroupLeaderTasks {
     }
   }
 
-  /// Whether nothing is left: a whole pass has found nothing. There may be millions of rows of
-  /// garbage, so it goes through some pages at a time.
+  /// Returns true once a full pass finds nothing for the node. There may be millions of garbage
+  /// rows, so each call scans a limited number of pages.
   private boolean forget(int node)
       throws InterruptedException, ExecutionException, TimeoutException {
     for (int pages = 0; pages < MAX_STEPS; pages++) {

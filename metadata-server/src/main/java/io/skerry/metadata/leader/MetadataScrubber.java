@@ -13,15 +13,15 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads all rows of this server again and again, the contents of small files among them: what rots
-/// on its disk is known before somebody asks for it, and before this server leads.
+/// Periodically reads all local rows, including inline file data, to detect disk corruption before
+/// a client requests the data or this server becomes leader.
 public final class MetadataScrubber {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataScrubber.class);
 
-  /// From the end of a pass to the beginning of the next one.
+  /// Delay between the end of one pass and the start of the next.
   private static final Duration REST = Duration.ofDays(7);
 
-  /// Of one step, which comes every second.
+  /// One step runs per second.
   private static final long BYTES = 4 << 20;
 
   private static final byte[] BEGINNING = {};
@@ -33,10 +33,10 @@ public final class MetadataScrubber {
   private long endedAtNanos = System.nanoTime() - REST.toNanos();
   private volatile Optional<String> damage = Optional.empty();
 
-  /// The rows of one group here.
+  /// The local store of one metadata group.
   record Rows(int group, Reader reader) {}
 
-  /// Reads some of them: a replica, or its store.
+  /// Verifies a range of rows. Implemented by a replica or its store.
   @FunctionalInterface
   interface Reader {
     Optional<byte[]> verify(byte[] after, long bytes);
@@ -47,15 +47,15 @@ public final class MetadataScrubber {
     this.paused = paused;
   }
 
-  /// Of all groups of this server.
+  /// Creates a scrubber for all local groups.
   public static MetadataScrubber of(LocalGroups groups, RootGroupCache directory) {
     Supplier<List<Rows>> all =
         () -> groups.all().stream().map(one -> new Rows(one.group(), one::verify)).toList();
     return new MetadataScrubber(all, () -> directory.paused(Job.SCRUB));
   }
 
-  /// What is wrong, once something was found. It stays until the server starts again: whoever has
-  /// to do with the disk has to stop it anyway.
+  /// Describes the corruption found, or returns an empty string. It is cleared only by a restart,
+  /// which repairing the disk requires anyway.
   public String damage() {
     return damage.orElse("");
   }
@@ -76,10 +76,10 @@ public final class MetadataScrubber {
       }
     } catch (StoreFailedException e) {
       if (ResourceExhaustion.ofDescriptors(e.getMessage())) {
-        return; // the next step reads the same
+        return; // the next step retries the same range
       }
       damage = Optional.of("group " + rows.group() + ": " + e.getMessage());
-      LOG.atError().addKeyValue("why", e.getMessage()).log("damaged rows found");
+      LOG.atError().addKeyValue("error", e.getMessage()).log("corrupt metadata rows detected");
     }
   }
 

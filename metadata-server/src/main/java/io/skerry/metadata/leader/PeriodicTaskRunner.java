@@ -13,20 +13,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
-/// Repeats steps with a pause between them, a few at a time. A step that fails is logged, once as
-/// long as it fails for the same reason, and comes again.
+/// Runs periodic tasks on a small thread pool. A failed task is retried; consecutive identical
+/// failures are logged once.
 ///
-/// Steps with the same pause run one after the other and not spread over it: to wake a thread costs
-/// more than most of them.
+/// Tasks with the same interval are aligned to run together, because waking a thread costs more
+/// than most tasks do.
 public final class PeriodicTaskRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicTaskRunner.class);
   private static final int THREADS = 4;
   private static final Duration TIMEOUT_AT_CLOSE = Duration.ofSeconds(2);
 
-  /// How soon a step comes again that was to follow news and could not.
+  /// Retry delay for a triggered task that failed.
   private static final Duration SOON = Duration.ofMillis(100);
 
-  /// Steps that follow news run this often without any, too.
+  /// Interval at which a triggered task runs even without a trigger.
   private static final Duration WITHOUT_NEWS = Duration.ofSeconds(1);
 
   private final long beginNanos = System.nanoTime();
@@ -36,8 +36,9 @@ public final class PeriodicTaskRunner implements AutoCloseable {
     executor =
         new ScheduledThreadPoolExecutor(
             THREADS,
-            Thread.ofPlatform().name("housekeeping-", 0).daemon().factory(),
-            new ThreadPoolExecutor.DiscardPolicy()); // closing
+            Thread.ofPlatform().name("background-task-", 0).daemon().factory(),
+            // tasks are rejected only during shutdown
+            new ThreadPoolExecutor.DiscardPolicy()); 
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     executor.setRemoveOnCancelPolicy(true);
   }
@@ -48,15 +49,15 @@ public final class PeriodicTaskRunner implements AutoCloseable {
     void run() throws Exception;
   }
 
-  /// Runs the step again and again, about the pause after each.
+  /// Runs the step repeatedly, at approximately the given interval.
   public void every(Duration pause, String name, Step step) {
     new Runner(name, step, pause, pause).begin();
   }
 
-  /// Runs the step at once whenever there is news, soon again while it fails, and every second in
-  /// any case.
+  /// Runs the step immediately when triggered, shortly after a failure, and otherwise once per
+  /// second.
   ///
-  /// @return to be called with news, by any thread
+  /// @return the trigger, which any thread may call
   public Runnable onNews(String name, Step step) {
     Runner runner = new Runner(name, step, WITHOUT_NEWS, SOON);
     runner.begin();
@@ -68,14 +69,14 @@ public final class PeriodicTaskRunner implements AutoCloseable {
     executor.shutdownNow();
     try {
       if (!executor.awaitTermination(TIMEOUT_AT_CLOSE.toMillis(), TimeUnit.MILLISECONDS)) {
-        LOG.warn("a background step did not end in time");
+        LOG.warn("background task did not stop before the shutdown timeout");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /// One step, when it runs next, and the reason it failed for last. Runs once at a time.
+  /// Scheduling state of one task. A task never runs concurrently with itself.
   private final class Runner implements Runnable {
     private final String name;
     private final Step step;
@@ -113,7 +114,7 @@ public final class PeriodicTaskRunner implements AutoCloseable {
     public void run() {
       synchronized (this) {
         if (running) {
-          return; // began just when it was put forward
+          return; // this run started just as the task was rescheduled
         }
         running = true;
         news = false;
@@ -148,18 +149,19 @@ public final class PeriodicTaskRunner implements AutoCloseable {
         return;
       }
       lastFailure = Optional.of(failure);
-      LoggingEventBuilder line = LOG.atWarn().addKeyValue("step", name);
+      LoggingEventBuilder line = LOG.atWarn().addKeyValue("task", name);
       if (e.getCause() instanceof RefusedException refused) {
-        line.addKeyValue("why", refused.getMessage()).log("background step refused");
+        line.addKeyValue("reason", refused.getMessage()).log("background task rejected");
       } else if (e instanceof StatusRuntimeException) {
-        line.addKeyValue("why", failure).log("background step failed");
+        line.addKeyValue("error", failure).log("background task failed");
       } else {
-        line.setCause(e).log("background step failed");
+        line.setCause(e).log("background task failed");
       }
     }
   }
 
-  /// Nanoseconds until a moment that all steps with this pause share, half a pause away at least.
+  /// Returns the delay until the next tick shared by all tasks with this interval, at least half an
+  /// interval away.
   private long untilNext(Duration pause) {
     long now = System.nanoTime() - beginNanos;
     long nanos = pause.toNanos();

@@ -13,15 +13,15 @@ import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a server that stops does first: it lets others lead while it can still bring them the last
-/// entries, vote for them, and tell clients where to go.
+/// Transfers leadership at the start of shutdown, while this server can still replicate its last
+/// entries, vote for the successor and redirect clients.
 public final class StepDownOnShutdown implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StepDownOnShutdown.class);
 
-  /// After as long, an election would have done the same.
+  /// Waiting longer gains nothing over a regular election.
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-  /// For clients that are on their way here, to be sent on rather than find a closed port.
+  /// Keeps the port open so that in-flight requests are redirected instead of failing to connect.
   private static final Duration LINGER = Duration.ofMillis(300);
 
   private static final Duration POLL = Duration.ofMillis(20);
@@ -37,7 +37,8 @@ public final class StepDownOnShutdown implements AutoCloseable {
 
   @Override
   public void close() {
-    // Group 0 first and alone: files do not wait for it, and their elections have the processors.
+    // Transfer the root group first and separately. File operations do not wait for it, and the
+    // data group elections then have the CPU to themselves.
     List<GroupReplica> all = List.copyOf(replicas);
     boolean led = all.stream().anyMatch(GroupReplica::leading);
     handOver(all.subList(0, 1));
@@ -65,14 +66,15 @@ public final class StepDownOnShutdown implements AutoCloseable {
     }
     for (GroupReplica replica : changing) {
       if (follows(replica)) {
-        LOG.info("group {}: handed over before the stop", replica.group());
+        LOG.info("group {}: leadership transferred before shutdown", replica.group());
       } else {
-        LOG.warn("group {}: nobody is known to have taken over before the stop", replica.group());
+        LOG.warn("group {}: leadership transfer not confirmed before shutdown", replica.group());
       }
     }
   }
 
-  /// None unless this server leads and a majority stays. The one who is furthest may be dead.
+  /// Returns empty unless this server is the leader and a quorum remains without it. Chooses the
+  /// most up-to-date voter only if all voters are reachable, since it might be down otherwise.
   private Optional<String> successor(GroupReplica replica) {
     List<String> others = replica.reachable().stream().filter(it -> !it.equals(self)).toList();
     int voters = replica.members().size();

@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// Schedules a metadata server's background tasks, most of which run only on a leader, and
+/// transfers leadership on shutdown.
 @NullMarked
 package io.skerry.metadata.leader;
 

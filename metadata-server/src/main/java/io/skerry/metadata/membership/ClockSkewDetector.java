@@ -3,21 +3,23 @@ package io.skerry.metadata.membership;
 import java.time.Duration;
 import java.util.List;
 
-/// What the clocks of the metadata servers say together. The leader of group 0 measures every clock
-/// by its own; if most of the others agree that it is another time, its own is the wrong one.
+/// Derives a reference time from the clocks of the metadata servers. The root group leader measures
+/// skew against its own clock; if a majority disagrees with it, the leader's clock is considered
+/// wrong.
 public final class ClockSkewDetector {
-  /// Named by `health` from here on; time synchronisation keeps clocks within milliseconds.
+  /// Skew above which `health` reports a problem. NTP keeps clocks within milliseconds.
   public static final Duration NOTABLE = Duration.ofSeconds(10);
 
-  /// A server whose clock is off by more should not lead.
+  /// A server with more skew should not be leader.
   static final Duration UNFIT = Duration.ofSeconds(30);
 
   private ClockSkewDetector() {}
 
-  /// How far the right time is ahead of the leader's: the median of what is known.
+  /// Returns how far the reference time is ahead of the leader's clock: the median of the known
+  /// skews.
   ///
-  /// @param skews of the metadata servers that are known, the leader's own zero among them
-  /// @param voters how many there are
+  /// @param skews known skews in milliseconds, including the leader's own zero
+  /// @param voters total number of metadata servers
   static long rightMillis(List<Long> skews, int voters) {
     List<Long> sorted = skews.stream().sorted().toList();
     if (sorted.size() < voters / 2 + 1) {
@@ -28,12 +30,12 @@ public final class ClockSkewDetector {
     return Math.abs(lower) <= Math.abs(upper) ? lower : upper;
   }
 
-  /// Whether a clock that differs so from the right time is off by more than a limit.
+  /// Returns whether the absolute skew exceeds the limit.
   public static boolean beyond(Duration limit, long differenceMillis) {
     return Math.abs(differenceMillis) > limit.toMillis();
   }
 
-  /// "1 h 4 min ahead", for a person.
+  /// Formats a skew, for example "1 h 4 min ahead".
   public static String words(long differenceMillis) {
     Duration by = Duration.ofMillis(Math.abs(differenceMillis));
     String amount;

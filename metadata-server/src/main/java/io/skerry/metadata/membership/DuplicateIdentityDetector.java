@@ -8,10 +8,10 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Notices two processes with one identity, as on a machine and its clone: unlike those before and
-/// after a restart, they report by turns (ADR 0133).
+/// Detects two processes that share one identity, as on a cloned machine. Their heartbeats
+/// alternate, which does not happen across a restart (ADR 0133).
 public final class DuplicateIdentityDetector {
-  /// One or two may come of a heartbeat that was late.
+  /// A delayed heartbeat can cause one or two alternations.
   private static final int TURNS = 4;
 
   private static final int PROCESSES_KEPT = 8;
@@ -21,7 +21,7 @@ public final class DuplicateIdentityDetector {
   private final Map<String, Seen> servers = new TreeMap<>();
 
   private static final class Seen {
-    /// Where each has called from; the one that was heard last is the last.
+    /// Source address by process ID, most recent last.
     private final SequencedMap<Long, String> processes = new LinkedHashMap<>();
 
     private int turns;
@@ -32,7 +32,7 @@ public final class DuplicateIdentityDetector {
     this.nanoClock = nanoClock;
   }
 
-  /// A process of the server `ROLE/NAME` has reported from that address.
+  /// Records a heartbeat from a process of the server `ROLE/NAME`.
   public synchronized void heard(String server, long process, String origin) {
     Seen seen = servers.computeIfAbsent(server, any -> new Seen());
     if (seen.processes.containsKey(process) && seen.processes.lastEntry().getKey() != process) {
@@ -56,9 +56,9 @@ public final class DuplicateIdentityDetector {
     List<String> origins = seen.processes.reversed().values().stream().limit(2).sorted().toList();
     return new HealthProblem(
         server,
-        "it runs twice, and calls from " + String.join(" and ", origins),
-        "what one of them says may be believed of the other",
-        "stop the clone; a new machine joins under a name of its own");
+        "duplicate identity: two processes are sending heartbeats, from " + String.join(" and ", origins),
+        "none; reports from one process may be attributed to the other",
+        "stop the clone; a new machine must join under its own name");
   }
 
   private boolean lately(Seen seen) {

@@ -2,6 +2,6 @@ package io.skerry.metadata.membership;
 
 /// One problem in a health report.
 ///
-/// @param doing what the cluster does about it automatically
-/// @param todo what the operator should do; empty if nothing
+/// @param automaticAction what the cluster does about it automatically
+/// @param operatorAction what the operator should do; empty if nothing
 public record HealthProblem(String subject, String what, String doing, String todo) {}

@@ -20,10 +20,10 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
-/// What the leader of group 0 has heard of nodes since it leads. In memory only: a new leader
-/// counts every node's silence from its own beginning.
+/// Tracks the heartbeats that the root group leader has received in its current term. Not
+/// persisted: a new leader measures every timeout from the start of its own term. Thread-safe.
 public final class HeartbeatTracker {
-  /// Whom a server has reached before this says nothing any more.
+  /// Older reachability reports are ignored.
   private static final Duration REACH_LASTS = Duration.ofSeconds(3);
 
   private final Map<Integer, Heard> heard = new ConcurrentHashMap<>();
@@ -47,15 +47,15 @@ public final class HeartbeatTracker {
 
   private record Told(long atNanos, PeerReachability reach) {}
 
-  /// What a server says of itself.
+  /// The status that a server reports in its heartbeat.
   ///
-  /// @param space on its disk; the reserve is not free
+  /// @param space disk space; the reserve does not count as free
   /// @param skewMillis how far its clock is ahead of the leader's
-  /// @param certificateLeft how long its certificate is valid still; empty: not told
-  /// @param keys master keys that a metadata server has
-  /// @param damage what is wrong with its rows, or its lists of chunks; empty if nothing
-  /// @param lostDisks those that a storage node goes on without; empty if none
-  /// @param formatLevel the highest that it supports
+  /// @param certificateTtl remaining certificate lifetime; empty if not reported
+  /// @param keys master keys available to a metadata server
+  /// @param corruption description of corrupt metadata rows or chunk indexes; empty if none
+  /// @param failedDisks description of a storage node's failed disks; empty if none
+  /// @param formatLevel highest supported format level
   public record Report(
       Node.Space space,
       long skewMillis,
@@ -64,7 +64,7 @@ public final class HeartbeatTracker {
       String damage,
       String lostDisks,
       int formatLevel) {
-    /// Of a server that has none.
+    /// Creates a report without master keys, corruption or failed disks.
     public Report(Node.Space space, long skewMillis, Optional<Duration> certificateLeft) {
       this(
           space,
@@ -77,7 +77,7 @@ public final class HeartbeatTracker {
     }
   }
 
-  /// A metadata server as the leader of group 0 sees it.
+  /// The status of a metadata server, voter or learner, as seen by the root group leader.
   public record Voter(Peer peer, boolean up, Duration silence, Optional<Report> report) {
     public String name() {
       return peer.name();
@@ -88,11 +88,11 @@ public final class HeartbeatTracker {
     }
   }
 
-  /// @param rootTerm of group 0
-  /// @param peers the metadata servers of the cluster now
-  /// @param lease silence after which one of them counts as down
-  /// @param nodeOut silence after which a storage node counts as lost
-  /// @param absence how much longer a storage node may be silent all the same
+  /// @param rootTerm supplies the root group's current term
+  /// @param peers supplies the current metadata servers
+  /// @param lease time without a heartbeat after which a metadata server is down
+  /// @param nodeOutTimeout time without a heartbeat after which a storage node is out
+  /// @param maintenance supplies the time left in a storage node's maintenance window
   public HeartbeatTracker(
       LongSupplier rootTerm,
       Supplier<List<Peer>> peers,
@@ -106,7 +106,7 @@ public final class HeartbeatTracker {
     this.absence = absence;
   }
 
-  /// Begins anew unless that was done in this term: what was heard before says nothing.
+  /// Discards all state from earlier terms.
   synchronized void begin() {
     long newTerm = rootTerm.getAsLong();
     if (newTerm == term) {
@@ -123,12 +123,12 @@ public final class HeartbeatTracker {
     term = newTerm;
   }
 
-  /// The term that this ledger was begun in.
+  /// Returns the term of the last reset.
   public long term() {
     return term;
   }
 
-  /// A node has shown itself for the first time, or again after it was down.
+  /// Records that a node has registered or come back up.
   public void arrived() {
     lastNewNodeNanos = PauseAwareClock.nanos();
   }
@@ -137,7 +137,8 @@ public final class HeartbeatTracker {
     heard.put(node, new Heard(PauseAwareClock.nanos(), report));
   }
 
-  /// Whether a node has been heard within its lease, or may have been by the leader before.
+  /// Returns whether the node's lease may still be valid, including one granted by the previous
+  /// leader.
   public boolean leased(int node, Duration lease) {
     begin();
     return silence(node).compareTo(lease) < 0;
@@ -148,9 +149,9 @@ public final class HeartbeatTracker {
     return since(last == null ? beginNanos : last.atNanos());
   }
 
-  /// A metadata server has told how it is.
+  /// Records a metadata server's heartbeat.
   ///
-  /// @return whether there is one of this name
+  /// @return false if no metadata server has this name
   public boolean voterReported(String name, Report report, PeerReachability reach) {
     begin();
     Optional<Peer> known = peers.get().stream().filter(it -> it.name().equals(name)).findFirst();
@@ -179,38 +180,38 @@ public final class HeartbeatTracker {
             .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().reach())));
   }
 
-  /// What a metadata server has told is over.
+  /// Records that a metadata server is shutting down, and discards its report.
   public void voterStopped(String name) {
     voterReports.remove(name);
     stopped.add(name);
   }
 
-  /// Whether it is up and has not said that it stops.
+  /// Returns whether the server is up and has not announced a shutdown.
   public boolean running(Voter voter) {
     return voter.up() && !stopped.contains(voter.name());
   }
 
-  /// Silence after which a storage node counts as lost.
+  /// Returns the time without a heartbeat after which a storage node is out.
   public Duration nodeOut() {
     return nodeOut;
   }
 
-  /// Whether a node has been silent for so long that its copies are made elsewhere.
+  /// Returns whether the node is *out*: down for so long that its data is re-replicated.
   public boolean out(int node) {
     return silence(node).compareTo(nodeOut) >= 0 && absence(node).isZero();
   }
 
-  /// How much longer a node is in maintenance: nothing is made elsewhere for its silence.
+  /// Returns the time left in the node's maintenance window, during which it is not marked out.
   public Duration absence(int node) {
     return absence.apply(node);
   }
 
-  /// A metadata server has answered.
+  /// Records that a metadata server has responded.
   void voterHeard(String address) {
     votersHeardNanos.put(address, PauseAwareClock.nanos());
   }
 
-  /// The metadata servers, by name.
+  /// Returns all metadata servers, ordered by name.
   public List<Voter> voters() {
     begin();
     List<Voter> seen = new ArrayList<>();
@@ -228,18 +229,18 @@ public final class HeartbeatTracker {
     return Duration.ofNanos(PauseAwareClock.nanos() - nanos);
   }
 
-  /// Its space as of the last heartbeat, if there was one.
+  /// Returns the disk space in the node's last heartbeat, if any.
   public Optional<Node.Space> space(int node) {
     return Optional.ofNullable(heard.get(node)).map(last -> last.report().space());
   }
 
-  /// What it said with its last heartbeat, if there was one.
+  /// Returns the node's last report, if any.
   public Optional<Report> report(int node) {
     return Optional.ofNullable(heard.get(node)).map(Heard::report);
   }
 
-  /// The format level that each server supports, by `ROLE/NAME`; 0 for one that does not answer,
-  /// since nobody knows as which version it comes back.
+  /// Returns each server's highest supported format level, keyed by `ROLE/NAME`. An unresponsive
+  /// server maps to 0, because it could come back with any version.
   public Map<String, Integer> formatLevels(List<Node> nodes) {
     Map<String, Integer> levels = new TreeMap<>();
     voters().forEach(it -> levels.put(it.peer().principal(), formatLevel(it.up(), it.report())));
@@ -251,7 +252,7 @@ public final class HeartbeatTracker {
     return up ? report.map(Report::formatLevel).orElse(0) : 0;
   }
 
-  /// Whether no node has arrived for this long.
+  /// Returns whether no node has arrived within the quiet period.
   boolean settled(Duration quiet) {
     return PauseAwareClock.nanos() - lastNewNodeNanos >= quiet.toNanos();
   }

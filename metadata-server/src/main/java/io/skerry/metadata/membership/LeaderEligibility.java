@@ -13,17 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/// Takes leadership away from a server that leaves, whose disk is full, whose clock is off or whose
-/// line to another one is broken, as long as there is a better one, and from one that does not
-/// stand at the home site of the group.
+/// Transfers leadership away from a server that is leaving or has a full or corrupt disk, clock
+/// skew or a failed link, provided that a better candidate exists. Also moves leadership to a
+/// group's preferred leader site.
 public final class LeaderEligibility {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderEligibility.class);
 
-  /// The new leader must have had time to show what it can.
+  /// Minimum interval between transfers, which gives the new leader time to stabilize.
   private static final Duration PAUSE = Duration.ofSeconds(10);
 
-  /// The same if nothing is wrong with this one, doubled each time: changes stand still for an
-  /// election's time when the other one has not caught up.
+  /// Initial interval between transfers made only for site preference. It doubles each time,
+  /// because a transfer to a lagging server stalls writes for an election timeout.
   private static final Duration PAUSE_BEFORE_HOME = Duration.ofSeconds(20);
 
   private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
@@ -32,7 +32,7 @@ public final class LeaderEligibility {
   private final PreferredLeaderSites homes;
   private final Map<Integer, HandedOver> last = new HashMap<>();
 
-  /// @param times without a longer rest between them
+  /// @param attempts number of transfers since the last long quiet period
   private record HandedOver(long nanos, int times) {}
 
   /// @param self address of this server
@@ -41,7 +41,8 @@ public final class LeaderEligibility {
     this.homes = homes;
   }
 
-  /// Addresses of the servers that should not lead, as the leader of group 0 knows them.
+  /// Returns the addresses of the servers that should not be leader, as seen by the root group
+  /// leader.
   public static Set<String> unfit(HeartbeatTracker ledger) {
     List<HeartbeatTracker.Voter> servers = ledger.voters();
     Set<String> unfit = new HashSet<>(unfit(servers));
@@ -55,7 +56,7 @@ public final class LeaderEligibility {
     return unfit;
   }
 
-  /// The same whatever their lines are.
+  /// Returns the ineligible servers without considering link health.
   static Set<String> unfit(List<HeartbeatTracker.Voter> voters) {
     long right = rightMillis(voters);
     return Set.copyOf(
@@ -83,7 +84,8 @@ public final class LeaderEligibility {
     return ClockSkewDetector.rightMillis(skews, voters.size());
   }
 
-  /// Hands over what this server leads, if it should not and another one may.
+  /// Transfers leadership of each group that this server leads and for which a better candidate
+  /// exists.
   void step(List<GroupReplica> replicas, Set<String> unfit) {
     for (GroupReplica replica : replicas) {
       if (!replica.leading()) {
@@ -106,16 +108,15 @@ public final class LeaderEligibility {
             .addKeyValue("to", better.get())
             .log(
                 wrong
-                    ? "leadership handed over: this server leaves, its disk is full or damaged,"
-                        + " its clock is off, or a line of its is broken"
-                    : "leadership handed over: the group is at home elsewhere");
+                    ? "transferring leadership: this server is leaving, or has a full or corrupt disk, clock skew or a failed network link"
+                    : "transferring leadership to the preferred leader site");
         var _ = replica.succession().handOver(better.get());
       }
     }
   }
 
-  /// Hands over what this server leads when nobody can tell it who is better off: by chance, so
-  /// that two do not take turns for ever.
+  /// Transfers leadership when no eligibility information is available. The target is random, so
+  /// that two servers do not pass leadership back and forth forever.
   void giveUp(List<GroupReplica> replicas, String reason) {
     long now = System.nanoTime();
     for (GroupReplica replica : replicas) {
@@ -127,21 +128,21 @@ public final class LeaderEligibility {
         LOG.atWarn()
             .addKeyValue("group", replica.group())
             .addKeyValue("to", next)
-            .log("leadership handed over: {}", reason);
+            .log("transferring leadership: {}", reason);
         var _ = replica.succession().handOver(next);
       }
     }
   }
 
-  /// @param times that it was handed over lately
+  /// @param attempts number of recent transfers
   static Duration pauseBeforeHome(int times) {
     Duration doubled = PAUSE_BEFORE_HOME.multipliedBy(1L << Math.clamp(times - 1, 0, 10));
     return doubled.compareTo(MAX_PAUSE) < 0 ? doubled : MAX_PAUSE;
   }
 
-  /// Who should lead instead of a server.
+  /// Returns the server that should replace `leader`, if any.
   ///
-  /// @param home where the group should be led; empty for anywhere
+  /// @param preferred the servers at the preferred leader site; empty if there is no preference
   static Optional<String> successor(
       String leader, List<String> reachable, Set<String> unfit, Set<String> home) {
     List<String> fit = reachable.stream().filter(voter -> !unfit.contains(voter)).toList();

@@ -4,16 +4,16 @@ import io.skerry.metadata.raft.transport.PeerReachability;
 import java.util.List;
 import java.util.Map;
 
-/// Which lines between metadata servers are broken: one misses a server that another reaches (ADR
-/// 0130). Servers are named by their addresses.
+/// Detects failed links between metadata servers. A link has failed if one server cannot reach a
+/// peer that another server can (ADR 0130). Servers are identified by address.
 ///
-/// @param told by those that have reported lately
+/// @param reports recent reachability reports, by sender
 public record LinkHealth(Map<String, PeerReachability> told) {
   public LinkHealth {
     told = Map.copyOf(told);
   }
 
-  /// Who runs, and is missed by this server.
+  /// Returns the live peers that the server cannot reach.
   public List<String> beyond(String server) {
     PeerReachability own = told.get(server);
     return own == null
@@ -24,15 +24,17 @@ public record LinkHealth(Map<String, PeerReachability> told) {
             .toList();
   }
 
-  /// One that has just started misses nobody either.
+  /// Distinguishes a well-connected server from one that has just started and has no failures to
+  /// report yet.
   private boolean reachesAny(String server) {
     PeerReachability own = told.get(server);
     return own != null && !own.reached().isEmpty();
   }
 
-  /// Who should not lead: those that have not reported, or have more broken lines than need be.
+  /// Returns the servers that should not be leader because they have not reported or have more
+  /// failed links than the best candidate.
   ///
-  /// @param fit voters against whom nothing else speaks
+  /// @param eligible voters that are otherwise eligible
   List<String> badlyConnected(List<String> all, List<String> fit) {
     int fewest =
         fit.stream()

@@ -23,9 +23,10 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the leader of group 0 decides about nodes: who is down, and which replica sets to add.
+/// Marks unresponsive nodes as down and creates missing placement groups. Runs on the root group
+/// leader.
 public final class NodeMonitor {
-  /// Copies that a namespace has unless it says otherwise.
+  /// Default replica count of a namespace.
   public static final int REPLICAS_DEFAULT = 3;
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeMonitor.class);
@@ -35,11 +36,11 @@ public final class NodeMonitor {
   private final HeartbeatTracker ledger;
   private final Rules rules;
 
-  /// Index of the newest rows of group 0 in which no placement group was missing.
+  /// Latest root group index at which no placement group was missing.
   private long wholeAtIndex = -1;
 
-  /// @param lease silence after which a node is down
-  /// @param settle quiet after the last arrival before replica sets are planned
+  /// @param lease time without a heartbeat after which a node is down
+  /// @param settle delay between the last node arrival and placement planning
   public record Rules(Duration lease, Duration settle, int placementGroupsPerNode) {}
 
   public NodeMonitor(
@@ -50,7 +51,7 @@ public final class NodeMonitor {
     this.rules = rules;
   }
 
-  /// Commits that silent nodes are down.
+  /// Marks the nodes with expired leases as down.
   public void expire() throws InterruptedException, ExecutionException, TimeoutException {
     if (!leadingSinceBefore()) {
       return;
@@ -60,7 +61,7 @@ public final class NodeMonitor {
       if (node.up() && ledger.silence(node.id()).compareTo(rules.lease()) > 0) {
         LOG.atWarn()
             .addKeyValue("node", node.name())
-            .addKeyValue("silentMillis", ledger.silence(node.id()).toMillis())
+            .addKeyValue("heartbeatAgeMillis", ledger.silence(node.id()).toMillis())
             .log("node is down");
         ServiceCommands.submit(
             root, new SetNodeState(node.id(), false, node.address(), node.space()));
@@ -68,7 +69,7 @@ public final class NodeMonitor {
     }
   }
 
-  /// Adds the replica sets that are missing, once arrivals have settled.
+  /// Creates missing placement groups once nodes have stopped arriving.
   public void plan() throws InterruptedException, ExecutionException, TimeoutException {
     if (!leadingSinceBefore() || !ledger.settled(rules.settle())) {
       return;
@@ -96,7 +97,7 @@ public final class NodeMonitor {
     }
   }
 
-  /// @return whether none was missing
+  /// Returns true if there was nothing to add.
   private boolean add(List<List<Integer>> missing, Command adding)
       throws InterruptedException, ExecutionException, TimeoutException {
     if (missing.isEmpty()) {
@@ -111,7 +112,8 @@ public final class NodeMonitor {
     return false;
   }
 
-  /// Whether this server leads and has a ledger of this term; begins one if not.
+  /// Returns whether this server is the leader and was already tracking heartbeats in this term.
+  /// Resets the tracker in a new term.
   private boolean leadingSinceBefore() {
     if (!root.leading()) {
       return false;
@@ -123,13 +125,14 @@ public final class NodeMonitor {
     return known;
   }
 
-  /// What namespaces that share replica sets have in common.
+  /// The policy shared by namespaces that use the same placement groups.
   private record Kind(int replicas, SiteReplicas sites) {}
 
   private List<List<Integer>> missing(
       RootGroupSnapshot rows, List<PlacementGroup> existing, int nodes, SiteReplicas sites) {
     if (!existing.stream().allMatch(pg -> rows.sitesOf(pg.nodes()).covers(sites))) {
-      return List.of(); // nodes of a new site get those that move there
+      // existing groups are moving to a new site and will populate its nodes
+      return List.of(); 
     }
     return PlacementGroupPlanner.plan(
         rows.nodes(), existing, nodes, sites, rules.placementGroupsPerNode());

@@ -12,18 +12,18 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Has storage nodes connect to each other now and then (ADR 0133). One behind a firewall, or with
-/// a wrong address, reports and fetches its copies as well as any, and nobody can read them.
+/// Schedules connectivity probes between storage nodes (ADR 0133). A node behind a firewall or with
+/// a wrong advertised address still sends heartbeats and fetches replicas, but cannot be read from.
 public final class NodeProbes {
   private static final long REACHED_NANOS = TimeUnit.MINUTES.toNanos(5);
 
-  /// From one probe to the next until one succeeds, and before the first.
+  /// Delay before the first probe and after a failed one.
   private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(8);
 
-  /// How much longer a probe waits for another node than the last one's.
+  /// Extra delay before the same prober is reused, so that other probers are preferred.
   private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /// They take longer than the lease of a node that has died.
+  /// This many failures take longer than a node lease, so a dead node is marked down first.
   private static final int MISSES = 3;
 
   private final LongSupplier nanoClock;
@@ -32,7 +32,7 @@ public final class NodeProbes {
   private static final class Probed {
     private final String address;
 
-    /// Who has made the last probes, as far as they have failed.
+    /// The probers of the most recent consecutive failures.
     private final Deque<String> missedBy = new ArrayDeque<>();
 
     private String asked = "";
@@ -49,7 +49,7 @@ public final class NodeProbes {
     this.nanoClock = nanoClock;
   }
 
-  /// Whom the node of this name shall probe now.
+  /// Returns the node that `prober` should probe now, if any.
   public synchronized Optional<Node> next(String prober, List<Node> nodes) {
     long now = nanoClock.getAsLong();
     for (Node node : nodes) {
@@ -69,7 +69,7 @@ public final class NodeProbes {
     return Optional.empty();
   }
 
-  /// Takes a result, if it was asked for.
+  /// Records a probe result. Unsolicited results are ignored.
   public synchronized void told(String prober, int node, boolean reached) {
     Probed it = probed.get(node);
     if (it == null || !it.awaited || !it.asked.equals(prober)) {
@@ -94,10 +94,10 @@ public final class NodeProbes {
             it ->
                 new HealthProblem(
                     "storage node " + node.name(),
-                    "it reports, but %s cannot connect to it at %s"
+                    "sends heartbeats, but %s cannot connect to it at %s"
                         .formatted(String.join(", ", new TreeSet<>(it.missedBy)), it.address),
-                    "its copies count all the same, so drain no other node",
-                    "open that port, or set advertise and listen right in its storage.yaml"));
+                    "its replicas still count as available, so do not drain other nodes",
+                    "open that port in the firewall, or correct advertise and listen in its storage.yaml"));
   }
 
   synchronized void clear() {

@@ -16,13 +16,14 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells the leader of group 0 every second how this metadata server is, and does what follows from
-/// the answer. A server that is no voter yet becomes one this way, and one that was removed learns
-/// of it, since no leader sends either of them anything.
+/// Sends this metadata server's heartbeat to the root group leader every second and acts on the
+/// response. This is also how a new server joins and how a removed server learns of its removal,
+/// since neither receives Raft messages.
 public final class PeerHeartbeatSender implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeerHeartbeatSender.class);
 
-  /// Leaves a successor or two their tries while rights can still be checked.
+  /// Short enough for one or two successors to try before the cached root group state becomes too
+  /// stale for authorization.
   private static final Duration MAX_UNHEARD = RootGroupCache.TRUSTED_FOR.dividedBy(3);
 
   private final LocalGroups groups;
@@ -38,25 +39,26 @@ public final class PeerHeartbeatSender implements AutoCloseable {
   private Optional<String> hint = Optional.empty();
   private int asked;
 
-  /// Grows until there is an answer: while group 0 has no leader, no successor is better off.
+  /// Doubles until a response arrives, because a transfer does not help while the root group has no
+  /// leader.
   private Duration timeout = MAX_UNHEARD;
 
-  /// Since when it leads a group and gets no answer.
+  /// Start of the period in which this server has led a group without getting a response.
   private long unheardNanos = System.nanoTime();
 
-  /// The way to the leader.
+  /// Sends a heartbeat to the leader.
   @FunctionalInterface
   public interface Line {
     Answer report(String leaderAddress, Report report) throws Exception;
   }
 
-  /// What is told.
+  /// The heartbeat payload.
   ///
-  /// @param keyFits whether the own master key is known to be the cluster's
-  /// @param member whether the leader has counted this server to the cluster before
-  /// @param keys master keys that it has
-  /// @param damage what is wrong with its rows; empty if nothing is known
-  /// @param stopping whether it is the last one
+  /// @param keyVerified whether the local master key is known to match the cluster's
+  /// @param member whether the leader has previously accepted this server as a member
+  /// @param keys master keys available to this server
+  /// @param corruption description of corrupt local rows; empty if none are known
+  /// @param stopping whether this is the final heartbeat before shutdown
   public record Report(
       Node.Space disk,
       boolean keyFits,
@@ -66,61 +68,61 @@ public final class PeerHeartbeatSender implements AutoCloseable {
       PeerReachability reach,
       boolean stopping) {}
 
-  /// What it answers.
+  /// The leader's response.
   public sealed interface Answer {
-    /// All is well.
+    /// The heartbeat was accepted.
     ///
-    /// @param unfit addresses of the servers that should not lead
+    /// @param ineligible addresses of the servers that should not be leader
     record Heard(long leaderMillis, Set<String> unfit) implements Answer {
       public Heard {
         unfit = Set.copyOf(unfit);
       }
     }
 
-    /// Another server leads.
+    /// The recipient is not the leader.
     ///
-    /// @param leader its address; empty if that is not known
+    /// @param leader the leader's address; empty if unknown
     record Elsewhere(String leader) implements Answer {}
 
-    /// This server is none of the cluster yet; its master key shall unwrap this.
-    @SuppressWarnings("ArrayRecordComponent") // handed over
+    /// This server is not a member yet and must first check that its master key unwraps `wrapped`.
+    @SuppressWarnings("ArrayRecordComponent") // ownership is transferred
     record ShowKey(byte[] wrapped) implements Answer {}
 
-    /// It was taken out of the cluster.
+    /// This server was removed from the cluster.
     record Removed() implements Answer {}
 
-    /// It cannot be taken into the cluster as it is.
+    /// This server cannot join the cluster in its current state.
     record Refused(String reason) implements Answer {}
   }
 
-  /// This server.
+  /// The local server's state and callbacks.
   public interface Self {
     String name();
 
     String address();
 
-    /// Whether it is time for the next certificate, which comes with a report's answer.
+    /// Returns whether the certificate is due for renewal. The new one arrives in a heartbeat
+    /// response.
     boolean certificateDue();
 
-    /// How long the present one is valid still.
+    /// Returns the remaining lifetime of the current certificate.
     Duration certificateLeft();
 
-    /// The master keys that it has.
     AvailableMasterKeys keys();
 
-    /// What is wrong with its rows; empty if nothing is known.
+    /// Describes corrupt local rows; empty if none are known.
     String damage();
 
-    /// Whether its master key unwraps this.
+    /// Returns whether the local master key can unwrap the secret.
     boolean unwraps(byte[] wrapped);
 
-    /// It was taken out of the cluster and must stop for good.
+    /// Called when the server was removed from the cluster and must stop permanently.
     void removed();
 
-    /// It cannot go on, as somebody must be told in one line.
+    /// Called when the server cannot join and must stop. `reason` is one line for the operator.
     void refused(String reason);
 
-    /// Where a leader may be found.
+    /// Returns the addresses at which to look for the leader.
     List<String> candidates();
   }
 
@@ -162,13 +164,13 @@ public final class PeerHeartbeatSender implements AutoCloseable {
       ledger.voterReported(self.name(), report, probes.reach());
       fitness.step(groups.all(), LeaderEligibility.unfit(ledger));
       if (self.certificateDue()) {
-        line.report(self.address(), report(root)); // as others do
+        line.report(self.address(), report(root)); // renew through the same RPC as followers
       }
       return;
     }
     Optional<String> leader = root.leaderAddress().or(() -> hint).or(this::candidate);
     if (leader.isPresent()) {
-      hint = Optional.empty(); // unless this one says so, somebody else is asked next
+      hint = Optional.empty(); // try another server next, unless the response sets a hint
       follow(line.report(leader.get(), report(root)), leader.get());
     }
   }
@@ -180,9 +182,9 @@ public final class PeerHeartbeatSender implements AutoCloseable {
     }
     if (now - unheardNanos > timeout.toNanos()) {
       timeout = timeout.multipliedBy(2);
-      fitness.giveUp(groups.all(), "the leader of group 0 does not answer this server");
+      fitness.giveUp(groups.all(), "the root group leader is not responding to this server");
     } else if (probes.deafTo(root.members())) {
-      fitness.giveUp(groups.all(), "most of the others cannot call this server");
+      fitness.giveUp(groups.all(), "most peers cannot connect to this server");
     }
   }
 
@@ -191,8 +193,8 @@ public final class PeerHeartbeatSender implements AutoCloseable {
         root.disk(), keyFits, member, self.keys(), self.damage(), probes.reach(), ended);
   }
 
-  /// Says that this server stops, so that nobody takes the next one down in the belief that it
-  /// runs.
+  /// Announces the shutdown, so that an operator does not stop another server while this one still
+  /// appears to be up.
   @Override
   public synchronized void close() {
     GroupReplica root = groups.root();
@@ -205,8 +207,8 @@ public final class PeerHeartbeatSender implements AutoCloseable {
       }
     } catch (Exception e) {
       LOG.atWarn()
-          .addKeyValue("why", e.toString())
-          .log("stop not reported: health may be ok until this server's lease has run out");
+          .addKeyValue("error", e.toString())
+          .log("final heartbeat failed; health may show this server as up until its lease expires");
     }
   }
 
@@ -227,7 +229,7 @@ public final class PeerHeartbeatSender implements AutoCloseable {
         keyFits = self.unwraps(show.wrapped());
         if (!keyFits) {
           refused(
-              "the master key does not unwrap this cluster's secrets; is it another cluster's?");
+              "the master key cannot unwrap this cluster's secrets; check that it belongs to this cluster");
         }
       }
       case Answer.Removed removed -> {
@@ -238,17 +240,17 @@ public final class PeerHeartbeatSender implements AutoCloseable {
     }
   }
 
-  /// Only a server that asks to be taken in ends: one that is in serves on and asks again.
+  /// Only a joining server stops when rejected. An existing member keeps serving and retries.
   private void refused(String reason) {
     GroupReplica root = groups.root();
     if (member || !root.members().isEmpty() || !root.learners().isEmpty()) {
-      throw new IllegalStateException("the leader of group 0 refuses the report: " + reason);
+      throw new IllegalStateException("the root group leader rejected the heartbeat: " + reason);
     }
     ended = true;
     self.refused(reason);
   }
 
-  /// One after the other of those that may lead.
+  /// Returns the next possible leader, round-robin.
   private Optional<String> candidate() {
     List<String> others =
         self.candidates().stream().filter(address -> !address.equals(self.address())).toList();

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the leader of group 0 writes down about metadata servers by itself: the first ones, once,
-/// and that one that leaves is out of every group.
+/// Records the initial metadata servers, and completes a server's removal once it has left every
+/// metadata group. Runs on the root group leader.
 public final class PeerMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
 
@@ -57,7 +57,7 @@ public final class PeerMonitor {
     }
   }
 
-  /// Judged from replicas that are members themselves: others may not have heard of any voters yet.
+  /// Trusts only local replicas that are group members; others may not know the membership yet.
   private boolean outEverywhere(String address) {
     return groups.all().stream().allMatch(group -> group.has(self) && !group.has(address));
   }

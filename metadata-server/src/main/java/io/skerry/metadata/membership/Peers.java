@@ -10,26 +10,26 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// Who the metadata servers are: those that group 0 has written down, as applied here; before that
-/// those of the configuration file.
+/// The list of metadata servers, read from the local root group replica. Falls back to the
+/// configuration file until the root group has recorded them.
 public final class Peers {
   private final List<Peer> configured;
   private final RootGroupCache directory;
   private volatile Set<String> removed = Set.of();
   private volatile int formatLevel = FormatLevel.INITIAL;
 
-  /// @param configured as the configuration file has them
+  /// @param configured the initial peers from the configuration file
   public Peers(List<Peer> configured, RootGroupCache directory) {
     this.configured = List.copyOf(configured);
     this.directory = directory;
   }
 
-  /// Keeps what is asked at every message at hand.
+  /// Keeps the values that are checked on every Raft message cached and up to date.
   public void follow(GroupReplica root) {
     root.onApplied(index -> keep());
   }
 
-  /// What each of them must support.
+  /// Returns the format level that every server must support.
   public int formatLevel() {
     return formatLevel;
   }
@@ -43,45 +43,45 @@ public final class Peers {
     }
   }
 
-  /// Whether a metadata server of this name was taken out of the cluster, as far as is known here.
+  /// Returns whether the local replica records this server as removed.
   public boolean removed(String name) {
     return removed.contains(name);
   }
 
-  /// The metadata servers of the cluster, those that come and those that go among them.
+  /// Returns the current metadata servers, including joining and leaving ones.
   public List<Peer> present() {
     List<Peer> rows = directory.current().peersEver();
     return rows.isEmpty() ? configured : rows.stream().filter(Peer::present).toList();
   }
 
-  /// host:port of each.
+  /// Returns the `host:port` of each current server.
   public List<String> addresses() {
     return present().stream().map(Peer::address).toList();
   }
 
-  /// The servers as others are told of them.
+  /// The server list advertised to clients and nodes.
   ///
-  /// @param version of the cluster map; 0 while group 0 has not written them down, or its rows have
-  ///   not come here: nobody should believe that
+  /// @param version cluster map version; 0 if the local replica has no peer rows yet, in which case
+  ///   recipients must ignore the list
   public record Known(long version, List<Peer> servers) {
     public Known {
       servers = List.copyOf(servers);
     }
   }
 
-  /// What others are told. A server that has just started may know an older state.
+  /// Returns the list to advertise. It may be stale on a server that has just started.
   public Known known() {
     RootGroupSnapshot rows = directory.current();
     List<Peer> servers = rows.peersEver().stream().filter(Peer::present).toList();
     return new Known(servers.isEmpty() ? 0 : rows.mapVersion(), servers);
   }
 
-  /// What the configuration file says.
+  /// Returns the initial peers from the configuration file.
   List<Peer> configured() {
     return configured;
   }
 
-  /// Where a leader may be found: all of whom anything is known.
+  /// Returns all addresses at which to look for a leader: the current and the configured peers.
   public List<String> candidates() {
     List<String> all = new ArrayList<>(addresses());
     configured.stream()

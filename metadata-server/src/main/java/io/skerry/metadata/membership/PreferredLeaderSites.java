@@ -12,7 +12,8 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/// Where groups shall be led: at the site that most of their namespaces call home.
+/// Determines each metadata group's preferred leader site: the site that most of its namespaces
+/// specify.
 public final class PreferredLeaderSites {
   private final RootGroupCache directory;
   private final Peers peers;
@@ -22,7 +23,8 @@ public final class PreferredLeaderSites {
     this.peers = peers;
   }
 
-  /// Addresses of the metadata servers at the home site of a group; none if it has no home.
+  /// Returns the addresses of the metadata servers at the group's preferred site; empty if it has
+  /// none.
   Set<String> servers(int group) {
     Optional<String> home = of(group, directory.current().namespaces());
     return peers.present().stream()
@@ -31,7 +33,7 @@ public final class PreferredLeaderSites {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /// The first in order of those that are named as often.
+  /// Returns the most frequently specified site. Ties are broken alphabetically.
   static Optional<String> of(int group, List<Namespace> namespaces) {
     Map<String, Long> votes =
         namespaces.stream()

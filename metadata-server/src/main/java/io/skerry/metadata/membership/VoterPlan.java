@@ -7,15 +7,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/// The next step that brings the members of one group to what is wanted: one server at a time, and
-/// none that the group would not survive.
+/// Computes the next step from a Raft group's current membership toward the desired one. Changes
+/// one server at a time and never breaks the quorum.
 ///
-/// @param self address of the leader, who plans
-/// @param now who is what
-/// @param wish who shall be what
-/// @param admitted those who may enter this group now
-/// @param kept members that are not wanted but must stay for now
-/// @param paused whom a step was tried with a moment ago, in vain
+/// @param self address of the leader
+/// @param admitted servers that may join this group now
+/// @param pinned members that are not desired but must stay for now
+/// @param backedOff servers for which a step recently failed
 record VoterPlan(
     String self,
     Members now,
@@ -29,10 +27,9 @@ record VoterPlan(
     paused = Set.copyOf(paused);
   }
 
-  /// The group as it is, by addresses.
+  /// The current membership, by address.
   ///
-  /// @param learners those that follow without a vote
-  /// @param reachable voters that answer the leader, itself among them
+  /// @param reachable voters that respond to the leader, including the leader itself
   record Members(List<String> voters, List<String> learners, List<String> reachable) {
     Members {
       voters = List.copyOf(voters);
@@ -45,7 +42,7 @@ record VoterPlan(
     }
   }
 
-  /// The group as it shall be.
+  /// The desired membership, by address.
   record Wish(Set<String> voters, Set<String> learners) {
     Wish {
       voters = Set.copyOf(voters);
@@ -53,27 +50,25 @@ record VoterPlan(
     }
   }
 
-  /// What to do with whom.
+  /// One reconciliation step.
   sealed interface Step {
-    /// To be made a voter once it has everything.
+    /// Adds a voter once it has caught up.
     record Add(String address) implements Step {}
 
-    /// To vote no more.
     record Remove(String address) implements Step {}
 
-    /// To follow without a vote.
     record Teach(String address) implements Step {}
 
-    /// To follow no more, or to vote next: nobody is both at once.
+    /// Removes a learner. Also precedes a promotion, because a server cannot have both roles.
     record Dismiss(String address) implements Step {}
 
-    /// To lead instead, since the leader itself has to go.
+    /// Transfers leadership because the leader itself must be removed.
     record HandOver(String address) implements Step {}
 
-    /// Nothing is to be done.
+    /// No change is needed.
     record Rest() implements Step {}
 
-    /// Something is to be done, but not now.
+    /// A change is needed but is not possible yet.
     record Wait(String reason) implements Step {}
   }
 
@@ -112,12 +107,12 @@ record VoterPlan(
     }
     List<String> staying = now.voters().stream().filter(wish.voters()::contains).toList();
     if (staying.isEmpty()) {
-      return new Step.Wait("no server that shall stay votes yet");
+      return new Step.Wait("none of the desired voters is a voter yet");
     }
     List<Step> removals =
         leaving.stream()
             .filter(address -> !address.equals(self))
-            // the dead are in the way of others
+            // remove unreachable voters first, since they block other removals
             .sorted(Comparator.comparing(now.reachable()::contains))
             .map(this::removal)
             .toList();
@@ -130,13 +125,13 @@ record VoterPlan(
 
   private Step removal(String address) {
     if (paused.contains(address)) {
-      return new Step.Wait("taking out " + address + " has just failed");
+      return new Step.Wait("removal of " + address + " failed recently");
     }
-    // One who stays in the cluster keeps his vote until there is somebody in his place.
+    // A live voter that is being demoted keeps its vote until a replacement has been added.
     if (wish.learners().contains(address)
         && now.reachable().contains(address)
         && now.voters().size() <= wish.voters().size()) {
-      return new Step.Wait("nobody votes in the place of " + address + " yet");
+      return new Step.Wait("no voter has replaced " + address + " yet");
     }
     List<String> rest = now.voters().stream().filter(voter -> !voter.equals(address)).toList();
     long answering = rest.stream().filter(now.reachable()::contains).count();
@@ -144,13 +139,13 @@ record VoterPlan(
     return answering >= needed
         ? new Step.Remove(address)
         : new Step.Wait(
-            "without %s %d of %d voters must answer, and %d do"
+            "removing %s requires %d of the remaining %d voters to be reachable, but only %d are"
                 .formatted(address, needed, rest.size(), answering));
   }
 
   private Step handOver(List<String> staying) {
     return first(staying, now.reachable()::contains)
         .<Step>map(Step.HandOver::new)
-        .orElseGet(() -> new Step.Wait("nobody who shall stay can lead now"));
+        .orElseGet(() -> new Step.Wait("none of the remaining voters can take over leadership"));
   }
 }

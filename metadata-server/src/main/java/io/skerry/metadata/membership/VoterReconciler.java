@@ -26,18 +26,18 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Brings the voters of one group, while this server leads it, to what group 0 wants: one change at
-/// a time, tried again until it is so. What is wanted stands in rows and what is stands in Raft's
-/// log, so a new leader goes on where the last one was.
+/// Reconciles one Raft group's membership with the desired state in the root group. Runs on the
+/// group's leader, makes one change at a time and retries failures. Both states are persistent, so
+/// a new leader resumes the work.
 ///
-/// A new server joins group 0 first and leaves it last: whoever votes in a data group has group 0's
-/// rows.
+/// A server joins the root group first and leaves it last, so every voter of a data group has the
+/// root group's rows.
 public final class VoterReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(VoterReconciler.class);
   private static final Duration PAUSE = Duration.ofSeconds(3);
 
-  /// Raft ends a change when the new voter falls silent or the leader changes, not before; from
-  /// here on it is shown as slow.
+  /// A change that takes longer is reported as slow. Raft aborts it only if the new voter stops
+  /// responding or the leader changes.
   private static final Duration SLOW = Duration.ofSeconds(60);
 
   private final String self;
@@ -52,12 +52,12 @@ public final class VoterReconciler {
   private Optional<Sleeper> sleeper = Optional.empty();
   private String lastWait = "";
 
-  /// A voter that was a learner when this term began. Raft starts a server's election timer with a
-  /// new term, and not for learners: if only such voters were left, none would ever call an
-  /// election. So somebody else leads as soon as there is one, which begins a term for all.
+  /// A voter that was a learner at the start of the term. JRaft starts election timers only on a
+  /// new term, and not on learners, so if only such voters remained, none would start an election.
+  /// A promotion is therefore followed by a leadership transfer, which starts a new term.
   private record Sleeper(String address, long term) {}
 
-  /// A change that Raft has been asked for.
+  /// A membership change in progress.
   private record Change(Step step, String address, CompletableFuture<Void> done, long sinceNanos) {
     Duration age() {
       return Duration.ofNanos(System.nanoTime() - sinceNanos);
@@ -77,22 +77,24 @@ public final class VoterReconciler {
     return replica.group();
   }
 
-  /// 1 while a change is under way, 2 if it has taken longer than a minute, else 0.
+  /// Returns 1 while a change is in progress, 2 if it has taken more than a minute, and 0
+  /// otherwise.
   public int changing() {
     return running.map(change -> change.age().compareTo(SLOW) > 0 ? 2 : 1).orElse(0);
   }
 
-  /// Changes of the voters that were committed while this server led.
+  /// Returns the number of membership changes committed while this server was the leader.
   public long made() {
     return made.get();
   }
 
-  /// Those that failed and were, or will be, tried again.
+  /// Returns the number of failed attempts.
   public long failed() {
     return failed.get();
   }
 
-  /// Calls back when a change of the voters has ended, so that the next step need not wait.
+  /// Sets a callback that runs when a change completes, so that the next step can start
+  /// immediately.
   public void onEnd(Runnable action) {
     onEnd = action;
   }
@@ -108,14 +110,14 @@ public final class VoterReconciler {
       lastWait = "";
       return;
     }
-    // What is known here may be old: nobody is taken in who has been removed meanwhile.
+    // Plan again from a linearizable read, so that stale state cannot re-add a removed server.
     Step step = plan(directory.confirmed()).next();
     switch (step) {
       case Step.Add(String address) -> begin(step, VoterChange.ADD_VOTER, address);
       case Step.Remove(String address) -> begin(step, VoterChange.REMOVE_VOTER, address);
       case Step.Teach(String address) -> begin(step, VoterChange.ADD_LEARNER, address);
       case Step.Dismiss(String address) -> begin(step, VoterChange.REMOVE_LEARNER, address);
-      case Step.HandOver to -> handOver(to.address(), "this server leaves the voters");
+      case Step.HandOver to -> handOver(to.address(), "this server is being removed as a voter");
       case Step.Wait wait -> tell(wait.reason());
       case Step.Rest rest -> lastWait = "";
     }
@@ -127,12 +129,12 @@ public final class VoterReconciler {
         .addKeyValue("group", replica.group())
         .addKeyValue("step", step)
         .addKeyValue("voters", replica.members())
-        .log("voters change");
+        .log("membership change started");
     running = Optional.of(new Change(step, address, done, System.nanoTime()));
     var _ = done.whenComplete((ok, failure) -> onEnd.run());
   }
 
-  /// Whether the change has ended.
+  /// Handles the result of the change, or returns false if it is still running.
   private boolean settle(Change change) {
     if (!change.done().isDone()) {
       return false;
@@ -144,8 +146,8 @@ public final class VoterReconciler {
       LOG.atWarn()
           .addKeyValue("group", replica.group())
           .addKeyValue("step", change.step())
-          .addKeyValue("why", change.done().exceptionNow().getMessage())
-          .log("voters were not changed; it is tried again");
+          .addKeyValue("error", change.done().exceptionNow().getMessage())
+          .log("membership change failed; will retry");
     } else {
       made.incrementAndGet();
       if (change.step() instanceof Step.Add(String address) && promoted(address)) {
@@ -155,12 +157,12 @@ public final class VoterReconciler {
           .addKeyValue("group", replica.group())
           .addKeyValue("step", change.step())
           .addKeyValue("millis", change.age().toMillis())
-          .log("voters changed");
+          .log("membership change completed");
     }
     return true;
   }
 
-  /// Whether it may have been a learner here.
+  /// Returns whether the server may have been a learner in this group.
   private boolean promoted(String address) {
     return directory.current().special(replica.group())
         || directory.current().peersEver().stream()
@@ -168,20 +170,20 @@ public final class VoterReconciler {
                 peer -> peer.address().equals(address) && peer.state() == Peer.State.PROMOTED);
   }
 
-  /// Whether somebody else is about to lead. If nobody can, or has just failed to, other steps go
-  /// on: they may be what it takes.
+  /// Returns whether a leadership transfer was started. If no target is available, other steps
+  /// proceed, since they may provide one.
   private boolean wake(Sleeper voter) {
     if (!replica.leading() || replica.term() != voter.term()) {
       sleeper = Optional.empty();
       return false;
     }
     Set<String> paused = paused();
-    // The new one last: it may stand behind a long line.
+    // Try the promoted voter last: it may be behind a high-latency link.
     Optional<String> next =
         replica.reachable().stream()
             .filter(address -> !address.equals(self) && !paused.contains(address))
             .min(Comparator.comparing(voter.address()::equals));
-    next.ifPresent(address -> handOver(address, "a learner has become a voter"));
+    next.ifPresent(address -> handOver(address, "a learner was promoted to voter"));
     return next.isPresent();
   }
 
@@ -189,8 +191,8 @@ public final class VoterReconciler {
     LOG.atInfo()
         .addKeyValue("group", replica.group())
         .addKeyValue("to", address)
-        .addKeyValue("why", reason)
-        .log("leadership handed over");
+        .addKeyValue("reason", reason)
+        .log("transferring leadership");
     pause(address);
     var _ = replica.succession().handOver(address);
   }
@@ -203,8 +205,8 @@ public final class VoterReconciler {
     if (!reason.equals(lastWait)) {
       LOG.atWarn()
           .addKeyValue("group", replica.group())
-          .addKeyValue("why", reason)
-          .log("voters cannot be changed now");
+          .addKeyValue("reason", reason)
+          .log("membership change blocked");
     }
     lastWait = reason;
   }
@@ -239,7 +241,7 @@ public final class VoterReconciler {
     return all;
   }
 
-  /// Who has the rows of group 0, or gets them.
+  /// Returns the root group's voters and learners.
   private static Set<String> everybody(GroupReplica root) {
     Set<String> all = new HashSet<>(root.members());
     all.addAll(root.learners());
@@ -252,8 +254,8 @@ public final class VoterReconciler {
     return Set.copyOf(pausedUntilNanos.keySet());
   }
 
-  /// Who votes in a data group though he shall not; whoever might, as long as that is not known
-  /// here.
+  /// Returns the servers that still vote in a data group but should not. If a group's membership is
+  /// not known locally, every server is assumed to vote in it.
   private Set<String> votersOfData(RootGroupSnapshot rows) {
     Set<String> kept = new HashSet<>();
     for (GroupReplica data : groups.data()) {

@@ -1,7 +1,6 @@
-/// What leaders do by themselves: who is there (heartbeats, leases), replica sets, adoption of the
-/// root group's rows by data groups, expiry of sessions, purging. Each loop has a deadline for
-/// everything it waits for and goes on after a failure. Decisions are commands; these loops only
-/// propose them. Start with {@link io.skerry.metadata.leader.Housekeeping}.
+/// Cluster membership and liveness: heartbeats, failure detection, Raft membership changes and
+/// leader placement. Liveness is tracked in the root group leader's memory; the resulting decisions
+/// are committed as commands. Start with {@link io.skerry.metadata.membership.HeartbeatTracker}.
 @NullMarked
 package io.skerry.metadata.membership;
 

@@ -3,19 +3,19 @@ package io.skerry.metadata.model;
 import io.skerry.proto.types.TokenScope;
 import java.util.HexFormat;
 
-/// A token with which programs act for a user until it ends, known only by the SHA-256 of its
-/// secret. It is used as often as wanted, which changes nothing here.
+/// A reusable, expiring token with which a program authenticates as a user. Only the SHA-256 hash
+/// of its secret is stored, and using the token does not modify this row.
 ///
-/// @param uid whom it acts for
-/// @param hash hex
-/// @param note what it is for, as its maker said
-/// @param scope what it permits of what the user may
+/// @param uid the user that the token authenticates
+/// @param hash SHA-256 of the secret, in hex
+/// @param note description supplied by the token's creator
+/// @param scope the subset of the user's permissions that the token grants
 public record AccessToken(
     int uid, String hash, long createdAtMillis, long expiresAtMillis, String note, TokenScope scope)
     implements Row {
   private static final int ID_LENGTH = 16;
 
-  /// Names the token in lists, certificates and log lines.
+  /// Returns the short ID used in listings, certificates and logs.
   public String id() {
     return hash.substring(0, ID_LENGTH);
   }
@@ -28,9 +28,9 @@ public record AccessToken(
     return new RowKey<>(Table.ACCESS_TOKEN, bytes(uid, hash));
   }
 
-  /// Those of a user whose hashes begin like this; all for an empty text.
+  /// Returns the range of a user's tokens whose hash starts with `hash`, which may be empty.
   ///
-  /// @throws IllegalArgumentException if that is not hex of whole bytes
+  /// @throws IllegalArgumentException if `hash` is not an even number of hex digits
   public static RowRange<AccessToken> of(int uid, String hash) {
     return RowRange.all(Table.ACCESS_TOKEN, bytes(uid, hash));
   }

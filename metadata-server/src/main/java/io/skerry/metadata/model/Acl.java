@@ -2,19 +2,18 @@ package io.skerry.metadata.model;
 
 import java.util.List;
 
-/// A list of rights beside the permission bits, kept once for all inodes that have the same.
+/// A POSIX ACL, stored once and shared by all inodes with identical entries.
 ///
-/// Of an access list only the named entries and the owning group's own are stored: the rights of
-/// owner and others, and the mask, are the permission bits of the inode. A default list is stored
-/// whole.
+/// An access ACL stores only the named entries and the owning group's entry; the owner, mask and
+/// other entries are the inode's mode bits. A default ACL is stored in full.
 ///
-/// @param uses inodes that name it, twice for one that has it in both places
+/// @param refCount number of references from inodes; access and default ACLs count separately
 public record Acl(int namespace, long id, long uses, List<Entry> entries) implements Row {
   public Acl {
     entries = List.copyOf(entries);
   }
 
-  /// Whom an entry is for. Numbers are stored, and order the entries.
+  /// The type of an entry. The numbers are persisted and define the sort order of entries.
   public enum Tag {
     OWNER(1),
     USER(2),
@@ -33,7 +32,7 @@ public record Acl(int namespace, long id, long uses, List<Entry> entries) implem
       return number;
     }
 
-    /// Whether the entry names a user or group by its id.
+    /// Returns whether entries of this type carry a uid or gid.
     public boolean named() {
       return this == USER || this == GROUP;
     }
@@ -44,14 +43,14 @@ public record Acl(int namespace, long id, long uses, List<Entry> entries) implem
           return tag;
         }
       }
-      throw new IllegalArgumentException("tag of an ACL entry " + number);
+      throw new IllegalArgumentException("unknown ACL entry tag " + number);
     }
   }
 
-  /// The rights of one.
+  /// One ACL entry.
   ///
-  /// @param id of the user or group that is named; otherwise 0
-  /// @param rights read 4, write 2, execute 1
+  /// @param id uid or gid of a named entry; otherwise 0
+  /// @param permissions read 4, write 2, execute 1
   public record Entry(Tag tag, int id, int rights) {}
 
   public static RowKey<Acl> key(int namespace, long id) {

@@ -1,11 +1,11 @@
 package io.skerry.metadata.model;
 
-/// Which master key wraps everything in group 0. Absent until the first rotation.
+/// Identifies the master key that wraps the root group's secrets. Absent until the first rotation.
 ///
-/// @param version counts the rotations; the first key has version 1
-/// @param name of the key, as the key store has it
+/// @param version starts at 1 and increases with each rotation
+/// @param name the key's name in the key store
 public record ActiveMasterKey(int version, String name, long sinceMillis) implements Row {
-  /// Of a cluster whose master key was never changed.
+  /// The version of a master key that has never been rotated.
   public static final int FIRST = 1;
 
   public static RowKey<ActiveMasterKey> only() {

@@ -3,12 +3,13 @@ package io.skerry.metadata.model;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.InodeId;
 
-/// What a session holds: a chunk id that is not yet committed, the right to write a file, or the
-/// key of a file that is still to be made.
+/// A resource owned by a session: an uncommitted chunk ID, a write handle, or a preallocated key
+/// for a file that does not exist yet.
 ///
-/// The right to write ({@link #handle}) is a row of its own only for a file that belongs to someone
-/// else: its owner may always write. The chunk id of what is no chunk is of group 0, which has
-/// none: namespace as incarnation (for keys with its highest bit set), inode or key as counter.
+/// A write handle ({@link #handle}) is stored only for a file of another user, because the owner
+/// may always write. Handles and keys are encoded as chunk IDs of the root group, which has no
+/// chunks: the incarnation field holds the namespace (with the top bit set for keys), and the
+/// counter holds the inode or key ID.
 ///
 /// @param writeQuorum replicas that the policy required when the chunk was allocated, so that
 ///   raising the quorum does not fail uploads in progress; 0 if the row is not a replicated chunk
@@ -27,14 +28,13 @@ public record Allocation(
         new KeyBytes().int64(session).int64(chunk.high()).int64(chunk.low()).done());
   }
 
-  /// The right of a session to write a file that it has opened, whatever becomes of the file's
-  /// mode.
+  /// Creates a write handle, which lets the session write an open file even if its mode changes.
   public static Allocation handle(long session, int namespace, InodeId inode) {
     return new Allocation(session, ChunkId.of(namespace, 0, inode.value()), namespace, 0, 0);
   }
 
-  /// Of a right to write, the opens that are not yet closed; they stand in place of the epoch. Not
-  /// above 0: the count has overflowed, and the right stays until the session ends.
+  /// Returns a write handle's open count, which is stored in the epoch field. A value of 0 or less
+  /// means that the count overflowed; the handle then lasts until the session ends.
   public int opens() {
     return epoch;
   }
@@ -43,7 +43,7 @@ public record Allocation(
     return new Allocation(session, chunk, namespace, pg, opens);
   }
 
-  /// A file key that the session may make a file with.
+  /// Creates the row that reserves a file key for the session.
   public static Allocation fileKey(long session, int namespace, long key) {
     return new Allocation(session, ChunkId.of(KEY | namespace, 0, key), namespace, 0, 0);
   }
@@ -56,12 +56,10 @@ public record Allocation(
     return !isChunk() && (chunk.incarnation() & KEY) != 0;
   }
 
-  /// All allocations of the group.
   public static RowRange<Allocation> all() {
     return RowRange.all(Table.ALLOCATION, new byte[0]);
   }
 
-  /// All allocations of a session.
   public static RowRange<Allocation> of(long session) {
     return RowRange.all(Table.ALLOCATION, new KeyBytes().int64(session).done());
   }

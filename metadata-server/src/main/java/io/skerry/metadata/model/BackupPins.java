@@ -3,20 +3,20 @@ package io.skerry.metadata.model;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 
-/// What the backups of the cluster mean for the chunks of one data group, in one row: it is asked
-/// at every death of a chunk.
+/// The chunks of one data group that backups pin. Stored as a single row because it is read
+/// whenever a chunk loses its last reference.
 ///
-/// @param holds the oldest backup first
+/// @param pins one per backup, oldest first
 public record BackupPins(List<Hold> holds) implements Row {
-  /// Behind every chunk id.
+  /// Sorts after every real chunk ID.
   public static final ChunkId ANY = new ChunkId(-1, -1);
 
-  /// No backup holds anything.
   public static final BackupPins NONE = new BackupPins(List.of());
 
-  /// One backup.
+  /// The chunks pinned by one backup.
   ///
-  /// @param upTo no chunk with a higher id is in it; {@link #ANY} while it is being read
+  /// @param upTo the highest chunk ID that the backup can contain; {@link #UNBOUNDED} while the
+  ///   backup is in progress
   public record Hold(long backup, ChunkId upTo) {}
 
   public BackupPins {
@@ -27,13 +27,12 @@ public record BackupPins(List<Hold> holds) implements Row {
     return new RowKey<>(Table.BACKUP_HOLDS, new byte[0]);
   }
 
-  /// Whether a backup may know the chunk as it lives now.
+  /// Returns whether any backup may reference this live chunk.
   public boolean covers(ChunkId chunk) {
     return holds.stream().anyMatch(hold -> chunk.compareTo(hold.upTo()) <= 0);
   }
 
-  /// Whether a backup still needs a chunk that nothing refers to: it was taken while the chunk
-  /// lived.
+  /// Returns whether a backup that was taken while the chunk was live still exists.
   public boolean need(RetainedChunk dead) {
     return holds.stream()
         .anyMatch(
@@ -41,7 +40,7 @@ public record BackupPins(List<Hold> holds) implements Row {
                 hold.backup() <= dead.newestBackup() && dead.chunk().compareTo(hold.upTo()) <= 0);
   }
 
-  /// The newest backup; 0 if there is none.
+  /// Returns the ID of the newest backup, or 0 if there is none.
   public long newest() {
     return holds.isEmpty() ? 0 : holds.get(holds.size() - 1).backup();
   }

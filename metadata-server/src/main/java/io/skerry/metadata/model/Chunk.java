@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// A committed chunk and how much of it is still referred to.
+/// A committed chunk and the number of its bytes that are still referenced.
 ///
-/// @param pg the nodes that hold copies of it; {@link #INLINE}: none, the metadata group keeps it
-///   itself, or it lies in fragments
-/// @param fileKey id of the file key that sealed it
-/// @param length bytes of plaintext
-/// @param checksum CRC-32C of all sealed blocks in order
-/// @param liveBytes bytes that extents refer to, those of clones counted again; at 0 the chunk
-///   becomes garbage; of a fragment 1 as long as its chunk has any
-/// @param bornMillis when it was committed; 0: not known, long ago
-/// @param coded where its fragments are, if it has any
-/// @param partOf of a fragment: the chunk that it is a part of
+/// @param pg the placement group that stores its replicas, or {@link #INLINE} if it has none
+///   because it is inline or stored only as shards
+/// @param fileKey ID of the file key that encrypted it
+/// @param length plaintext length in bytes
+/// @param checksum CRC-32C of all encrypted blocks in order
+/// @param liveBytes bytes referenced by extents, counted once per clone; at 0 the chunk becomes
+///   garbage. For a shard, 1 while its parent chunk is live
+/// @param committedAtMillis commit time; 0 if unknown, which counts as old
+/// @param shardSet its shards, if it is erasure-coded
+/// @param partOf for a shard, its parent chunk
 public record Chunk(
     ChunkId id,
     int namespace,
@@ -32,30 +32,30 @@ public record Chunk(
     Optional<Coded> coded,
     Optional<ChunkId> partOf)
     implements Row {
-  /// Placement group of chunks whose bytes are rows of this group. No node belongs to it.
+  /// Placement group ID of chunks without replicas on storage nodes. It has no members.
   public static final int INLINE = 0;
 
-  /// The fragments of a chunk: chunks with ids that follow each other, data first.
+  /// The shards of an erasure-coded chunk: chunks with consecutive IDs, data shards first.
   ///
-  /// @param backup the newest that may know the chunk in copies, which stay until it has ended; 0:
-  ///   none
+  /// @param backup the newest backup that may reference the chunk's replicas, which are retained
+  ///   until it is released; 0 if none
   public record Coded(ErasureScheme coding, ChunkId first, long backup) {
     public ChunkId shard(int number) {
       return new ChunkId(first.high(), first.low() + number);
     }
 
-    /// Which one a chunk is.
+    /// Returns the index of a shard within this set.
     public int number(ChunkId shard) {
       return (int) (shard.low() - first.low());
     }
 
-    /// All of them, data first.
+    /// Returns the IDs of all shards, data shards first.
     public List<ChunkId> shards() {
       return IntStream.range(0, coding.shards()).mapToObj(this::shard).toList();
     }
   }
 
-  /// One in copies.
+  /// Creates a chunk that is not erasure-coded.
   public Chunk(
       ChunkId id,
       int namespace,
@@ -83,27 +83,26 @@ public record Chunk(
     return new RowKey<>(Table.CHUNK, new KeyBytes().int64(id.high()).int64(id.low()).done());
   }
 
-  /// All chunks of the group.
   public static RowRange<Chunk> all() {
     return RowRange.all(Table.CHUNK, new byte[0]);
   }
 
-  /// The chunks of the group from an id on.
+  /// Returns the range of chunks starting at `id`.
   public static RowRange<Chunk> from(ChunkId id) {
     return new RowRange<>(Table.CHUNK, new byte[0], key(id).bytes());
   }
 
-  /// Whether its bytes are here: see {@link InlineBytes}.
+  /// Returns whether the data is stored in an {@link InlineBytes} row.
   public boolean inline() {
     return pg == INLINE && coded.isEmpty();
   }
 
-  /// Whether no node holds a copy of it.
+  /// Returns whether the chunk is inline or stored only as shards.
   public boolean placeless() {
     return pg == INLINE;
   }
 
-  /// What it adds to a digest.
+  /// Returns the chunk's contribution to an anti-entropy digest.
   public ChunkDigest digest() {
     return ChunkDigest.of(id, length, checksum);
   }
@@ -118,9 +117,9 @@ public record Chunk(
         id, namespace, pg, epoch, fileKey, length, checksum, changed, bornMillis, coded, partOf);
   }
 
-  /// The same, also or only in fragments.
+  /// Returns an erasure-coded copy of this row.
   ///
-  /// @param replicas whether nodes go on holding copies of it
+  /// @param keepReplicas whether storage nodes continue to store the full replicas
   public Chunk withShards(Coded shards, boolean replicas) {
     return new Chunk(
         id,

@@ -1,20 +1,19 @@
 package io.skerry.metadata.model;
 
-/// What the cluster is: its id and incarnation, and how many data groups it has. One row in group
-/// 0.
+/// The cluster's ID, incarnation and number of data groups. A single row in the root group.
 ///
-/// @param formatLevel what every server must support
-/// @param older what becomes of chunks of older incarnations that no row knows
+/// @param formatLevel the format level that every server must support
+/// @param orphanPolicy how to treat unreferenced chunks of older incarnations
 public record ClusterIdentity(
     String cluster, long incarnation, int formatLevel, int dataGroups, Older older) implements Row {
-  /// What becomes of chunks that were written after the backup from which the cluster was restored.
-  /// Numbers are stored.
+  /// How to treat chunks written after the backup from which the cluster was restored. The numbers
+  /// are persisted.
   public enum Older {
     /// The cluster was never restored.
     NONE(0),
-    /// They are kept: another backup may know them.
+    /// Retain the chunks, because another backup may reference them.
     KEPT(1),
-    /// An administrator has said that they may be deleted.
+    /// An administrator has finalized the restore, so the chunks may be deleted.
     MAY_GO(2);
 
     private final int number;
@@ -27,18 +26,18 @@ public record ClusterIdentity(
       return number;
     }
 
-    /// @throws IllegalArgumentException if it has no such number
+    /// @throws IllegalArgumentException if the number is unknown
     public static Older ofNumber(int number) {
       for (Older older : values()) {
         if (older.number == number) {
           return older;
         }
       }
-      throw new IllegalArgumentException("fate of older chunks " + number);
+      throw new IllegalArgumentException("unknown orphan chunk policy " + number);
     }
   }
 
-  /// A cluster that was never restored.
+  /// Creates the identity of a cluster that was never restored.
   public ClusterIdentity(String cluster, long incarnation, int formatLevel, int dataGroups) {
     this(cluster, incarnation, formatLevel, dataGroups, Older.NONE);
   }

@@ -3,26 +3,26 @@ package io.skerry.metadata.model;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.InodeId;
 
-/// An area of a file that may be worth compacting: it has come to be in many pieces, or keeps
-/// chunks alive that are mostly dead. Goes when a worker's task finds nothing more to do there.
+/// A region of a file that may need compaction because it has many extents or references chunks
+/// that are mostly dead. Deleted once a compaction task finds nothing left to do there.
 ///
-/// @param area first byte of it, a multiple of {@link #AREA_BYTES}
-/// @param from what lies before was looked at already
-/// @param pieces extents that have come since it was looked at, about
-/// @param grownMillis when the last ones came
+/// @param region start offset, a multiple of {@link #REGION_BYTES}
+/// @param from offset up to which the region has been examined
+/// @param newExtents approximate number of extents added since the last examination
+/// @param lastWriteMillis when extents were last added
 public record CompactionCandidate(
     int namespace, InodeId inode, long area, long from, int pieces, long grownMillis)
     implements Row {
-  /// No chunk is longer, so that what lies in an area is near its chunks' other live bytes.
+  /// Equal to the maximum chunk size, so that the other live bytes of a region's chunks are nearby.
   public static final long AREA_BYTES = BlockLayout.MAX_CHUNK_BYTES;
 
-  /// An area that nobody has looked at yet.
+  /// Creates a candidate that has not been examined yet.
   public CompactionCandidate(
       int namespace, InodeId inode, long area, int pieces, long grownMillis) {
     this(namespace, inode, area, area, pieces, grownMillis);
   }
 
-  /// The area that has this byte of a file.
+  /// Returns the start of the region that contains `offset`.
   public static long areaOf(long offset) {
     return offset / AREA_BYTES * AREA_BYTES;
   }
@@ -32,7 +32,6 @@ public record CompactionCandidate(
         Table.FRAGMENTED, new KeyBytes().int32(namespace).int64(inode.value()).int64(area).done());
   }
 
-  /// All of the group.
   public static RowRange<CompactionCandidate> all() {
     return RowRange.all(Table.FRAGMENTED, new byte[0]);
   }
@@ -42,7 +41,7 @@ public record CompactionCandidate(
     return key(namespace, inode, area);
   }
 
-  /// First byte behind the area.
+  /// Returns the region's end offset, exclusive.
   public long end() {
     return area + AREA_BYTES;
   }

@@ -1,10 +1,10 @@
 package io.skerry.metadata.model;
 
-/// The last id given out of one kind in one scope.
+/// A persistent counter: the last ID issued, a usage total or a progress marker.
 ///
-/// @param scope the namespace for inodes and file keys; 0 otherwise
+/// @param scope the namespace ID for per-namespace counters; otherwise 0
 public record Counter(Kind kind, int scope, long last) implements Row {
-  /// What is counted. Numbers are stored.
+  /// The counter types. The numbers are persisted.
   public enum Kind {
     INODE(1),
     FILE_KEY(2),
@@ -16,42 +16,42 @@ public record Counter(Kind kind, int scope, long last) implements Row {
     PLACEMENT_GROUP(8),
     UID(9),
     GID(10),
-    /// Inodes that exist in a namespace, for `df`.
+    /// Number of inodes in a namespace, for `df`.
     INODES_LIVE(11),
-    /// Bytes that the extents of a namespace have together.
+    /// Total length of a namespace's extents.
     BYTES_LIVE(12),
-    /// Locks granted in the group: the last fence.
+    /// The last fencing token issued by the metadata group.
     FENCE(13),
-    /// Sealed bytes that the group keeps itself.
+    /// Encrypted bytes stored inline in the metadata group.
     INLINE_BYTES(14),
-    /// Events that the feed of a namespace has had: the number of the last one.
+    /// Sequence number of the last event in a namespace's change feed.
     FEED(15),
-    /// Events that are gone from the front of it: the number of the last one.
+    /// Sequence number of the last event trimmed from that feed.
     FEED_TRIMMED(16),
-    /// Backups: the id of the last one.
+    /// ID of the last backup.
     BACKUP(17),
-    /// Bytes of chunks that only backups refer to.
+    /// Bytes of chunks referenced only by backups.
     HELD_BYTES(18),
-    /// Things that have come into the trash of a namespace: the number of the last one.
+    /// Sequence number of a namespace's last trash entry.
     TRASH(19),
-    /// Of them all up to this number have left it.
+    /// All trash entries up to this sequence number have been removed.
     TRASH_GONE(20),
-    /// Bytes that the largest change wanted to add which a quota has refused while the trash of the
-    /// namespace held something.
+    /// Bytes requested by the largest change that a quota rejected while the namespace's trash was
+    /// not empty.
     ROOM_WANTED(21),
-    /// The same of inodes.
+    /// Like {@link #BYTES_SHORTFALL}, for inodes.
     INODES_WANTED(28),
-    /// File keys of a namespace that are wrapped anew after a rotation: those up to this number.
+    /// ID up to which a namespace's file keys have been rewrapped after a rotation.
     KEYS_REWRAPPED(24),
-    /// The oldest version of the namespace's key that may wrap one which can still be opened.
+    /// The oldest version of the namespace key that may still wrap a usable file key.
     KEYS_UNDER(25),
-    /// Directories with a quota in the group.
+    /// Number of directory quotas in the metadata group.
     DIRECTORY_QUOTAS(26),
-    /// Bytes of a namespace's chunks that lie in fragments.
+    /// Bytes of a namespace's erasure-coded chunks.
     CODED_BYTES(29),
-    /// The directory of a namespace whose first quota is being counted: its inode.
+    /// Inode ID of the directory that a namespace's running quota scan covers.
     RECOUNTED(30),
-    /// While a namespace is recoded: bytes of its chunks that were left at the last count.
+    /// Bytes left to transcode at the last count. Present only during a transcode.
     RECODING(31);
 
     private final int number;
@@ -70,7 +70,7 @@ public record Counter(Kind kind, int scope, long last) implements Row {
           return kind;
         }
       }
-      throw new IllegalArgumentException("counter " + number);
+      throw new IllegalArgumentException("unknown counter kind " + number);
     }
   }
 
@@ -78,7 +78,7 @@ public record Counter(Kind kind, int scope, long last) implements Row {
     return new RowKey<>(Table.COUNTER, new KeyBytes().int32(kind.number).int32(scope).done());
   }
 
-  /// Those of one kind, by scope.
+  /// Returns the range of counters of one kind, ordered by scope.
   public static RowRange<Counter> of(Kind kind) {
     return RowRange.all(Table.COUNTER, new KeyBytes().int32(kind.number).done());
   }

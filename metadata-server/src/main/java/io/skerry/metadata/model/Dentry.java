@@ -4,7 +4,8 @@ import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 
-/// A name in a directory. Keyed by parent and name, so that renaming a directory is one record.
+/// A directory entry. Keyed by parent inode and name, so renaming a directory does not touch its
+/// descendants.
 public record Dentry(int namespace, InodeId parent, Name name, InodeId child, FileType type)
     implements Row {
 
@@ -14,12 +15,12 @@ public record Dentry(int namespace, InodeId parent, Name name, InodeId child, Fi
     return new RowKey<>(Table.DENTRY, key.int32(namespace).int64(parent.value()).raw(text).done());
   }
 
-  /// All entries of a directory in byte order of their names.
+  /// Returns the range of a directory's entries, in byte order of their names.
   public static RowRange<Dentry> of(int namespace, InodeId parent) {
     return RowRange.all(Table.DENTRY, new KeyBytes().int32(namespace).int64(parent.value()).done());
   }
 
-  /// The entries from a name on.
+  /// Returns the range of a directory's entries starting at `name`.
   public static RowRange<Dentry> from(int namespace, InodeId parent, Name name) {
     return new RowRange<>(
         Table.DENTRY, of(namespace, parent).prefix(), key(namespace, parent, name).bytes());

@@ -2,8 +2,7 @@ package io.skerry.metadata.model;
 
 import io.skerry.proto.types.InodeId;
 
-/// An inode that no directory names any more and whose rows, or whose subtree, wait to be purged in
-/// bounded steps.
+/// An unlinked inode whose rows, or whose subtree, are waiting to be purged in bounded steps.
 public record DetachedInode(long sequence, int namespace, InodeId inode) implements Row {
 
   public static RowKey<DetachedInode> key(long sequence) {
@@ -14,7 +13,7 @@ public record DetachedInode(long sequence, int namespace, InodeId inode) impleme
     return RowRange.all(Table.DETACHED, new byte[0]);
   }
 
-  /// What was detached as the one with this number or later.
+  /// Returns the range of detached inodes starting at `sequence`.
   public static RowRange<DetachedInode> from(long sequence) {
     return new RowRange<>(Table.DETACHED, new byte[0], key(sequence).bytes());
   }

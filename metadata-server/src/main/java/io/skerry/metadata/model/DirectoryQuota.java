@@ -2,13 +2,13 @@ package io.skerry.metadata.model;
 
 import io.skerry.proto.types.InodeId;
 
-/// What a directory may hold with all below it, and what it has. Inodes name the nearest one above
-/// them, a directory with a quota itself; the row stays until nothing is counted in it any more.
+/// The limits and usage of a directory tree. Every inode references its nearest quota directory,
+/// which may be the inode itself. The row exists until no usage is charged to it.
 ///
-/// @param outer the next directory above with a quota, which counts all of this, too; 0 for none
-/// @param limits 0 for none
-/// @param bytes of content, each counted once, holes not
-/// @param inodes files, directories and everything else, the directory itself among them
+/// @param outer the enclosing quota directory, which is charged for this usage too; 0 if none
+/// @param limits the limits, where 0 means unlimited
+/// @param bytes logical data size, excluding holes
+/// @param inodes inodes of all types, including the directory itself
 public record DirectoryQuota(
     int namespace, InodeId directory, long outer, Namespace.Quota limits, long bytes, long inodes)
     implements Row {
@@ -27,12 +27,11 @@ public record DirectoryQuota(
     return new DirectoryQuota(namespace, directory, outer, changed, bytes, inodes);
   }
 
-  /// The same below another directory with a quota.
   public DirectoryQuota withOuter(long changed) {
     return new DirectoryQuota(namespace, directory, changed, limits, bytes, inodes);
   }
 
-  /// The same with more in it, or less.
+  /// Returns a copy with the usage adjusted. The deltas may be negative.
   public DirectoryQuota plus(long moreBytes, long moreInodes) {
     return new DirectoryQuota(
         namespace, directory, outer, limits, bytes + moreBytes, inodes + moreInodes);

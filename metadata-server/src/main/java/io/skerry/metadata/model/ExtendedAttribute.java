@@ -4,10 +4,10 @@ import io.skerry.proto.types.InodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/// A value that somebody has put beside an inode under a name.
+/// An extended attribute (xattr) of an inode.
 ///
-/// @param name with its prefix, "user."
-@SuppressWarnings("ArrayRecordComponent") // handed over, not changed; compared by content
+/// @param name the full name, including the `user.` prefix
+@SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record ExtendedAttribute(int namespace, InodeId inode, String name, byte[] value)
     implements Row {
 
@@ -21,7 +21,7 @@ public record ExtendedAttribute(int namespace, InodeId inode, String name, byte[
             .done());
   }
 
-  /// All of one inode in byte order of their names.
+  /// Returns the range of an inode's attributes, in byte order of their names.
   public static RowRange<ExtendedAttribute> of(int namespace, InodeId inode) {
     return RowRange.all(
         Table.EXTENDED_ATTRIBUTE, new KeyBytes().int32(namespace).int64(inode.value()).done());

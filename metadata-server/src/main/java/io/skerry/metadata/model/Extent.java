@@ -3,10 +3,11 @@ package io.skerry.metadata.model;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.InodeId;
 
-/// A run of a file's bytes that lies in one chunk. Extents of a file are sorted and never overlap.
+/// Maps a byte range of a file to a range of one chunk. A file's extents are sorted and never
+/// overlap.
 ///
-/// @param offset in the file, bytes
-/// @param chunkOffset in the chunk, bytes of plaintext
+/// @param offset byte offset in the file
+/// @param chunkOffset byte offset in the chunk's plaintext
 public record Extent(
     int namespace, InodeId inode, long offset, ChunkId chunk, int chunkOffset, int length)
     implements Row {
@@ -16,17 +17,17 @@ public record Extent(
         Table.EXTENT, new KeyBytes().int32(namespace).int64(inode.value()).int64(offset).done());
   }
 
-  /// All extents of a namespace by file and offset.
+  /// Returns the range of a namespace's extents, ordered by inode and offset.
   public static RowRange<Extent> of(int namespace) {
     return RowRange.all(Table.EXTENT, new KeyBytes().int32(namespace).done());
   }
 
-  /// All extents of a file by offset.
+  /// Returns the range of a file's extents, ordered by offset.
   public static RowRange<Extent> of(int namespace, InodeId inode) {
     return RowRange.all(Table.EXTENT, new KeyBytes().int32(namespace).int64(inode.value()).done());
   }
 
-  /// The extents of a file that begin at this offset or behind it.
+  /// Returns the range of a file's extents that start at or after `offset`.
   public static RowRange<Extent> from(int namespace, InodeId inode, long offset) {
     return new RowRange<>(
         Table.EXTENT,
@@ -39,7 +40,7 @@ public record Extent(
     return key(namespace, inode, offset);
   }
 
-  /// First byte of the file behind this extent.
+  /// Returns the end offset in the file, exclusive.
   public long end() {
     return offset + length;
   }

@@ -5,17 +5,17 @@ import io.skerry.proto.types.InodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// What one batch of commands has done to the names and files of a namespace, in order: a row of
-/// its change feed. It says by itself where things happened and who could see that then, since the
-/// directories may have moved or gone when somebody reads it.
+/// A change feed row: the ordered events that one command batch produced in a namespace. It records
+/// the paths and permissions of that moment, because directories may have been moved or deleted by
+/// the time it is read.
 ///
-/// @param last number of the last event; events of a namespace are numbered 1, 2, 3 ...
-/// @param timeNanos when, by the leader's clock
-/// @param directories every directory that an event names, and those above them, which come first
+/// @param last sequence number of the last event; a namespace's events are numbered from 1
+/// @param timeNanos batch time by the leader's clock
+/// @param directories all directories that the events reference and their ancestors, parents first
 public record FeedBatch(
     int namespace, long last, long timeNanos, List<Directory> directories, List<Event> events)
     implements Row {
-  /// About what the numbers of a row, of a directory or of an event take on disk.
+  /// Approximate on-disk size of the numeric fields of a row, directory or event.
   private static final int NUMBERS_BYTES = 32;
 
   public FeedBatch {
@@ -23,29 +23,29 @@ public record FeedBatch(
     events = List.copyOf(events);
   }
 
-  /// A directory as it was.
+  /// A snapshot of a directory.
   ///
-  /// @param above position in the list of the one above it; of the root -1
-  /// @param name of the root empty
-  /// @param acl rights beside the permission bits; 0 for none
+  /// @param parentIndex index of its parent in `directories`; -1 for the root
+  /// @param name empty for the root
+  /// @param acl ID of its access ACL; 0 if none
   public record Directory(
       InodeId inode, int above, String name, Inode.Ownership ownership, long acl) {}
 
-  /// What happened. Numbers are stored.
+  /// The event type. The numbers are persisted.
   public enum Kind {
-    /// Something new has the name.
+    /// A new inode was created.
     CREATED(1),
-    /// A file that was there has one more name.
+    /// A hard link to an existing file was created.
     LINKED(2),
-    /// The name is gone, and with it everything below it.
+    /// The entry was removed, including any subtree.
     REMOVED(3),
-    /// It has another name than before.
+    /// The entry was renamed.
     MOVED(4),
-    /// Likewise, and what had that name has got its old one in the same moment.
+    /// The entry was atomically swapped with another one.
     EXCHANGED(5),
-    /// A file has other content or another size.
+    /// A file's data or size changed.
     CONTENT(6),
-    /// Other permissions, owner, times, ACLs or extended attributes.
+    /// The mode, owner, timestamps, ACLs or extended attributes changed.
     ATTRIBUTES(7);
 
     private final int number;
@@ -64,14 +64,14 @@ public record FeedBatch(
           return kind;
         }
       }
-      throw new IllegalArgumentException("kind of event " + number);
+      throw new IllegalArgumentException("unknown event kind " + number);
     }
   }
 
   /// A name in a directory.
   ///
-  /// @param directory its position in the list; -1: there is no such place
-  /// @param name empty: the directory itself, which is the root
+  /// @param directory index in `directories`; -1 for {@link #NONE}
+  /// @param name empty for the root directory itself
   public record Place(int directory, String name) {
     public static final Place NONE = new Place(-1, "");
 
@@ -80,24 +80,24 @@ public record FeedBatch(
     }
   }
 
-  /// One change of one name or file. A change of a file with several names is told for each.
+  /// One change to an entry or file. A change to a hard-linked file produces one event per link.
   ///
-  /// @param from of what was moved, the place before
-  /// @param what it concerns, as it is after the change; as it was, if it is gone
-  /// @param who made the change
+  /// @param from the previous location of a renamed entry
+  /// @param subject the inode's state after the change, or before it for a removal
+  /// @param principal the principal that made the change
   public record Event(Kind kind, Place place, Place from, What what, String who) {}
 
-  /// The subject of an event.
+  /// The inode that an event concerns.
   ///
-  /// @param filled a directory that has entries
+  /// @param hasChildren whether it is a non-empty directory
   public record What(InodeId inode, FileType type, long size, long version, boolean filled) {}
 
-  /// Number of the first event.
+  /// Returns the sequence number of the first event.
   public long first() {
     return last - events.size() + 1;
   }
 
-  /// About what the row takes on disk.
+  /// Returns the approximate on-disk size of the row.
   public long bytes() {
     long bytes = NUMBERS_BYTES * (1L + directories.size() + events.size());
     for (Directory directory : directories) {
@@ -113,13 +113,15 @@ public record FeedBatch(
     return text.getBytes(StandardCharsets.UTF_8).length;
   }
 
-  /// The events of a namespace behind the one with this number, and perhaps some up to it.
+  /// Returns the range of batches with events after `number`. The first batch may also contain
+  /// earlier events.
   public static RowRange<FeedBatch> after(int namespace, long number) {
     return new RowRange<>(
         Table.FEED, new KeyBytes().int32(namespace).done(), key(namespace, number + 1).bytes());
   }
 
-  /// Keyed by its last event, so that a scan from any event begins with the batch that has it.
+  /// Batches are keyed by their last event, so a scan from any event starts at the batch that
+  /// contains it.
   public static RowKey<FeedBatch> key(int namespace, long last) {
     return new RowKey<>(Table.FEED, new KeyBytes().int32(namespace).int64(last).done());
   }

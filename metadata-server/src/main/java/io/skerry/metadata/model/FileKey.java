@@ -1,9 +1,9 @@
 package io.skerry.metadata.model;
 
-/// The key of a file, wrapped by a version of its namespace's key (AES-KW). Lives while the file or
-/// any chunk names it.
+/// A file's encryption key, wrapped by a version of the namespace key (AES-KW). The row exists
+/// while the file or any chunk references it.
 ///
-/// @param chunks committed chunks that were sealed under it
+/// @param chunks number of committed chunks encrypted with this key
 public record FileKey(int namespace, long id, WrappedKey wrapped, long chunks, boolean fileLives)
     implements Row {
 
@@ -24,7 +24,6 @@ public record FileKey(int namespace, long id, WrappedKey wrapped, long chunks, b
     return new FileKey(namespace, id, wrapped, changedChunks, lives);
   }
 
-  /// The same key, wrapped anew.
   public FileKey withWrapped(WrappedKey anew) {
     return new FileKey(namespace, id, anew, chunks, fileLives);
   }

@@ -3,10 +3,9 @@ package io.skerry.metadata.model;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 
-/// A chunk that nothing refers to any more, until every member has confirmed its deletion.
+/// An unreferenced chunk. The row exists until every member has confirmed the deletion.
 ///
-/// @param notBeforeMillis no node is told before this moment, so that readers finish what they
-///   opened
+/// @param notBeforeMillis earliest deletion time, which lets current readers finish
 /// @param nodes members that have not confirmed yet
 public record Garbage(ChunkId chunk, int pg, long notBeforeMillis, List<Integer> nodes)
     implements Row {
@@ -20,7 +19,6 @@ public record Garbage(ChunkId chunk, int pg, long notBeforeMillis, List<Integer>
         Table.GARBAGE, new KeyBytes().int64(chunk.high()).int64(chunk.low()).done());
   }
 
-  /// All garbage of the group.
   public static RowRange<Garbage> all() {
     return RowRange.all(Table.GARBAGE, new byte[0]);
   }

@@ -1,10 +1,10 @@
 package io.skerry.metadata.model;
 
-/// Numbers of users from one to another, both included.
+/// An inclusive range of uids.
 public record IdRange(int first, int last) {
   public IdRange {
     if (first < 0 || last < first) {
-      throw new IllegalArgumentException(first + "-" + last + " is no range of ids");
+      throw new IllegalArgumentException(first + "-" + last + " is not a valid ID range");
     }
   }
 

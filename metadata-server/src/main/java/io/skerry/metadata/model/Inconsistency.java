@@ -1,31 +1,31 @@
 package io.skerry.metadata.model;
 
-/// A storage node that does not hold of a placement group what this group's rows say it should, as
-/// its digests have shown, or that cannot be compared for the time being. Goes when they agree.
+/// Records that a storage node's digests for a placement group do not match this metadata group's
+/// rows, or that the node cannot currently be verified. Deleted once they match.
 ///
-/// @param sinceMillis when that was first noted
-/// @param differs false if all that is left are chunks that are kept, or if it is not compared
-/// @param kept chunks on the node that nothing refers to and nobody may delete by himself: of an
-///   older incarnation, or of another placement group
-/// @param searches how often all ids were gone through for what differs
+/// @param sinceMillis when the condition was first recorded
+/// @param differs false if only quarantined chunks remain or the node is unverified
+/// @param quarantined unreferenced chunks on the node that must not be deleted automatically,
+///   because they belong to an older incarnation or another placement group
+/// @param searches number of full scans of the ID space for differences
 public record Inconsistency(
     int pg, int node, long sinceMillis, boolean differs, int kept, int searches) implements Row {
 
-  /// Chunks that may be kept; more are shown as a divergence that stays.
+  /// Maximum number of quarantined chunks tracked. Any more are reported as a persistent
+  /// inconsistency.
   public static final int MAX_KEPT = 1_024;
 
-  /// Of a node of which nothing is known, because it is not asked or does not answer.
+  /// Creates the row for a node that is not being queried or does not respond.
   public static Inconsistency unverified(int pg, int node, long sinceMillis) {
     return new Inconsistency(pg, node, sinceMillis, false, 0, 0);
   }
 
-  /// Whether it says nothing but that.
   public boolean isUnverified() {
     return !differs && kept == 0;
   }
 
-  /// Whether the node may lack something: not if it differs by keeping more than can be noted, as
-  /// after a restore, which could go on for ever.
+  /// Returns whether the node may be missing chunks. False if the quarantine limit is reached, as
+  /// after a restore, because that mismatch can last indefinitely.
   public boolean mayLack() {
     return differs && kept < MAX_KEPT;
   }
@@ -34,7 +34,6 @@ public record Inconsistency(
     return new RowKey<>(Table.DIVERGENCE, new KeyBytes().int32(pg).int32(node).done());
   }
 
-  /// All of the group.
   public static RowRange<Inconsistency> all() {
     return RowRange.all(Table.DIVERGENCE, new byte[0]);
   }

@@ -3,9 +3,9 @@ package io.skerry.metadata.model;
 import io.skerry.proto.types.ChunkId;
 import java.util.Arrays;
 
-/// The sealed blocks of a chunk that its metadata group keeps itself ({@link Chunk#inline}), one
-/// behind the other. Nobody here can open them.
-@SuppressWarnings("ArrayRecordComponent") // handed over, not changed; compared by content
+/// The concatenated encrypted blocks of an inline chunk ({@link Chunk#isInline}). The metadata
+/// server does not decrypt them.
+@SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record InlineBytes(ChunkId chunk, byte[] encrypted) implements Row {
 
   public static RowKey<InlineBytes> key(ChunkId chunk) {

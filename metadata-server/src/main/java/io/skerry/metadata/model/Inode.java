@@ -3,16 +3,16 @@ package io.skerry.metadata.model;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 
-/// A file, directory, symbolic link or special file of one namespace.
+/// A file, directory, symbolic link or special file in a namespace.
 ///
-/// @param size bytes; of a symbolic link the length of its target
-/// @param version grows with every change of content
-/// @param parent of a directory, its parent (the root is its own); otherwise the directory of its
-///   first name, 0 if it has none
-/// @param linkTarget of a symbolic link; otherwise empty
-/// @param fileKey of a regular file, the key that seals new chunks; otherwise 0
-/// @param children of a directory, its entries; otherwise 0
-/// @param extras what few inodes have
+/// @param size size in bytes; for a symbolic link, the length of its target
+/// @param version increases with every data change
+/// @param parent a directory's parent (the root is its own parent); for other types, the directory
+///   of the primary link, or 0 if unlinked
+/// @param linkTarget target of a symbolic link; otherwise empty
+/// @param fileKey ID of the key that encrypts a regular file's new chunks; otherwise 0
+/// @param children number of entries in a directory; otherwise 0
+/// @param extras rarely used fields
 public record Inode(
     int namespace,
     InodeId id,
@@ -29,7 +29,7 @@ public record Inode(
     InodeExtras extras)
     implements Row {
 
-  /// One without anything rare.
+  /// Creates an inode without extras.
   public Inode(
       int namespace,
       InodeId id,
@@ -59,9 +59,9 @@ public record Inode(
         InodeExtras.NONE);
   }
 
-  /// Who owns it and what the permission bits say.
+  /// Owner, group and mode.
   ///
-  /// @param mode permission bits, 07777
+  /// @param mode permission bits, at most 07777
   public record Ownership(int uid, int gid, int mode) {}
 
   /// Nanoseconds since the epoch, UTC.
@@ -85,13 +85,14 @@ public record Inode(
     return type == FileType.DIRECTORY;
   }
 
-  /// Whether it can be worked with by its number: a name leads to it, or it is a file that lost its
-  /// last name while somebody had it open. Purging begins with taking the file's key away.
+  /// Returns whether the inode can be accessed by ID: it is linked, or it is an unlinked file that
+  /// may still be open. Purging starts by clearing the file key.
   public boolean usable() {
     return links > 0 || (type == FileType.REGULAR && fileKey != 0);
   }
 
-  /// Of a directory only what decides where names lead through it, and who may follow them.
+  /// Returns a copy of a directory with only the fields that affect path resolution and search
+  /// permission.
   public Inode asWay() {
     return new Inode(
         namespace,
@@ -160,7 +161,7 @@ public record Inode(
         extras);
   }
 
-  /// Another first name; without one an empty name in directory 0.
+  /// Returns a copy with another primary link. Directory 0 and an empty name mean no link.
   public Inode withName(long directory, String changed) {
     return new Inode(
         namespace,
@@ -178,7 +179,6 @@ public record Inode(
         extras.withName(changed));
   }
 
-  /// Another number of names that lead here.
   public Inode withLinks(int changed) {
     return new Inode(
         namespace,
@@ -196,7 +196,7 @@ public record Inode(
         extras);
   }
 
-  /// Another key for the chunks that are written from now on.
+  /// Returns a copy with another key for future chunks.
   public Inode withFileKey(long changed) {
     return new Inode(
         namespace,
@@ -214,7 +214,7 @@ public record Inode(
         extras.withKeyKnown(false));
   }
 
-  /// Another number of entries and links, as of a moment.
+  /// Returns a copy with new entry and link counts, and with mtime and ctime set to `nanos`.
   public Inode withChildren(long changed, int changedLinks, long nanos) {
     return new Inode(
         namespace,
@@ -232,7 +232,7 @@ public record Inode(
         extras);
   }
 
-  /// New content: size and version, as of a moment.
+  /// Returns a copy with the next data version and the given size and timestamps.
   public Inode withContent(long changedSize, long mtimeNanos, long ctimeNanos) {
     return new Inode(
         namespace,
@@ -250,19 +250,19 @@ public record Inode(
         extras.withAppends(0));
   }
 
-  /// The same where all bytes that were there stay as they are.
+  /// Like {@link #withContent}, for a change that only appends.
   public Inode withAppended(long changedSize, long nanos) {
     return withContent(changedSize, nanos, nanos)
         .withExtras(extras.withAppends(extras.appends() + 1));
   }
 
-  /// Whether the content begins with all of that of a version, so that its readers can go on (ADR
-  /// 0093).
+  /// Returns whether the file has at most been appended to since `openedVersion`, so that readers
+  /// of that version can continue (ADR 0093).
   public boolean keeps(long opened) {
     return opened <= version && opened >= version - extras.appends();
   }
 
-  /// The same content, that no earlier version is taken for.
+  /// Returns a copy with a version that does not count as an extension of any earlier one.
   public Inode withVersion(long changed) {
     return new Inode(
         namespace,
@@ -280,7 +280,6 @@ public record Inode(
         extras.withAppends(0));
   }
 
-  /// The same with other rare things.
   public Inode withExtras(InodeExtras changed) {
     return new Inode(
         namespace,
@@ -298,12 +297,11 @@ public record Inode(
         changed);
   }
 
-  /// The same content, in other chunks.
+  /// Returns a copy that records that the same data now resides in other chunks.
   public Inode relaid() {
     return withExtras(extras.relaid());
   }
 
-  /// Something but the content has changed.
   public Inode touched(long nanos) {
     return withTimes(new Times(times.atimeNanos, times.mtimeNanos, nanos));
   }

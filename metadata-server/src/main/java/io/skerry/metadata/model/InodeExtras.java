@@ -1,21 +1,20 @@
 package io.skerry.metadata.model;
 
-/// Of an inode, what few questions are about.
+/// The rarely used fields of an inode.
 ///
-/// @param device of a device, its number: major << 32 | minor
-/// @param acl rights beside the permission bits; 0 for none
-/// @param defaultAcl of a directory, what new entries start with; 0 for none
-/// @param attributeBytes what its extended attributes count for
-/// @param name its first name, in the parent; empty for the root and for what has none. Further
-///   ones are rows of their own: {@link LinkName}
-/// @param trashMark of a directory, the number of the last thing in the trash when its rights or
-///   its parent last changed: what went there before did so under other rights
-/// @param quota the nearest directory with a quota that counts it: {@link DirectoryQuota}; 0 for
-///   none
-/// @param layout of a regular file, how often the same content has come to lie in other chunks
-/// @param keyKnown of a regular file, whether somebody who may read it no longer may know its key
-/// @param appends of a regular file, how many of its last versions have only added bytes at the end
-/// @param holeBytes of a regular file, how many of its bytes at least lie in no extent
+/// @param device device number of a device file: `major << 32 | minor`
+/// @param acl ID of the access ACL; 0 if none
+/// @param defaultAcl ID of a directory's default ACL; 0 if none
+/// @param attributeBytes accounted size of the extended attributes
+/// @param name name of the primary link; empty for the root and for unlinked inodes. Other links
+///   are {@link LinkName} rows
+/// @param trashWatermark for a directory, the last trash sequence number at the time its
+///   permissions or parent last changed; entries up to it were deleted under other permissions
+/// @param quota the nearest directory with a {@link DirectoryQuota}; 0 if none
+/// @param layout number of times a file's data has moved to other chunks without changing
+/// @param keyExposed whether a user who has lost read access may know the file's key
+/// @param appends number of consecutive latest versions that only appended data
+/// @param holeBytes lower bound on the number of the file's bytes that no extent covers
 public record InodeExtras(
     long device,
     long acl,
@@ -30,7 +29,7 @@ public record InodeExtras(
     long holeBytes) {
   public static final InodeExtras NONE = of(0, 0, 0);
 
-  /// Those of something new.
+  /// Creates the extras of a new inode.
   public static InodeExtras of(long device, long acl, long defaultAcl) {
     return new InodeExtras(device, acl, defaultAcl, 0, "", 0, 0, 0, false, 0, 0);
   }

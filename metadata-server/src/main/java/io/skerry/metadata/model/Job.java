@@ -3,17 +3,16 @@ package io.skerry.metadata.model;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// Work that the cluster does by itself and that an administrator may stop for a while. Numbers are
-/// stored.
+/// A background job that an administrator can pause. The numbers are persisted.
 public enum Job {
-  REPAIR(1, "repair", "makes missing copies, replaces lost nodes and empties drained ones"),
-  BALANCE(2, "balance", "moves data from full storage nodes to emptier ones"),
-  SCRUB(3, "scrub", "reads all that storage nodes hold and finds damage"),
-  COMPACTION(4, "compaction", "puts files together that lie in many pieces"),
-  CODING(5, "coding", "turns old copies into fragments where a namespace wants it, and recodes"),
-  RECLAIM(6, "reclaim", "gives back the room of what was deleted"),
-  RECOUNT(7, "recount", "counts what large directories hold that have got their first quota"),
-  COMPARE(8, "compare", "compares storage nodes with the metadata and puts right what differs");
+  REPAIR(1, "repair", "restores missing replicas, replaces lost nodes and drains nodes"),
+  BALANCE(2, "rebalance", "evens out disk usage across storage nodes"),
+  SCRUB(3, "scrub", "reads all stored data to detect corruption"),
+  COMPACTION(4, "compaction", "rewrites fragmented files"),
+  CODING(5, "erasure-coding", "erasure-codes old data and transcodes between schemes"),
+  RECLAIM(6, "gc", "frees the space of deleted data"),
+  RECOUNT(7, "quota-scan", "computes the initial usage of new directory quotas"),
+  COMPARE(8, "anti-entropy", "checks storage nodes against the metadata and fixes differences");
 
   private final int number;
   private final String word;
@@ -29,12 +28,11 @@ public enum Job {
     return number;
   }
 
-  /// As people name it.
+  /// Returns the name used on the command line and in reports.
   public String word() {
     return word;
   }
 
-  /// What it does, for people.
   public String what() {
     return what;
   }
@@ -48,6 +46,6 @@ public enum Job {
     return Stream.of(values())
         .filter(job -> job.number == number)
         .findFirst()
-        .orElseThrow(() -> new IllegalArgumentException("job " + number));
+        .orElseThrow(() -> new IllegalArgumentException("unknown job " + number));
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.metadata.model;
 
-/// Until when a background job rests. Group 0 has these rows.
+/// The time until which a background job is paused. Stored in the root group.
 public record JobPause(Job job, long untilMillis) implements Row {
   public static RowKey<JobPause> key(Job job) {
     return new RowKey<>(Table.JOB_PAUSE, new KeyBytes().int32(job.number()).done());

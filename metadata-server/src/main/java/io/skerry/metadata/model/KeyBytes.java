@@ -2,7 +2,7 @@ package io.skerry.metadata.model;
 
 import java.util.Arrays;
 
-/// Writes the bytes of keys, big-endian.
+/// Builds big-endian row keys.
 final class KeyBytes {
   private byte[] bytes;
   private int length;
@@ -11,7 +11,7 @@ final class KeyBytes {
     this(24);
   }
 
-  /// For keys that every command makes: with their length they are not copied.
+  /// For hot paths: an exact capacity avoids a copy in {@link #build}.
   KeyBytes(int capacity) {
     bytes = new byte[capacity];
   }

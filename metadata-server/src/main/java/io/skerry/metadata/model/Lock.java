@@ -2,12 +2,12 @@ package io.skerry.metadata.model;
 
 import io.skerry.proto.types.InodeId;
 
-/// An advisory lock that somebody holds on a stretch of a file. An owner's locks of one kind never
-/// overlap on a file, and those that touch differ in being exclusive.
+/// An advisory lock on a byte range of a file. An owner's locks on a file never overlap, and
+/// adjacent ones are merged unless one is shared and the other exclusive.
 ///
-/// @param fence grows with every lock that the group grants
-/// @param holding number of the session's {@link LockFence} on the file
-/// @param process number of the process on the owner's machine, as the client says; 0: unknown
+/// @param fence increases with every lock that the metadata group grants
+/// @param fencingToken number of the session's {@link LockFence} on the file
+/// @param process process ID reported by the client; 0 if unknown
 public record Lock(
     int namespace,
     InodeId inode,
@@ -19,11 +19,11 @@ public record Lock(
     int process)
     implements Row {
 
-  /// Locks of different kinds know nothing of each other. Numbers are stored.
+  /// Locks of different kinds never conflict. The numbers are persisted.
   public enum Kind {
-    /// On a range of bytes, as by fcntl(2).
+    /// A byte-range lock, as in fcntl(2).
     RANGE(1),
-    /// On a whole file, as by flock(2).
+    /// A whole-file lock, as in flock(2).
     FILE(2);
 
     private final int number;
@@ -42,23 +42,23 @@ public record Lock(
           return kind;
         }
       }
-      throw new IllegalArgumentException("kind of lock " + number);
+      throw new IllegalArgumentException("unknown lock kind " + number);
     }
   }
 
-  /// Who holds a lock: no two owners share an exclusive one.
+  /// The holder of a lock.
   ///
-  /// @param number within the session and kind, chosen by the client
+  /// @param number chosen by the client; unique within the session and kind
   public record Owner(long session, Kind kind, long number) {}
 
-  /// Bytes of a file, both ends included.
+  /// An inclusive byte range.
   public record Range(long start, long end) {
-    /// Everything, however long the file becomes.
+    /// The whole file, regardless of its size.
     public static final Range ALL = new Range(0, Long.MAX_VALUE);
 
     public Range {
       if (start < 0 || end < start) {
-        throw new IllegalArgumentException("no bytes from " + start + " to " + end);
+        throw new IllegalArgumentException("invalid byte range: " + start + " to " + end);
       }
     }
 
@@ -66,13 +66,13 @@ public record Lock(
       return start <= other.end && other.start <= end;
     }
 
-    /// Whether the two overlap or one begins where the other ends.
+    /// Returns whether the ranges overlap or are adjacent.
     public boolean touches(Range other) {
       return (other.end == Long.MAX_VALUE || start <= other.end + 1)
           && (end == Long.MAX_VALUE || other.start <= end + 1);
     }
 
-    /// From the first byte of both to the last.
+    /// Returns the smallest range that covers both.
     public Range span(Range other) {
       return new Range(Math.min(start, other.start), Math.max(end, other.end));
     }
@@ -91,18 +91,18 @@ public record Lock(
             .done());
   }
 
-  /// All locks on a file.
+  /// Returns the range of all locks on a file.
   public static RowRange<Lock> of(int namespace, InodeId inode) {
     return RowRange.all(Table.LOCK, new KeyBytes().int32(namespace).int64(inode.value()).done());
   }
 
-  /// Those of one session.
+  /// Returns the range of one session's locks on a file.
   public static RowRange<Lock> of(int namespace, InodeId inode, long session) {
     return RowRange.all(
         Table.LOCK, new KeyBytes().int32(namespace).int64(inode.value()).int64(session).done());
   }
 
-  /// Whether it keeps another owner from having a lock on the same file.
+  /// Returns whether this lock blocks the given request on the same file.
   public boolean standsAgainst(Owner other, Range wanted, boolean exclusively) {
     return owner.kind == other.kind
         && !owner.equals(other)
@@ -110,7 +110,6 @@ public record Lock(
         && range.overlaps(wanted);
   }
 
-  /// The same lock on other bytes.
   public Lock on(Range other) {
     return new Lock(namespace, inode, owner, other, exclusive, fence, holding, process);
   }

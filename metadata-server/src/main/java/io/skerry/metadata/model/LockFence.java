@@ -2,11 +2,12 @@ package io.skerry.metadata.model;
 
 import io.skerry.proto.types.InodeId;
 
-/// That a session has locks on a file, from the first that it was granted to the last that it gave
-/// back. What the client does to the file meanwhile names it, and is refused when it is over.
+/// A session's fencing token for a file, valid from its first lock on the file until it releases
+/// the last. Requests made under the locks carry the token and are rejected once this row is
+/// deleted.
 ///
-/// @param number the fence of the first lock
-/// @param locks rows of the session on the file
+/// @param number the token, which is the fence of the first lock
+/// @param locks number of the session's lock rows on the file
 public record LockFence(long session, long number, int namespace, InodeId inode, int locks)
     implements Row {
 
@@ -14,7 +15,6 @@ public record LockFence(long session, long number, int namespace, InodeId inode,
     return new RowKey<>(Table.LOCK_HOLDING, new KeyBytes().int64(session).int64(number).done());
   }
 
-  /// All of a session.
   public static RowRange<LockFence> of(long session) {
     return RowRange.all(Table.LOCK_HOLDING, new KeyBytes().int64(session).done());
   }

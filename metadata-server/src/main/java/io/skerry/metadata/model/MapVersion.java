@@ -1,6 +1,7 @@
 package io.skerry.metadata.model;
 
-/// Version of the cluster map (nodes and placement groups) that this group's log has reached.
+/// The version of the cluster map (nodes and placement groups) that this metadata group has
+/// applied.
 public record MapVersion(long version) implements Row {
 
   public static RowKey<MapVersion> only() {

@@ -3,14 +3,14 @@ package io.skerry.metadata.model;
 import java.util.Collection;
 import java.util.List;
 
-/// What is special about a data group: it was made for one namespace, or has had voters of its own
-/// (ADR 0074). In group 0; other data groups have no such row.
+/// The configuration of a data group that is dedicated to one namespace or has had a custom voter
+/// set (ADR 0074). Stored in the root group; other data groups have no row.
 ///
-/// @param founders addresses of its first voters, the same for ever; none if it is as old as the
-///   cluster's incarnation
-/// @param voters names of the servers that shall vote, while all others learn; none: as in group 0
+/// @param initialVoters addresses of its first voters, which never change; empty if the group has
+///   existed since the start of the cluster's incarnation
+/// @param voters names of the desired voters, all other servers being learners; empty to follow the
+///   root group
 public record MetadataGroup(int number, List<String> founders, List<String> voters) implements Row {
-  /// No group has a higher number.
   public static final int MAX_NUMBER = 256;
 
   public MetadataGroup {
@@ -18,12 +18,11 @@ public record MetadataGroup(int number, List<String> founders, List<String> vote
     voters = List.copyOf(voters);
   }
 
-  /// One that nothing is special about.
   public static MetadataGroup usual(int number) {
     return new MetadataGroup(number, List.of(), List.of());
   }
 
-  /// The highest number that a group of the cluster has; all below it are there, too.
+  /// Returns the highest metadata group number in the cluster. Numbers are contiguous.
   public static int last(ClusterIdentity cluster, Collection<MetadataGroup> rows) {
     return rows.stream().map(MetadataGroup::number).reduce(cluster.dataGroups(), Math::max);
   }
@@ -41,12 +40,12 @@ public record MetadataGroup(int number, List<String> founders, List<String> vote
     return key(number);
   }
 
-  /// Whether a server shall vote here.
+  /// Returns whether the server should be a voter in this group.
   public boolean votes(Peer peer) {
     return voters.isEmpty() ? peer.votes() : voters.contains(peer.name());
   }
 
-  /// Whether it shall follow without a vote.
+  /// Returns whether the server should be a learner in this group.
   public boolean learns(Peer peer) {
     return peer.wanted() && !votes(peer);
   }

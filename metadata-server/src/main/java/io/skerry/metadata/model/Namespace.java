@@ -6,19 +6,18 @@ import io.skerry.proto.types.SiteReplicas;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// A file tree with its own root, owner and policy. Written by group 0, copied into the group that
-/// holds it.
+/// A file tree with its own root, owner and policy. Written by the root group and imported by the
+/// data group that stores the tree.
 ///
 /// @param uid owner of the root directory
-/// @param mode permission bits of the root directory at creation
-/// @param group metadata group that holds the tree, for ever
-/// @param wrappedKey namespace key, wrapped by the cluster's master key; empty: destroyed
-/// @param keyVersion counts its rotations; former versions are rows of their own
-/// @param quota what it may hold
-/// @param trashSeconds how long what is removed can be brought back; 0: not at all
-/// @param homeSite where the leader of its group shall stand; empty: anywhere
-/// @param roles who may enter, and change something
-@SuppressWarnings("ArrayRecordComponent") // handed over, not changed; compared by content
+/// @param mode initial permission bits of the root directory
+/// @param group the metadata group that stores the tree; never changes
+/// @param wrappedKey the namespace key, wrapped by the master key; empty if destroyed
+/// @param keyVersion increases with each rotation; older versions are {@link RetiredKey} rows
+/// @param trashSeconds how long deleted files can be restored; 0 disables the trash
+/// @param leaderSite preferred site for the metadata group's leader; empty for no preference
+/// @param roles access roles of users and user groups
+@SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record Namespace(
     int id,
     String name,
@@ -35,7 +34,7 @@ public record Namespace(
     Roles roles)
     implements Row {
 
-  /// One without quota and trash.
+  /// Creates a namespace without a quota or trash.
   public Namespace(
       int id,
       String name,
@@ -62,16 +61,17 @@ public record Namespace(
         Roles.OPEN);
   }
 
-  /// How the bytes are kept.
+  /// The storage policy for file data.
   ///
-  /// @param replicas members of a placement group
-  /// @param minReplicas receipts that a commit needs
-  /// @param blockBytes plaintext bytes of a block
-  /// @param chunkBytes plaintext bytes of a full chunk
-  /// @param inlineBytes size up to which the metadata group keeps a file's bytes itself; 0: never
-  /// @param compression that clients shall use for what they write
-  /// @param coding of chunks that are not new any more; empty: they stay in copies
-  /// @param sites where the copies lie
+  /// @param replicas number of members per placement group
+  /// @param minReplicas number of receipts that a commit requires
+  /// @param blockBytes plaintext size of a block
+  /// @param chunkBytes plaintext size of a full chunk
+  /// @param inlineBytes maximum size of a file stored inline in the metadata group; 0 disables
+  ///   inlining
+  /// @param compression the compression that clients use for new data
+  /// @param erasureRule erasure coding for old chunks; empty if they stay replicated
+  /// @param sites site constraint for replicas
   public record Policy(
       int replicas,
       int minReplicas,
@@ -81,7 +81,7 @@ public record Namespace(
       Compression compression,
       Optional<CodingRule> coding,
       SiteReplicas sites) {
-    /// One by which all bytes go to storage nodes as they are.
+    /// Creates a policy without inlining, compression, erasure coding or a site constraint.
     public Policy(int replicas, int minReplicas, int blockBytes, int chunkBytes) {
       this(
           replicas,
@@ -127,30 +127,27 @@ public record Namespace(
     }
   }
 
-  /// When chunks are cut into fragments, and how.
+  /// When and how chunks are erasure-coded.
   ///
-  /// @param afterSeconds age of a chunk
+  /// @param afterSeconds minimum age of a chunk
   public record CodingRule(ErasureScheme coding, long afterSeconds) {}
 
-  /// Limits of what all files and directories together may take; 0 for none.
+  /// Usage limits, where 0 means unlimited.
   ///
-  /// @param bytes of content, each counted once, holes not
-  /// @param inodes files, directories and everything else that has a name
+  /// @param bytes logical data size, excluding holes
+  /// @param inodes inodes of all types
   public record Quota(long bytes, long inodes) {
     public static final Quota NONE = new Quota(0, 0);
   }
 
-  /// The same with other limits.
   public Namespace withQuota(Quota changed) {
     return with(policy, changed, trashSeconds);
   }
 
-  /// The same with another time for which what is removed can be brought back.
   public Namespace withTrashSeconds(long changed) {
     return with(policy, quota, changed);
   }
 
-  /// The same with another key.
   public Namespace withKey(byte[] wrapped, int version) {
     return new Namespace(
         id,
@@ -168,7 +165,7 @@ public record Namespace(
         roles);
   }
 
-  /// Whether its key was destroyed: nothing in it can be read or written.
+  /// Returns whether the key was destroyed, after which no data can be read or written.
   public boolean erased() {
     return wrappedKey.length == 0;
   }
@@ -190,7 +187,6 @@ public record Namespace(
         roles);
   }
 
-  /// The same with its metadata led at another site.
   public Namespace withHomeSite(String changed) {
     return new Namespace(
         id,
@@ -208,7 +204,6 @@ public record Namespace(
         roles);
   }
 
-  /// The same for other people.
   public Namespace withRoles(Roles changed) {
     return new Namespace(
         id,
@@ -226,22 +221,19 @@ public record Namespace(
         changed);
   }
 
-  /// The same with other files kept by the metadata group.
   public Namespace withInlineBytes(int changed) {
     return with(policy.withInlineBytes(changed), quota, trashSeconds);
   }
 
-  /// The same with new contents compressed in another way.
   public Namespace withCompression(Compression changed) {
     return with(policy.withCompression(changed), quota, trashSeconds);
   }
 
-  /// The same with old contents kept in another way.
   public Namespace withCoding(Optional<CodingRule> changed) {
     return with(policy.withCoding(changed), quota, trashSeconds);
   }
 
-  /// The same with as many copies as these sites have.
+  /// Returns a copy with another site constraint, which also determines the replica count.
   public Namespace withSites(SiteReplicas bound, int minReplicas) {
     return with(policy.withSites(bound, minReplicas), quota, trashSeconds);
   }

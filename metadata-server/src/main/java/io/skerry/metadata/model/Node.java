@@ -3,11 +3,11 @@ package io.skerry.metadata.model;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
 
-/// A storage node or worker that has registered. Written by group 0, copied into the data groups.
+/// A registered storage node or worker. Written by the root group and imported by the data groups.
 ///
-/// @param duty what an administrator wants of it
-/// @param awayUntilMillis until when it may be silent without being taken for lost; 0: not at all
-/// @param revokedAtMillis certificates issued until then are refused; 0: none
+/// @param maintenanceUntilMillis time until which the node may be down without being considered
+///   lost; 0 if not in maintenance
+/// @param revokedAtMillis certificates issued up to this time are rejected; 0 if never revoked
 public record Node(
     int id,
     String name,
@@ -21,19 +21,19 @@ public record Node(
     long revokedAtMillis)
     implements Row {
 
-  /// A node that is wanted.
+  /// Creates a node in the `SERVING` state.
   public Node(
       int id, String name, Role role, Place place, String address, boolean up, Space space) {
     this(id, name, role, place, address, up, space, Duty.SERVING, 0, 0);
   }
 
-  /// What an administrator wants of a node. Numbers are stored.
+  /// The state requested by an administrator. The numbers are persisted.
   public enum Duty {
-    /// It holds what placement gives it.
+    /// The node is eligible for data placement.
     SERVING(0),
-    /// What it holds is to be moved to others.
+    /// The node's data is being moved to other nodes.
     DRAINING(1),
-    /// It has left the cluster and never comes back under this name.
+    /// The node has left the cluster and cannot rejoin under this name.
     REMOVED(2);
 
     private final int number;
@@ -46,39 +46,38 @@ public record Node(
       return number;
     }
 
-    /// @throws IllegalArgumentException if no duty has this number
+    /// @throws IllegalArgumentException if the number is unknown
     public static Duty ofNumber(int number) {
       for (Duty duty : values()) {
         if (duty.number == number) {
           return duty;
         }
       }
-      throw new IllegalArgumentException("duty " + number);
+      throw new IllegalArgumentException("unknown node admin state " + number);
     }
   }
 
-  /// Where it stands: failure domains from wide to narrow.
+  /// A node's failure domains.
   public record Place(String site, String rack) {}
 
-  /// Bytes it has and bytes that are free, as last committed.
+  /// Capacity and free space, as last committed.
   public record Space(long capacityBytes, long freeBytes) {
     private static final long STEPS = 20;
 
-    /// No chunk is larger.
     private static final long MAX_CHUNK_BYTES = 64L << 20;
 
-    /// Whether no chunk of any kind may go there.
     public boolean full() {
       return freeBytes <= 0;
     }
 
-    /// Of 100; 0 if it has none at all.
+    /// Returns the percentage in use, or 0 if the capacity is 0.
     public int usedPercent() {
       return capacityBytes <= 0 ? 0 : (int) Math.round(100.0 - 100.0 * freeBytes / capacityBytes);
     }
 
-    /// Whether placement should know. It needs a rough figure only, since every change of the map
-    /// costs each group an entry, but exactly when a node fills up or has room again.
+    /// Returns whether the change warrants a cluster map update. Each update costs every metadata
+    /// group a log entry, so free space is tracked coarsely, except when a node fills up or regains
+    /// space.
     public boolean differs(Space now) {
       return capacityBytes != now.capacityBytes
           || full() != now.full()
@@ -115,27 +114,26 @@ public record Node(
         id, name, role, place, address, stillUp, space, changed, awayUntilMillis, revokedAtMillis);
   }
 
-  /// @param untilMillis 0: its silence counts as anybody's
+  /// @param untilMillis end of the maintenance window; 0 for none
   public Node awayUntil(long untilMillis) {
     return new Node(id, name, role, place, address, up, space, duty, untilMillis, revokedAtMillis);
   }
 
-  /// Certificates that it was given until this moment are good for nothing any more.
+  /// Returns a copy whose certificates issued up to `millis` are revoked.
   public Node revokedAt(long millis) {
     return new Node(id, name, role, place, address, up, space, duty, awayUntilMillis, millis);
   }
 
-  /// How much longer it may be silent without being taken for lost.
   public Duration away(long nowMillis) {
     return Duration.ofMillis(Math.max(0, awayUntilMillis - nowMillis));
   }
 
-  /// Whether new chunks and copies may be put on it.
+  /// Returns whether new chunks and replicas may be placed on the node.
   public boolean takesData() {
     return role == Role.STORAGE && duty == Duty.SERVING;
   }
 
-  /// As its certificate names it.
+  /// Returns the principal name in the node's certificate.
   public String principal() {
     return role.word() + '/' + name;
   }

@@ -3,11 +3,11 @@ package io.skerry.metadata.model;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 
-/// What a request of a session came to, kept so that a retry gets the first answer. Holds ids only:
-/// keys and capabilities are made when a reply is sent.
+/// The stored outcome of a request, which lets a retry return the original result. Contains only
+/// IDs; keys and capabilities are generated when the response is sent.
 ///
-/// @param error number of the error code; 0 when done
-/// @param message of the error; when done, which command it was and in which namespace
+/// @param error numeric error code; 0 on success
+/// @param message the error message or, on success, the command type and namespace
 public record OutcomeRecord(
     long session, long number, int error, String message, List<Long> ids, List<ChunkId> chunks)
     implements Row {
@@ -22,12 +22,12 @@ public record OutcomeRecord(
     return new RowKey<>(Table.OUTCOME, key.int64(session).int64(number).done());
   }
 
-  /// All outcomes of a session by number.
+  /// Returns the range of a session's outcomes, ordered by request number.
   public static RowRange<OutcomeRecord> of(long session) {
     return RowRange.all(Table.OUTCOME, new KeyBytes().int64(session).done());
   }
 
-  /// The outcomes of a session from a number on.
+  /// Returns the range of a session's outcomes starting at request `number`.
   public static RowRange<OutcomeRecord> from(long session, long number) {
     return new RowRange<>(Table.OUTCOME, of(session).prefix(), key(session, number).bytes());
   }

@@ -3,26 +3,26 @@ package io.skerry.metadata.model;
 import io.skerry.proto.types.Role;
 import java.nio.charset.StandardCharsets;
 
-/// A metadata server: what the cluster wants of it, which the leader of every group brings its
-/// voters to. Written by group 0 only. The row of a removed one stays, so that neither its
-/// certificate nor its address counts for anything again.
+/// A metadata server and its desired Raft membership, which each metadata group's leader enforces.
+/// Stored only in the root group. The row of a removed server remains, so that its certificate and
+/// address are never accepted again.
 ///
-/// @param address host:port by which Raft knows it; never changes. Empty if it was revoked before
-///   it reported
-/// @param joinAddress host:port of its join port
+/// @param address Raft `host:port`, which never changes; empty if the server was revoked before it
+///   registered
+/// @param joinAddress `host:port` of its join port
 public record Peer(String name, Node.Place place, String address, String joinAddress, State state)
     implements Row {
-  /// What is wanted of it. Numbers are stored.
+  /// The desired membership. The numbers are persisted.
   public enum State {
-    /// A voter of every group.
+    /// A voter in every metadata group.
     SERVING(0),
-    /// To be taken out of every group.
+    /// Being removed from every metadata group.
     LEAVING(1),
-    /// Out of every group; never comes back under this name or at this address.
+    /// Removed from every metadata group. Its name and address cannot be reused.
     REMOVED(2),
-    /// A learner of every group: it has all rows and no vote.
+    /// A learner in every metadata group: it replicates all rows but does not vote.
     LEARNING(3),
-    /// A voter of every group that was a learner before.
+    /// A voter that was previously a learner.
     PROMOTED(4);
 
     private final int number;
@@ -42,7 +42,7 @@ public record Peer(String name, Node.Place place, String address, String joinAdd
           return state;
         }
       }
-      throw new IllegalArgumentException("state of a metadata server " + number);
+      throw new IllegalArgumentException("unknown metadata server state " + number);
     }
   }
 
@@ -63,27 +63,27 @@ public record Peer(String name, Node.Place place, String address, String joinAdd
     return new Peer(name, place, address, joinAddress, changed);
   }
 
-  /// Whether it shall be a voter.
+  /// Returns whether the server should be a voter.
   public boolean votes() {
     return state == State.SERVING || state == State.PROMOTED;
   }
 
-  /// Whether it shall follow without a vote.
+  /// Returns whether the server should be a learner.
   public boolean learns() {
     return state == State.LEARNING;
   }
 
-  /// Whether it shall stay, as one or the other.
+  /// Returns whether the server should remain in the cluster, as a voter or learner.
   public boolean wanted() {
     return votes() || learns();
   }
 
-  /// Whether it is part of the cluster still.
+  /// Returns whether the server is still in the cluster, even if it is leaving.
   public boolean present() {
     return state != State.REMOVED;
   }
 
-  /// As its certificate names it.
+  /// Returns the principal name in the server's certificate.
   public String principal() {
     return Role.METADATA.word() + '/' + name;
   }

@@ -7,16 +7,17 @@ import java.util.function.IntFunction;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
-/// A replica set: every chunk belongs to one, and its members hold the chunk. Groups of one stripe
-/// hold fragments of the same chunks, each one of them; so no node is in two of them.
+/// A set of storage nodes that store the same chunks. The placement groups of a stripe each store
+/// one shard of the same erasure-coded chunks, so they never share a node.
 ///
 /// @param epoch version of the membership
-/// @param replicas full members that it should have
-/// @param members in the order in which they came, each node once
-/// @param stripe the first group of its stripe; 0: it holds whole chunks
-/// @param sites where its members shall stand; none is added anywhere else
-/// @param bound what its stripe is for, if that is bound to sites: then this group has one of them
-/// @param closed no namespace has the coding of its stripe, and no fragment is committed to it
+/// @param replicas target number of full members
+/// @param members distinct nodes, in the order in which they joined
+/// @param stripe ID of the first placement group of its stripe; 0 if it stores whole chunks
+/// @param sites site constraint; members are added only at these sites
+/// @param stripeConstraint scheme and sites of a site-constrained stripe; this placement group is
+///   at one of those sites
+/// @param closed whether new shards are rejected because no namespace uses the stripe's scheme
 public record PlacementGroup(
     int id,
     int epoch,
@@ -33,12 +34,12 @@ public record PlacementGroup(
     members = List.copyOf(members);
   }
 
-  /// One that holds whole chunks.
+  /// Creates a placement group for whole chunks.
   public PlacementGroup(int id, int epoch, int replicas, List<Member> members) {
     this(id, epoch, replicas, members, 0, SiteReplicas.ANYWHERE, Optional.empty(), false);
   }
 
-  /// A group whose members are all full, as every group begins.
+  /// Creates a placement group whose members are all full, which is the initial state.
   public PlacementGroup(int id, int epoch, List<Integer> nodes) {
     this(
         id,
@@ -47,17 +48,17 @@ public record PlacementGroup(
         nodes.stream().map(node -> new Member(node, State.FULL, FIRST_EPOCH)).toList());
   }
 
-  /// How far a node is a member. Numbers are stored.
+  /// The state of a member. The numbers are persisted.
   public enum State {
-    /// It has every chunk of the group, but for those that are its debts.
+    /// Stores every chunk except those recorded as {@link MissingReplica}.
     FULL(0),
-    /// It is being copied to, and takes new chunks.
+    /// Is receiving existing chunks, and accepts new ones.
     FILLING(1),
-    /// It is well, but what it has moves to an emptier node: otherwise as one that leaves.
+    /// Healthy, but being replaced for rebalancing. Otherwise like {@link #LEAVING}.
     MOVING(4),
-    /// It is being replaced: still a source, but it takes no new chunks.
+    /// Being replaced: still serves reads but accepts no new chunks.
     LEAVING(2),
-    /// It has been replaced: what it holds becomes garbage there, once enough others hold it.
+    /// Replaced. Its replicas become garbage once enough other members store the chunks.
     SURPLUS(3);
 
     private final int number;
@@ -77,15 +78,14 @@ public record PlacementGroup(
           return state;
         }
       }
-      throw new IllegalArgumentException("member state " + number);
+      throw new IllegalArgumentException("unknown member state " + number);
     }
   }
 
-  /// One member.
+  /// A node's membership.
   ///
-  /// @param since epoch in which it came into its state
+  /// @param since the epoch in which the member entered its state
   public record Member(int node, State state, int since) {
-    /// Whether new chunks are written to it.
     public boolean writes() {
       return state == State.FULL || state == State.FILLING;
     }
@@ -104,32 +104,32 @@ public record PlacementGroup(
     return key(id);
   }
 
-  /// Every member, whatever its state: nobody else has, or should have, a chunk of the group.
+  /// Returns all members in any state. No other node should store this placement group's chunks.
   public List<Integer> nodes() {
     return members.stream().map(Member::node).toList();
   }
 
-  /// Members that have every chunk but for their debts.
   public List<Integer> full() {
     return in(State.FULL);
   }
 
-  /// Members that have every chunk of before, but for their debts: full ones and those that move.
+  /// Returns the full and moving members, which store all earlier chunks except for recorded
+  /// missing replicas.
   public List<Integer> complete() {
     return Stream.concat(full().stream(), in(State.MOVING).stream()).toList();
   }
 
-  /// Whether one more loss would hurt: of several copies at most one is on a node that is up.
+  /// Returns whether at most one of several replicas is on a node that is up.
   public boolean atRisk(IntPredicate up) {
     return replicas > 1 && complete().stream().filter(up::test).count() <= 1;
   }
 
-  /// Members that new chunks are written to.
+  /// Returns the members that receive new chunks.
   public List<Integer> writers() {
     return members.stream().filter(Member::writes).map(Member::node).toList();
   }
 
-  /// Members whose receipts count: those that write and those that are being replaced.
+  /// Returns the members whose receipts count toward a commit: all except surplus ones.
   public List<Integer> holders() {
     return members.stream()
         .filter(member -> member.state() != State.SURPLUS)
@@ -137,13 +137,15 @@ public record PlacementGroup(
         .toList();
   }
 
-  /// Whether a chunk on these nodes can be committed now, but not once those who leave are gone.
+  /// Returns whether a chunk stored on these nodes reaches the write quorum only by counting
+  /// members that are being replaced.
   public boolean reliesOnLeaving(List<Integer> stored, int minReplicas) {
     return writers().stream().filter(stored::contains).count() < minReplicas
         && holders().stream().filter(stored::contains).count() >= minReplicas;
   }
 
-  /// Members that have a chunk which was written in this epoch, but for their debts.
+  /// Returns the members expected to store a chunk written in the given epoch, ignoring recorded
+  /// missing replicas.
   public List<Integer> having(int written) {
     return members.stream()
         .filter(
@@ -157,7 +159,6 @@ public record PlacementGroup(
         .toList();
   }
 
-  /// Nodes of the members in a state.
   public List<Integer> in(State state) {
     return members.stream().filter(member -> member.state() == state).map(Member::node).toList();
   }
@@ -166,27 +167,27 @@ public record PlacementGroup(
     return members.stream().filter(member -> member.node() == node).findFirst();
   }
 
-  /// Whether a member moves to an emptier node.
+  /// Returns whether a member is being replaced for rebalancing.
   public boolean moving() {
     return members.stream().anyMatch(member -> member.state() == State.MOVING);
   }
 
-  /// The next membership.
+  /// Returns the next epoch, with the given members.
   public PlacementGroup changed(List<Member> next) {
     return new PlacementGroup(id, epoch + 1, replicas, next, stripe, sites, bound, closed);
   }
 
-  /// The same as a part of a stripe.
+  /// Returns a copy that belongs to the given stripe.
   public PlacementGroup in(int ofStripe) {
     return new PlacementGroup(id, epoch, replicas, members, ofStripe, sites, bound, closed);
   }
 
-  /// The same, bound to sites.
+  /// Returns a copy with the given site constraint.
   public PlacementGroup at(SiteReplicas where) {
     return new PlacementGroup(id, epoch, replicas, members, stripe, where, bound, closed);
   }
 
-  /// The same as the part of a bound stripe that lies at a site.
+  /// Returns a copy that is the part of a site-constrained stripe at `site`.
   public PlacementGroup at(String site, SiteErasureCoding ofStripe) {
     return new PlacementGroup(
         id,
@@ -199,7 +200,7 @@ public record PlacementGroup(
         closed);
   }
 
-  /// The next epoch: the same members, which shall stand at other sites.
+  /// Returns the next epoch, with the same members and another site constraint.
   public PlacementGroup movedTo(SiteReplicas where) {
     return new PlacementGroup(
         id, epoch + 1, where.ofReplicas().size(), members, stripe, where, bound, closed);
@@ -210,13 +211,13 @@ public record PlacementGroup(
     return new PlacementGroup(id, epoch + 1, count, members, stripe, sites, bound, closed);
   }
 
-  /// The next epoch, in which it is closed or open.
+  /// Returns the next epoch, closed or reopened.
   public PlacementGroup withClosed(boolean now) {
     return new PlacementGroup(id, epoch + 1, replicas, members, stripe, sites, bound, now);
   }
 
-  /// The last epoch: of no stripe, without members and wanting none. The row stays because data
-  /// groups adopt rows, and not their absence.
+  /// Returns the final epoch, a tombstone without a stripe or members. The row remains because data
+  /// groups import rows but not deletions.
   public PlacementGroup asDissolved() {
     return new PlacementGroup(id, epoch + 1, List.of());
   }
@@ -225,30 +226,30 @@ public record PlacementGroup(
     return replicas == 0;
   }
 
-  /// The sites of the namespaces whose contents it holds.
+  /// Returns the site constraint of the namespaces whose data is stored here.
   public SiteReplicas sitesOfContents() {
     return bound.map(SiteErasureCoding::sites).orElse(sites);
   }
 
-  /// Whether the full members are just those that its sites want.
+  /// Returns whether the sites of the full members match the site constraint exactly.
   ///
-  /// @param site of a node
+  /// @param site maps a node ID to its site
   public boolean inPlace(IntFunction<String> site) {
     return sites.anywhere()
         || sites.equals(new SiteReplicas(full().stream().map(site::apply).toList()));
   }
 
-  /// Whether it is of the kind that holds whole chunks in so many copies at these sites.
+  /// Returns whether this stores whole chunks with the given replica count and site constraint.
   public boolean keeps(int wanted, SiteReplicas where) {
     return !striped() && replicas == wanted && sites.equals(where);
   }
 
-  /// Whether it holds fragments.
+  /// Returns whether this stores erasure-coded shards.
   public boolean striped() {
     return stripe != 0;
   }
 
-  /// Whether the other group is this one, or has other fragments of the same chunks.
+  /// Returns whether `other` is this placement group or belongs to the same stripe.
   public boolean sharesChunks(PlacementGroup other) {
     return id == other.id || (striped() && stripe == other.stripe);
   }

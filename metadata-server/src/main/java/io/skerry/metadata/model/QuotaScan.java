@@ -4,9 +4,10 @@ import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.Optional;
 
-/// A directory whose entries may still be counted for another quota than it is itself (ADR 0079).
+/// A directory whose entries may still be charged to a different quota than the directory itself
+/// (ADR 0079).
 ///
-/// @param after the entries up to this one are not
+/// @param after the last entry already scanned
 public record QuotaScan(int namespace, InodeId directory, Optional<Name> after) implements Row {
   public static RowRange<QuotaScan> of(int namespace) {
     return RowRange.all(Table.RECOUNT, new KeyBytes().int32(namespace).done());
@@ -18,7 +19,6 @@ public record QuotaScan(int namespace, InodeId directory, Optional<Name> after) 
         Table.RECOUNT, new KeyBytes().int32(namespace).int64(directory.value()).done());
   }
 
-  /// The entries that are left.
   public RowRange<Dentry> rest() {
     RowRange<Dentry> all = Dentry.of(namespace, directory);
     return after.map(name -> all.after(Dentry.key(namespace, directory, name))).orElse(all);

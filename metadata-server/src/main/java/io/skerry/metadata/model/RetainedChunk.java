@@ -2,12 +2,13 @@ package io.skerry.metadata.model;
 
 import io.skerry.proto.types.ChunkId;
 
-/// A chunk that nothing refers to any more but a backup. Until that ends it is a chunk like all
-/// others, with no live bytes: it is repaired, moved and compared.
+/// A chunk referenced only by backups. It has no live bytes, but is repaired, rebalanced and
+/// verified like any other chunk until those backups are released.
 ///
-/// @param newestBackup at the time of its death; later ones know it as dead
+/// @param newestBackup the newest backup when the chunk lost its last reference; later backups do
+///   not need it
 public record RetainedChunk(long newestBackup, ChunkId chunk) implements Row {
-  /// All of the group, by their death.
+  /// Returns the range of all retained chunks, ordered by `newestBackup`.
   public static RowRange<RetainedChunk> all() {
     return RowRange.all(Table.HELD_CHUNK, new byte[0]);
   }

@@ -2,12 +2,11 @@ package io.skerry.metadata.model;
 
 import java.util.Arrays;
 
-/// A former version of a namespace's key. Group 0 keeps it until every file key is wrapped anew; of
-/// a destroyed one the row stays, so that nobody waits for it.
+/// A previous version of a namespace key. The root group stores it until all file keys are
+/// rewrapped. The row of a destroyed key remains, so that readers do not wait for it to appear.
 ///
-/// @param version of the namespace's key that this is
-/// @param wrapped by the master key; empty: destroyed
-@SuppressWarnings("ArrayRecordComponent") // handed over, not changed; compared by content
+/// @param wrapped the key, wrapped by the master key; empty if destroyed
+@SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record RetiredKey(int namespace, int version, byte[] wrapped) implements Row {
   public static RowKey<RetiredKey> key(int namespace, int version) {
     return new RowKey<>(Table.FORMER_KEY, new KeyBytes().int32(namespace).int32(version).done());
@@ -17,7 +16,7 @@ public record RetiredKey(int namespace, int version, byte[] wrapped) implements 
     return RowRange.all(Table.FORMER_KEY, new byte[0]);
   }
 
-  /// Oldest first.
+  /// Returns the range of a namespace's retired keys, oldest first.
   public static RowRange<RetiredKey> of(int namespace) {
     return RowRange.all(Table.FORMER_KEY, new KeyBytes().int32(namespace).done());
   }
@@ -46,6 +45,6 @@ public record RetiredKey(int namespace, int version, byte[] wrapped) implements 
 
   @Override
   public String toString() {
-    return "FormerKey[" + namespace + ", version " + version + (destroyed() ? ", destroyed]" : "]");
+    return "RetiredKey[" + namespace + ", version " + version + (destroyed() ? ", destroyed]" : "]");
   }
 }

@@ -2,10 +2,10 @@ package io.skerry.metadata.model;
 
 import java.nio.charset.StandardCharsets;
 
-/// That an access token was taken back. It stays until no certificate that the token was exchanged
-/// for can be valid any more.
+/// A revoked access token. The row remains until all certificates issued for the token have
+/// expired.
 public record RevokedToken(long atMillis, String id) implements Row {
-  /// Oldest first.
+  /// Returns the range of all revoked tokens, oldest first.
   public static RowRange<RevokedToken> all() {
     return RowRange.all(Table.REVOKED_TOKEN, new byte[0]);
   }

@@ -5,16 +5,16 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Who has which role in a namespace (ADR 0072). Of several that fit a caller the highest counts.
+/// The role assignments of a namespace (ADR 0072). If several match a caller, the highest applies.
 ///
-/// @param everybody of all users of the cluster
-/// @param users by uid
-/// @param groups by gid
+/// @param defaultRole the role of every user of the cluster
+/// @param users roles by uid
+/// @param groups roles by gid
 public record Roles(
     NamespaceRole everybody,
     SortedMap<Integer, NamespaceRole> users,
     SortedMap<Integer, NamespaceRole> groups) {
-  /// Modes and ACLs decide alone.
+  /// No restrictions beyond modes and ACLs.
   public static final Roles OPEN =
       new Roles(NamespaceRole.WRITER, new TreeMap<>(), new TreeMap<>());
 

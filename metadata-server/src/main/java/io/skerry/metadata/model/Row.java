@@ -1,6 +1,6 @@
 package io.skerry.metadata.model;
 
-/// One stored row. A row knows its own key, so that a change is just the row.
+/// A stored row. Its key is derived from its fields, so a put needs only the row.
 public sealed interface Row
     permits AccessToken,
         Acl,

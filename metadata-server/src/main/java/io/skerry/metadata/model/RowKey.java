@@ -2,20 +2,20 @@ package io.skerry.metadata.model;
 
 import java.util.Arrays;
 
-/// The place of a row: a table and bytes that sort as the table is scanned. Built by the `key`
-/// methods of the rows; every layout is fixed width and big-endian but for a trailing name.
+/// The key of a row: a table and bytes that define the scan order. Built by the rows' `key`
+/// methods. All layouts are big-endian and fixed-width, except for a trailing name.
 ///
-/// @param <R> what stands there
-// Handed over, not changed, compared by content; the parameter types what a reader answers.
+/// @param <R> the row type
+// The bytes are never mutated and are compared by content. R types the result of a lookup.
 @SuppressWarnings("UnusedTypeParameter")
 public final class RowKey<R extends Row> implements Comparable<RowKey<?>> {
-  /// 2^64 by the golden ratio.
+  /// 2^64 divided by the golden ratio.
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
   private final Table table;
   private final byte[] bytes;
 
-  /// A key is looked for in several maps, one after the other.
+  /// Cached because each key is looked up in several maps.
   private final int hash;
 
   public RowKey(Table table, byte[] bytes) {
@@ -48,8 +48,8 @@ public final class RowKey<R extends Row> implements Comparable<RowKey<?>> {
     return hash;
   }
 
-  /// Knuth's multiplicative hashing, four bytes at a time: numbers that follow each other, as most
-  /// keys do, collide in a product with 31.
+  /// Knuth's multiplicative hash, four bytes at a time. Most keys contain sequential IDs, which
+  /// collide under the usual multiplier of 31.
   private static int hash(Table table, byte[] bytes) {
     long hash = (table.number() + 1) * GOLDEN;
     int at = 0;

@@ -3,13 +3,13 @@ package io.skerry.metadata.model;
 import java.util.Arrays;
 
 /// A secret of the cluster, wrapped by the master key (AES-KW).
-@SuppressWarnings("ArrayRecordComponent") // handed over, not changed; compared by content
+@SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record Secret(Kind kind, int version, byte[] wrapped) implements Row {
-  /// What it is for. Numbers are stored.
+  /// The purpose of a secret. The numbers are persisted.
   public enum Kind {
-    /// PKCS #8 of the certificate authority's private key, padded to a multiple of 8 bytes.
+    /// The CA's private key in PKCS #8, padded to a multiple of 8 bytes.
     AUTHORITY_KEY(1),
-    /// The authority's certificate, DER, not wrapped.
+    /// The CA certificate in DER. Not wrapped.
     AUTHORITY_CERTIFICATE(2),
     /// 32 bytes from which the keys for capabilities and receipts are derived.
     MAC(3);
@@ -30,7 +30,7 @@ public record Secret(Kind kind, int version, byte[] wrapped) implements Row {
           return kind;
         }
       }
-      throw new IllegalArgumentException("secret " + number);
+      throw new IllegalArgumentException("unknown secret kind " + number);
     }
   }
 
@@ -38,7 +38,7 @@ public record Secret(Kind kind, int version, byte[] wrapped) implements Row {
     return new RowKey<>(Table.SECRET, new KeyBytes().int32(kind.number).int32(version).done());
   }
 
-  /// All versions of one kind, oldest first.
+  /// Returns the range of all versions of a secret, oldest first.
   public static RowRange<Secret> of(Kind kind) {
     return RowRange.all(Table.SECRET, new KeyBytes().int32(kind.number).done());
   }

@@ -2,15 +2,16 @@ package io.skerry.metadata.model;
 
 import java.util.List;
 
-/// A client's lease with this group. Its end is a committed change.
+/// A client's lease with this metadata group. Expiry is a committed change.
 ///
-/// @param principal who opened it ("user/alice"), with the scope of his token behind a space if it
-///   has one; nobody else may use it
-/// @param answeredBelow request numbers below it need no stored outcome any more
-/// @param delegations whether the client keeps answers in memory
-/// @param locks rows of locks that it has
-/// @param awaitedIn placement groups in which it has stored chunks that it could not commit without
-///   the members that leave
+/// @param principal the only principal that may use the session ("user/alice"), followed by a space
+///   and the token scope if there is one
+/// @param acknowledgedBelow the client has received the responses to all lower request numbers, so
+///   their outcomes can be deleted
+/// @param delegations whether the client caches metadata
+/// @param locks number of lock rows that the session owns
+/// @param awaitedIn placement groups in which the session has uncommitted chunks that need leaving
+///   members to reach the write quorum
 public record Session(
     long id,
     String principal,
@@ -24,18 +25,18 @@ public record Session(
     awaitedIn = List.copyOf(awaitedIn);
   }
 
-  /// One without locks.
+  /// Creates a session without locks.
   public Session(
       long id, String principal, long answeredBelow, long openedAtMillis, boolean delegations) {
     this(id, principal, answeredBelow, openedAtMillis, delegations, 0, List.of());
   }
 
-  /// One of a client that keeps nothing.
+  /// Creates a session without locks or delegations.
   public Session(long id, String principal, long answeredBelow, long openedAtMillis) {
     this(id, principal, answeredBelow, openedAtMillis, false);
   }
 
-  /// Who opened it, by whatever token.
+  /// Returns the principal without the token scope.
   public String opener() {
     return principal.split(" ", 2)[0];
   }
@@ -44,7 +45,6 @@ public record Session(
     return new RowKey<>(Table.SESSION, new KeyBytes().int64(id).done());
   }
 
-  /// All sessions of the group.
   public static RowRange<Session> all() {
     return RowRange.all(Table.SESSION, new byte[0]);
   }

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/// Fragments of contents that are bound to sites (ADR 0143).
+/// Shard placement for data with a site constraint (ADR 0143).
 ///
-/// @param sites of the copies of those contents; at least one
+/// @param sites the site constraint of the data's replicas; names at least one site
 public record SiteErasureCoding(ErasureScheme coding, SiteReplicas sites) {
-  /// Empty for contents that may lie anywhere.
+  /// Returns empty if there is no site constraint.
   public static Optional<SiteErasureCoding> of(ErasureScheme coding, SiteReplicas sites) {
     return sites.anywhere() ? Optional.empty() : Optional.of(new SiteErasureCoding(coding, sites));
   }
 
-  /// How many fragments of a chunk lie at each site. They are dealt out in turn, beginning with the
-  /// sites of most copies, so that the loss of one costs as few as can be.
+  /// Returns the number of shards at each site. Shards are assigned round-robin, starting at the
+  /// sites with the most replicas, so that losing a site loses as few as possible.
   public SiteReplicas shares() {
     List<String> turns =
         sites.names().stream().sorted(Comparator.comparingInt(site -> -sites.at(site))).toList();
@@ -25,7 +25,7 @@ public record SiteErasureCoding(ErasureScheme coding, SiteReplicas sites) {
         IntStream.range(0, coding.shards()).mapToObj(i -> turns.get(i % turns.size())).toList());
   }
 
-  /// Whether copies at these sites outlive the loss of any one of them, and fragments do not.
+  /// Returns whether the replicas would survive the loss of any one site but the shards would not.
   public boolean weakerThanReplicas() {
     int count = sites.names().size();
     return count > 1 && Math.ceilDiv(coding.shards(), count) > coding.parity();

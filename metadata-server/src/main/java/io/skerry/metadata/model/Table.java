@@ -2,8 +2,8 @@ package io.skerry.metadata.model;
 
 import java.util.List;
 
-/// The tables of the state. Numbers are stored and never reused; docs/formats.md has every key
-/// layout.
+/// The metadata tables. The numbers are persisted and never reused. See docs/formats.md for the key
+/// layouts.
 public enum Table {
   INODE(1),
   DENTRY(2),
@@ -62,7 +62,7 @@ public enum Table {
     return number;
   }
 
-  /// The table of this number.
+  /// Returns the table with this number.
   ///
   /// @throws IllegalArgumentException if there is none
   public static Table ofNumber(int number) {
@@ -71,6 +71,6 @@ public enum Table {
         return table;
       }
     }
-    throw new IllegalArgumentException("table " + number);
+    throw new IllegalArgumentException("unknown table " + number);
   }
 }

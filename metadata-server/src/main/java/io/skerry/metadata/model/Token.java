@@ -4,17 +4,16 @@ import io.skerry.proto.types.Role;
 import java.util.Arrays;
 import java.util.Optional;
 
-/// A join token, known only by the SHA-256 of its secret. Redeeming writes down whose it has
-/// become; the row goes some time after its end, a server's used one not before that has reported.
-@SuppressWarnings("ArrayRecordComponent") // handed over, not changed; compared by content
+/// A join token. Only the SHA-256 hash of its secret is stored. The row is deleted some time after
+/// it expires, but a redeemed server token remains until that server has registered.
+@SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record Token(
     byte[] hash, Role role, String name, Node.Place place, long expiresAtMillis, Optional<Use> use)
     implements Row {
-  /// Who used the token and when, by the leader's clock.
+  /// Records the redemption of a token, timed by the leader's clock.
   ///
   /// @param key SHA-256 of the applicant's public key
   public record Use(byte[] key, long atMillis) {
-    /// Whether this applicant is the one.
     public boolean by(byte[] other) {
       return Arrays.equals(key, other);
     }
@@ -43,13 +42,12 @@ public record Token(
     return RowRange.all(Table.TOKEN, new byte[0]);
   }
 
-  /// The same token, used.
   public Token usedBy(Use applicant) {
     return new Token(hash, role, name, place, expiresAtMillis, Optional.of(applicant));
   }
 
-  /// Whether this applicant may have the token's identity now: nobody has used it, or it is the
-  /// same applicant who asks again because the answer was lost.
+  /// Returns whether the token is unexpired and is either unused or was redeemed by the same
+  /// applicant, which may be retrying after a lost response.
   public boolean openTo(byte[] applicant, long nowMillis) {
     return expiresAtMillis > nowMillis && use.map(first -> first.by(applicant)).orElse(true);
   }

@@ -3,12 +3,12 @@ package io.skerry.metadata.model;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 
-/// Something that has lost its last name and stays as it was until it is restored or its time is
-/// over. Numbered in the order in which things came into the trash of their namespace.
+/// A trash entry: an inode that lost its last link and is preserved until it is restored or
+/// expires. Entries are numbered sequentially per namespace.
 ///
-/// @param parent the directory that it was removed from, which may itself be in the trash by now
-/// @param links of a directory, what its inode shall say again when it is restored
-/// @param uid who removed it
+/// @param parent the directory it was deleted from, which may itself be in the trash
+/// @param links for a directory, the link count to restore
+/// @param uid the user that deleted it
 public record TrashedInode(
     int namespace,
     long number,
@@ -24,7 +24,7 @@ public record TrashedInode(
     return new RowKey<>(Table.TRASH, new KeyBytes().int32(namespace).int64(number).done());
   }
 
-  /// What came into the trash of a namespace behind this number, oldest first.
+  /// Returns the range of a namespace's trash entries after `number`, oldest first.
   public static RowRange<TrashedInode> after(int namespace, long number) {
     return new RowRange<>(
         Table.TRASH, new KeyBytes().int32(namespace).done(), key(namespace, number + 1).bytes());

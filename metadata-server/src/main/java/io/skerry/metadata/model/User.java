@@ -3,11 +3,12 @@ package io.skerry.metadata.model;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// A person or application of the cluster and its POSIX ids.
+/// A user or service account and its POSIX IDs.
 ///
-/// @param groups supplementary group ids
-/// @param revokedAtMillis certificates issued until then are refused; 0: none
-/// @param actsFor users whose calls on files it may make, never as a superuser
+/// @param groups supplementary gids
+/// @param revokedAtMillis certificates issued up to this time are rejected; 0 if never revoked
+/// @param impersonatedUids users that it may impersonate in file operations, never with superuser
+///   privileges
 public record User(
     String name,
     int uid,
@@ -22,22 +23,20 @@ public record User(
     actsFor = List.copyOf(actsFor);
   }
 
-  /// One whose certificates are all good.
+  /// Creates a user with no revoked certificates and no permission to impersonate.
   public User(String name, int uid, int gid, List<Integer> groups) {
     this(name, uid, gid, groups, 0, List.of());
   }
 
-  /// The same, certificates issued until then being refused.
+  /// Returns a copy whose certificates issued up to `millis` are revoked.
   public User revokedAt(long millis) {
     return new User(name, uid, gid, groups, millis, actsFor);
   }
 
-  /// The same, acting for these users.
   public User actingFor(List<IdRange> ranges) {
     return new User(name, uid, gid, groups, revokedAtMillis, ranges);
   }
 
-  /// The same with these supplementary groups.
   public User inGroups(List<Integer> gids) {
     return new User(name, uid, gid, gids, revokedAtMillis, actsFor);
   }

@@ -2,11 +2,11 @@ package io.skerry.metadata.model;
 
 import java.util.Arrays;
 
-/// A key as it is stored: wrapped by another one, of which there may be several versions.
+/// A key in its stored form, wrapped by a versioned key.
 ///
-/// @param version of the key that wraps it
-/// @param bytes empty: it was destroyed, and whatever it protected cannot be read any more
-@SuppressWarnings("ArrayRecordComponent") // handed over, not changed; compared by content
+/// @param version version of the wrapping key
+/// @param bytes empty if the key was destroyed, which makes the data it protected unreadable
+@SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record WrappedKey(int version, byte[] bytes) {
 
   public boolean isDestroyed() {

@@ -1,5 +1,5 @@
-/// The nouns of the metadata service: one immutable record for each kind of stored row. Knows
-/// nothing of storage, transport or time. Start with {@link io.skerry.metadata.model.Inode}.
+/// The data model of the metadata service: one immutable record per type of stored row. Independent
+/// of storage, transport and clocks. Start with {@link io.skerry.metadata.model.Inode}.
 @NullMarked
 package io.skerry.metadata.model;
 

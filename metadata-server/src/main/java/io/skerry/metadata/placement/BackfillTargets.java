@@ -12,9 +12,10 @@ import java.util.TreeSet;
 import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
-/// The nodes that repair may fill, by rack, so that nobody looks at all of them for each group.
+/// The nodes eligible as backfill targets, indexed by rack to avoid scanning all nodes for each
+/// placement group.
 final class BackfillTargets {
-  /// A node is not filled that has less than this part of its capacity free.
+  /// A target's free space must exceed its capacity divided by this value.
   private static final int ROOM_PARTS = 20;
 
   private static final Comparator<Target> ORDER =
@@ -24,10 +25,10 @@ final class BackfillTargets {
   private final SortedMap<Node.Place, NavigableSet<Target>> racks =
       new TreeMap<>(Comparator.comparing(Node.Place::site).thenComparing(Node.Place::rack));
 
-  /// @param loadWithNext groups for each byte of the node, with one more
+  /// @param loadWithNext placement groups per byte of capacity, after adding one more group
   private record Target(Node node, double loadWithNext) {}
 
-  /// @param sound nodes that take data and are up
+  /// @param available nodes that are up and accept data
   BackfillTargets(List<Node> sound, List<PlacementGroup> groups) {
     groups.forEach(group -> group.writers().forEach(node -> load.merge(node, 1, Integer::sum)));
     sound.stream()
@@ -35,10 +36,10 @@ final class BackfillTargets {
         .forEach(node -> rack(node).add(target(node)));
   }
 
-  /// Of the nodes that spread a group best, one that is not busy if there is one, and of those the
-  /// one with fewest groups for its size.
+  /// Selects a target. Prefers the best failure-domain spread, then nodes that are not busy, then
+  /// the lowest load relative to capacity.
   ///
-  /// @param staying nodes that the group has
+  /// @param staying the members that remain in the group
   Optional<Node> best(List<Node> staying, IntPredicate allowed, Predicate<Node> busy) {
     Comparator<Target> order =
         Comparator.comparing(Target::node, Spread.order(staying).thenComparing(busy::test))
@@ -63,7 +64,7 @@ final class BackfillTargets {
     return first;
   }
 
-  /// Notes that a plan puts one of them into a group.
+  /// Records that the plan adds the node to a placement group.
   void joined(Node node) {
     rack(node).remove(target(node));
     load.merge(node.id(), 1, Integer::sum);

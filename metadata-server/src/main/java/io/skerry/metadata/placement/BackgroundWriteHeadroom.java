@@ -7,15 +7,15 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Where contents may be written that nobody waits for: they must not take the last room from those
-/// who do, and should get all their copies.
+/// Decides where background jobs may write. They must leave free space for client writes, and their
+/// chunks should be fully replicated.
 public final class BackgroundWriteHeadroom {
-  /// One part in so many of each storage node is left to others.
+  /// Each node's capacity divided by this value is reserved for client writes.
   private static final int PARTS = 10;
 
   private BackgroundWriteHeadroom() {}
 
-  /// The nodes that get nothing.
+  /// Returns the nodes that must not receive background writes.
   public static List<Integer> lacking(ClusterMap map) {
     return map.nodes().stream().filter(node -> !spare(node)).map(Node::id).toList();
   }
@@ -26,8 +26,8 @@ public final class BackgroundWriteHeadroom {
         && node.space().freeBytes() > node.space().capacityBytes() / PARTS;
   }
 
-  /// Whether a new chunk that avoids those gets all its copies, and can become fragments if it is
-  /// to.
+  /// Returns whether a new chunk can be fully replicated without the excluded nodes, and
+  /// erasure-coded if the policy requires it.
   public static boolean suffices(ClusterMap map, Namespace.Policy policy) {
     List<Integer> lacking = lacking(map);
     Set<Integer> avoided = new TreeSet<>(lacking);

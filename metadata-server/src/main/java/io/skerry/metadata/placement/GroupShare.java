@@ -3,12 +3,11 @@ package io.skerry.metadata.placement;
 import io.skerry.metadata.model.Node;
 import java.util.List;
 
-/// In how many placement groups a node should be: in the wanted number, and in fewer where it is
-/// smaller than others, since new chunks go to nodes by their groups.
+/// Computes the target number of placement groups for a node. Nodes below the average capacity get
+/// proportionally fewer, because new chunks are distributed by placement group.
 ///
-/// Forming groups and evening out nodes keep off each other's ground by this: a node gets new
-/// groups when it is in fewer than half of its number, and is never moved out of so many that it
-/// would be.
+/// The minimum, half the target, keeps group creation and rebalancing from undoing each other: a
+/// node below it gets new groups, and rebalancing never takes a node below it.
 record GroupShare(double averageBytes, int groupsPerNode) {
   static GroupShare of(List<Node> nodes, int groupsPerNode) {
     double average =

@@ -2,33 +2,33 @@ package io.skerry.metadata.placement;
 
 import io.skerry.metadata.model.Node;
 
-/// How full a storage node is, and will be, in points of percent of its capacity.
+/// Current and projected utilization of a storage node, in percent of its capacity.
 ///
-/// @param bytes of the groups that it writes
-/// @param arriving of these, bytes of the groups that it is being filled for
+/// @param bytes total size of the placement groups for which the node accepts writes
+/// @param incomingBytes the part of `bytes` in groups that the node is still backfilling
 record NodeUtilization(Node node, long bytes, long arriving) {
-  /// A node that is fuller is relieved first.
+  /// Nodes at or above this utilization are rebalanced first.
   private static final double NEAR_FULL = 85;
 
-  /// How much fuller than others such a node may be.
+  /// Rebalance threshold for nearly full nodes, in percentage points.
   private static final double NEAR_FULL_BAND = 2;
 
-  /// A node is not filled beyond this part of its capacity that stays free.
+  /// Rebalancing leaves at least the capacity divided by this value free.
   private static final int ROOM_PARTS = 20;
 
   static final double POINTS = 100;
 
-  /// Whether a node takes part: it is up and says how large it is.
+  /// Returns whether the node is up, accepts data and has reported its capacity.
   static boolean known(Node node) {
     return node.takesData() && node.up() && node.space().capacityBytes() > 0;
   }
 
-  /// What its disk says.
+  /// Returns the disk utilization that the node reports.
   static double used(Node node) {
     return POINTS - POINTS * node.space().freeBytes() / node.space().capacityBytes();
   }
 
-  /// How much fuller than others a node may be that is used as much.
+  /// Returns the rebalance threshold, in percentage points, for a node at the given utilization.
   static double band(double used, double wanted) {
     return used >= NEAR_FULL ? Math.min(wanted, NEAR_FULL_BAND) : wanted;
   }
@@ -49,7 +49,7 @@ record NodeUtilization(Node node, long bytes, long arriving) {
     return used() >= NEAR_FULL;
   }
 
-  /// What its groups fill.
+  /// Returns the utilization implied by the node's placement groups.
   double share() {
     return points(bytes);
   }

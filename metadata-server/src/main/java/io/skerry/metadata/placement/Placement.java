@@ -15,21 +15,20 @@ import java.util.TreeSet;
 
 /// Chooses placement groups for new chunks.
 ///
-/// Of the groups that have the policy's sites and its number of members (or, if there are none,
-/// more), those whose members are all up and have space; of these, those spread over most sites; of
-/// these, one by the seed. If no group is whole, those with most members up, but at least
-/// `minCopies`. Nodes to avoid and nodes that are drained count as down, unless nothing is left
-/// then.
+/// Considers the groups that match the policy's sites and replica count or, if there are none, have
+/// more replicas. Prefers the groups with the most usable members (up and with free space; at least
+/// `minReplicas`), then those that span the most sites. A seed breaks ties. Avoided and draining
+/// nodes count as down unless no group would qualify.
 public final class Placement {
   private Placement() {}
 
-  /// A group for one chunk; empty if no group has enough members up.
+  /// Returns a placement group for one chunk, or empty if none has enough usable members.
   public static Optional<PlacementGroup> choose(
       ClusterMap map, Namespace.Policy policy, long seed, List<Integer> avoidNodes) {
     return pick(candidates(map, policy, avoidNodes), seed);
   }
 
-  /// The groups that are equally good for a chunk; empty if no group has enough members up.
+  /// Returns all groups with the best score; empty if none has enough usable members.
   public static List<PlacementGroup> candidates(
       ClusterMap map, Namespace.Policy policy, List<Integer> avoidNodes) {
     List<PlacementGroup> best =
@@ -37,14 +36,14 @@ public final class Placement {
     return best.isEmpty() ? best(map, policy, usableSites(map, policy, Optional.empty())) : best;
   }
 
-  /// Whether there would be candidates if all nodes were up.
+  /// Returns whether there would be a candidate if all nodes were up.
   public static boolean hasRoom(ClusterMap map, Namespace.Policy policy) {
     List<Node> allUp =
         map.nodes().stream().map(it -> it.withState(true, it.address(), it.space())).toList();
     return !candidates(new ClusterMap(allUp, map.groups()), policy, List.of()).isEmpty();
   }
 
-  /// One of the candidates, by the seed.
+  /// Selects a candidate deterministically from the seed.
   public static <T> Optional<T> pick(List<T> candidates, long seed) {
     return candidates.isEmpty()
         ? Optional.empty()
@@ -68,7 +67,7 @@ public final class Placement {
     return best;
   }
 
-  /// Members up before sites spanned; -1 if too few are up.
+  /// Scores by usable members, then by sites spanned. Returns -1 if too few members are usable.
   private static long score(
       PlacementGroup group, Namespace.Policy policy, SortedMap<Integer, String> sites) {
     Set<String> spanned = new TreeSet<>();
@@ -80,12 +79,12 @@ public final class Placement {
         site.filter(policy.sites()::allows).ifPresent(spanned::add);
       }
     }
-    // Members beyond the policy's copies are no gain, so a larger group does not win by its size.
+    // Cap at the policy's replica count, so that a larger group does not win by size alone.
     int counted = Math.min(up, policy.replicas());
     return up < policy.minReplicas() ? -1 : (long) counted << 32 | spanned.size();
   }
 
-  /// @param avoidNodes nodes to leave out beside those that are drained; empty: take what there is
+  /// @param avoidNodes nodes to exclude along with draining nodes; if absent, neither is excluded
   private static SortedMap<Integer, String> usableSites(
       ClusterMap map, Namespace.Policy policy, Optional<List<Integer>> avoidNodes) {
     SortedMap<Integer, String> sites = new TreeMap<>();
@@ -118,7 +117,7 @@ public final class Placement {
         : exact;
   }
 
-  /// The output function of SplitMix64, so that neighbouring seeds go to unrelated groups.
+  /// The SplitMix64 output function, which maps adjacent seeds to unrelated groups.
   private static long mixed(long seed) {
     long z = seed + 0x9e3779b97f4a7c15L;
     z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;

@@ -14,18 +14,18 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Forms new placement groups from nodes.
+/// Plans new placement groups.
 ///
-/// Nodes need groups that are in fewer than half of those that they should be in, and all while
-/// there are too few groups for everybody; others have moved out of some to be less full. Until
-/// these are in as many as they should be, the one in fewest starts a new one. Each further member
-/// is, of the other nodes, the first by: fewest members so far at its site, fewest in its rack,
-/// fewest groups it is in (and should not be in, if it is small), fewest groups it shares with the
-/// members so far, lowest id. So a group spans as many sites as there are, load follows, and
-/// partners vary. Groups that are bound to sites take their members only from sites that still lack
-/// one.
+/// A node needs new groups if it has fewer than half its target, or if the cluster as a whole has
+/// too few. A smaller deficit is assumed to result from rebalancing. Until these nodes reach their
+/// targets, the least loaded one starts a new group.
+///
+/// Each further member is chosen by, in order: fewest members at its site, fewest in its rack,
+/// lowest load (adjusted for small nodes), fewest groups shared with the chosen members, lowest ID.
+/// This maximizes spread, balances load and varies the replica sets. Under a site constraint, only
+/// sites that still need a member are considered.
 public final class PlacementGroupPlanner {
-  /// Groups that one plan adds; the next plan goes on.
+  /// Maximum number of groups added per plan.
   static final int MAX_GROUPS = 1_024;
 
   private final int replicas;
@@ -35,11 +35,11 @@ public final class PlacementGroupPlanner {
   private final SortedMap<Integer, Integer> load = new TreeMap<>();
   private final SortedMap<Long, Integer> shared = new TreeMap<>();
 
-  /// The nodes of each rack, those in fewest groups first, so that nobody looks at all nodes.
+  /// The nodes of each rack, least loaded first. Avoids scanning all nodes for each member.
   private final SortedMap<Node.Place, NavigableSet<Ranked>> racks =
       new TreeMap<>(Comparator.comparing(Node.Place::site).thenComparing(Node.Place::rack));
 
-  /// A node and in how many groups it is, with those that it is too small for.
+  /// A node and its group count, plus the amount by which a small capacity lowers its target.
   private record Ranked(int load, int id) implements Comparable<Ranked> {
     private static final Comparator<Ranked> ORDER =
         Comparator.comparingInt(Ranked::load).thenComparingInt(Ranked::id);
@@ -50,7 +50,7 @@ public final class PlacementGroupPlanner {
     }
   }
 
-  /// A node as the next member of a group; less is better, in this order.
+  /// A candidate for the next member. Components are compared in order; lower is better.
   private record Choice(long spread, int load, int sharing, int id) {
     boolean beats(Optional<Choice> best) {
       if (best.isEmpty()) {
@@ -85,14 +85,15 @@ public final class PlacementGroupPlanner {
     }
   }
 
-  /// Memberships to add so that every storage node that is up is in enough groups of `copies`
-  /// members: `groupsPerNode`, or fewer if it is small. Empty while there are too few nodes.
+  /// Returns the member lists of the groups to add, so that every live storage node is in
+  /// `groupsPerNode` groups of `replicas` members (fewer for small nodes). Empty if there are too
+  /// few nodes.
   public static List<List<Integer>> plan(
       List<Node> nodes, List<PlacementGroup> existing, int replicas, int groupsPerNode) {
     return plan(nodes, existing, replicas, SiteReplicas.ANYWHERE, groupsPerNode);
   }
 
-  /// The same for groups that may be bound to sites; empty while one of those has too few nodes.
+  /// Plans groups under a site constraint. Empty if any of its sites has too few nodes.
   public static List<List<Integer>> plan(
       List<Node> all,
       List<PlacementGroup> existing,
@@ -134,7 +135,8 @@ public final class PlacementGroupPlanner {
     return added;
   }
 
-  /// @param known nodes that are down, too: what they have is enough for everybody again later
+  /// @param allNodes includes nodes that are down, whose groups become usable again when they
+  ///   return
   private SortedSet<Integer> needing(List<Node> known) {
     List<Node> serving = known.stream().filter(Node::takesData).toList();
     boolean few =
@@ -162,13 +164,13 @@ public final class PlacementGroupPlanner {
     return members.stream().map(Node::id).toList();
   }
 
-  /// The best node for a group: of the racks where fewest members are, the best of each.
+  /// Returns the best next member by comparing the best node of each rack.
   private Node next(List<Node> members) {
     Optional<Choice> best = Optional.empty();
     for (Map.Entry<Node.Place, NavigableSet<Ranked>> rack : racks.entrySet()) {
       long spread = Spread.rank(members, rack.getKey());
       Ranked first = rack.getValue().first();
-      // No node of the rack is better than its first one would be without partners.
+      // The rack's first node with no shared groups is a lower bound for the whole rack.
       if (new Choice(spread, first.load(), 0, first.id()).beats(best)
           && lacksAt(rack.getKey().site(), members)) {
         Optional<Choice> choice =
@@ -192,7 +194,7 @@ public final class PlacementGroupPlanner {
     return sites.anywhere() || Spread.atSite(members, site) < sites.at(site);
   }
 
-  /// Of the nodes of a rack that are in fewest groups, the first that shares fewest with the
+  /// Returns, among the rack's least loaded nodes, the first that shares the fewest groups with the
   /// members.
   private Optional<Node> best(NavigableSet<Ranked> rack, List<Node> members) {
     Optional<Node> best = Optional.empty();

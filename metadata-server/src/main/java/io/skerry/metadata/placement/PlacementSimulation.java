@@ -12,11 +12,10 @@ import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What becomes of a cluster when storage nodes come and go, played through with the planners that
-/// the servers use, as if every copy were made at once. Contents are taken to lie evenly in the
-/// placement groups that there are at the beginning.
+/// Simulates adding and draining storage nodes with the production planners. Assumes that copying
+/// is instantaneous and that data is evenly distributed over the initial placement groups.
 public final class PlacementSimulation {
-  /// Far more than any cluster needs; a trial always ends.
+  /// Guarantees termination; far more than any real cluster needs.
   private static final int MAX_ROUNDS = 1_000_000;
 
   private final Rules rules;
@@ -25,20 +24,21 @@ public final class PlacementSimulation {
   private final SortedMap<Integer, Long> bytes = new TreeMap<>();
   private final SortedMap<Integer, Long> received = new TreeMap<>();
 
-  /// As the configuration of the metadata servers says.
+  /// The placement settings to simulate.
   ///
-  /// @param replicas of every chunk
-  /// @param sites where they lie; if that is not anywhere, only the nodes of these sites count
-  /// @param balancePercent points of percent by which nodes may differ
+  /// @param replicas number of replicas per chunk
+  /// @param sites site constraint; nodes at other sites are ignored
+  /// @param rebalanceThreshold tolerated utilization difference, in percentage points
   public record Rules(int replicas, SiteReplicas sites, int groupsPerNode, int balancePercent) {}
 
-  /// How a cluster is when nothing moves any more.
+  /// The state of the cluster once all movement has finished.
   ///
-  /// @param lowest percent of its disk that the emptiest node uses
-  /// @param highest the same of the fullest one; more than 100 if the contents do not fit
-  /// @param moved bytes that were copied to get there
-  /// @param movedToOne of these, to the node that got most
-  /// @param undrained nodes that are to be drained and keep copies, since no other may take them
+  /// @param lowest utilization of the emptiest node, in percent
+  /// @param highest utilization of the fullest node; above 100 if the data does not fit
+  /// @param movedBytes total bytes copied
+  /// @param maxBytesToOneNode bytes copied to the node that received the most
+  /// @param undrained number of draining nodes that keep replicas because no other node can accept
+  ///   them
   public record Result(
       int nodes,
       int groups,
@@ -49,9 +49,9 @@ public final class PlacementSimulation {
       long movedToOne,
       int undrained) {}
 
-  /// @param known placement groups that there are; none: they are formed
-  /// @param contentBytes of all files, each copy counted once
-  /// @throws IllegalArgumentException if there are fewer nodes than copies, in all or at a site
+  /// @param existing existing placement groups; if empty, groups are created
+  /// @param contentBytes total size of all files, before replication
+  /// @throws IllegalArgumentException if there are fewer nodes than replicas, overall or at a site
   public PlacementSimulation(
       List<Node> nodes, List<PlacementGroup> known, long contentBytes, Rules rules) {
     this.rules = rules;
@@ -75,14 +75,14 @@ public final class PlacementSimulation {
     for (String site : rules.sites().names()) {
       long there = Spread.atSite(List.copyOf(nodes.values()), site);
       if (there < rules.sites().at(site)) {
-        return "site %s has %d storage nodes and needs %d, one for each copy"
+        return "site %s has %d storage nodes but needs %d, one per replica"
             .formatted(site, there, rules.sites().at(site));
       }
     }
-    return rules.replicas() + " copies need as many storage nodes; there are " + nodes.size();
+    return rules.replicas() + " replicas need as many storage nodes, but there are only " + nodes.size();
   }
 
-  /// The cluster after some nodes have come and others have been drained.
+  /// Adds and drains nodes, then runs the planners until the placement is stable.
   public Result change(Collection<Node> added, Collection<Integer> drained) {
     received.clear();
     added.forEach(this::add);
@@ -92,7 +92,7 @@ public final class PlacementSimulation {
     for (int round = 0; round < MAX_ROUNDS; round++) {
       List<PlacementGroup> next = next();
       next.forEach(this::take);
-      // Groups are rarely lacking, and it takes long to see that.
+      // Check for missing groups last: they are rare and the check is slow.
       if (next.isEmpty() && !form()) {
         break;
       }
@@ -100,7 +100,7 @@ public final class PlacementSimulation {
     return result();
   }
 
-  /// Whether groups were lacking.
+  /// Creates missing placement groups and returns whether there were any.
   private boolean form() {
     int before = groups.size();
     List<List<Integer>> memberships = plan();
@@ -155,7 +155,7 @@ public final class PlacementSimulation {
     }
   }
 
-  /// Bytes by node.
+  /// Returns the stored bytes by node ID.
   private SortedMap<Integer, Long> used() {
     SortedMap<Integer, Long> used = new TreeMap<>();
     for (PlacementGroup group : groups.values()) {
@@ -164,7 +164,7 @@ public final class PlacementSimulation {
     return used;
   }
 
-  /// The nodes with as much free space as their groups leave.
+  /// Returns the nodes with their free space derived from their placement groups.
   private List<Node> filled() {
     SortedMap<Integer, Long> used = used();
     List<Node> filled = new ArrayList<>(nodes.size());

@@ -18,31 +18,31 @@ import java.util.function.IntPredicate;
 import java.util.function.IntToLongFunction;
 import java.util.stream.Stream;
 
-/// Decides which members of placement groups move, so that nodes are about equally full. What it
-/// begins {@link RepairPlanner} ends.
+/// Plans placement group moves that even out node utilization. {@link RepairPlanner} completes the
+/// moves started here.
 ///
-/// Two nodes are uneven if what their groups fill of them differs by more than a band, and their
-/// disks say so, too: what a disk has not yet freed does not count again. Then one group moves from
-/// one to the other, of the size that evens them out best. It never overshoots by more than a third
-/// of the difference, so every move brings all nodes together closer, and there is a last one. A
-/// node that is nearly full comes first, and its band is narrow.
+/// Two nodes are imbalanced if the utilization implied by their placement groups differs by more
+/// than a threshold and their reported disk usage confirms it. Requiring both avoids counting space
+/// that has yet to be freed. The group whose size best closes the gap is moved. A move overshoots
+/// by at most a third of the difference, so rebalancing converges. Nearly full nodes have priority
+/// and a lower threshold.
 ///
-/// Before that, groups move that could lie at more sites or in more racks ({@link SpreadPlanner}),
-/// as long as that makes no nodes uneven; after it, while a node is nearly full.
+/// Moves that improve failure-domain spread ({@link SpreadPlanner}) are planned first unless a node
+/// is nearly full, and must not create an imbalance.
 ///
-/// Nothing begins while any group lacks a member: repair goes first.
+/// Repair takes precedence: no move starts while any group is degraded.
 public final class RebalancePlanner {
-  /// Groups that move off or to one node at the same time.
+  /// Maximum number of concurrent moves to or from one node.
   static final int MAX_MOVES_PER_NODE = 2;
 
-  /// For the sake of spread a node is in so many times the groups that it should be in.
+  /// Spread moves may take a node up to this multiple of its target group count.
   private static final long MAX_SHARES = 2;
 
-  /// A move that helps by less than this part of the band is not worth its while.
+  /// A move must gain at least the threshold divided by this value.
   private static final double GAIN_PARTS = 100;
 
-  /// Fullest and emptiest nodes that are looked at, as many of each rack, so that a rack in which
-  /// nothing can move hides no other.
+  /// Number of fullest and emptiest nodes considered. It is split evenly across racks, so that a
+  /// rack with no possible moves cannot hide the others.
   private static final int LOOKED_AT = 512;
 
   private static final int LOOKED_AT_PER_RACK = 2;
@@ -61,18 +61,18 @@ public final class RebalancePlanner {
   private final double average;
   private int movesLeft;
 
-  /// What an operator wants.
+  /// Rebalancing settings.
   ///
-  /// @param band points of percent by which nodes may differ
-  /// @param maxMoves groups that move at the same time; 0: none ever
-  /// @param groupsPerNode as for new groups
+  /// @param threshold tolerated utilization difference, in percentage points
+  /// @param maxMoves maximum number of concurrent moves; 0 disables rebalancing
+  /// @param groupsPerNode target number of placement groups per node
   public record Rule(int band, int maxMoves, int groupsPerNode) {}
 
-  /// What the leader knows besides the map.
+  /// Leader state that is not part of the cluster map.
   ///
-  /// @param out nodes that have been silent for so long that they count as lost
-  /// @param bytes of a placement group on each of its members, about
-  /// @param owing the full members of a group that lack chunks
+  /// @param out whether a node has exceeded the node-out timeout
+  /// @param bytes approximate size of a placement group on each member
+  /// @param incompleteMembers the full members of a group that have missing replicas
   public record Sight(
       IntPredicate out, IntToLongFunction bytes, Function<PlacementGroup, List<Integer>> owing) {}
 
@@ -95,8 +95,7 @@ public final class RebalancePlanner {
     average = NodeUtilization.POINTS * bytes / capacity;
   }
 
-  /// Whether disks differ so much that a plan may find something, as far as heartbeats tell: false
-  /// nearly always, and far cheaper to see.
+  /// Cheap precheck: returns whether reported disk usage differs enough to justify planning.
   public static boolean uneven(List<Node> nodes, Rule rule) {
     if (rule.maxMoves() == 0) {
       return false;
@@ -112,14 +111,14 @@ public final class RebalancePlanner {
     return highest - lowest >= NodeUtilization.band(highest, rule.band()) / 2;
   }
 
-  /// Whether a plan may find something, by the same kind of look.
+  /// Cheap precheck for either an imbalance or poor failure-domain spread.
   public static boolean due(List<Node> nodes, List<PlacementGroup> groups, Rule rule) {
     return uneven(nodes, rule)
         || (rule.maxMoves() > 0
             && groups.stream().anyMatch(new SpreadPlanner(nodes, groups)::crowded));
   }
 
-  /// Whether every group has all its members on nodes that are up, so that repair needs nothing.
+  /// Returns whether every group has all its members on live nodes, so that no repair is needed.
   public static boolean whole(List<Node> nodes, List<PlacementGroup> groups, IntPredicate out) {
     Set<Integer> sound = new TreeSet<>();
     for (Node node : nodes) {
@@ -137,8 +136,8 @@ public final class RebalancePlanner {
         && sound.containsAll(group.holders());
   }
 
-  /// The next moves, as memberships: one member fills, and the one that it replaces moves. Empty
-  /// while something else is to be done first, and once nodes are even.
+  /// Returns the new memberships for the next moves, each with a backfilling target and a moving
+  /// source. Empty if the nodes are balanced or a repair is pending.
   public static List<PlacementGroup> plan(
       List<Node> nodes, List<PlacementGroup> groups, Rule rule, Sight sight) {
     if (!due(nodes, groups, rule) || !whole(nodes, groups, sight.out())) {
@@ -219,7 +218,7 @@ public final class RebalancePlanner {
     }
   }
 
-  /// A small site gets no more than it can hold, now or when the groups have grown.
+  /// Prevents overloading a small site, now or once its groups have grown.
   private boolean mayTake(NodeUtilization target, PlacementGroup group) {
     long bytes = bytes(group);
     long like = groupsOf(target.id()).stream().filter(it -> alike(it, group)).count();
@@ -263,10 +262,10 @@ public final class RebalancePlanner {
     }
   }
 
-  /// Nodes that may move something, in this order, some of each rack.
+  /// Returns the first idle nodes of each rack, in the given order.
   private List<NodeUtilization> first(Comparator<NodeUtilization> order) {
     long racks = fills.values().stream().map(fill -> rack(fill.node())).distinct().count();
-    // Where thousands may move at once, as in a trial, few plans that find many are cheaper.
+    // With thousands of concurrent moves, as in a simulation, fewer and larger plans are cheaper.
     long all = Math.max(LOOKED_AT, rule.maxMoves() / 4);
     long each = Math.max(LOOKED_AT_PER_RACK, all / Math.max(1, racks));
     SortedMap<String, Integer> seen = new TreeMap<>();
@@ -281,7 +280,7 @@ public final class RebalancePlanner {
     return node.place().site() + '/' + node.place().rack();
   }
 
-  /// One move off a node, to the emptiest that can take a group of it.
+  /// Plans one move from the source to the emptiest node that can accept one of its groups.
   private void move(NodeUtilization source, List<NodeUtilization> targets) {
     List<PlacementGroup> movable =
         groupsOf(source.id()).stream().filter(group -> movable(group, source)).toList();
@@ -306,7 +305,7 @@ public final class RebalancePlanner {
     return Optional.ofNullable(fills.get(node)).map(it -> it.node().place().site()).orElse("");
   }
 
-  /// Whether the group is whole, and the node stays in enough others.
+  /// Returns whether the group is healthy and the source would keep its minimum number of groups.
   private boolean movable(PlacementGroup group, NodeUtilization source) {
     return group.full().size() == group.replicas()
         && group.inPlace(this::site)
@@ -335,8 +334,9 @@ public final class RebalancePlanner {
         .findFirst();
   }
 
-  /// A full node can never fetch what it owes: the one that takes its place does, from the others.
-  /// Any other node fetches first, since the debts of one that moves are not worked off.
+  /// A source must fetch its missing replicas before it moves, because a moving member no longer
+  /// fetches them. A source without free space is exempt: its replacement fetches them from the
+  /// other members.
   private boolean othersHaveAll(PlacementGroup group, NodeUtilization source) {
     List<Integer> owing = sight.owing().apply(group);
     return owing.isEmpty()
@@ -371,8 +371,8 @@ public final class RebalancePlanner {
     return !stripes.othersMove(group) && Spread.keeps(before, after);
   }
 
-  /// Bytes that bring the first of two nodes to the average, or if both are on one side of it, one
-  /// as near to it as the other.
+  /// Returns the bytes to move so that one of the two nodes reaches the average. If both are on the
+  /// same side of the average, returns the bytes that equalize them.
   private double wanted(NodeUtilization source, NodeUtilization target) {
     double over = (source.share() - average) * source.capacity() / NodeUtilization.POINTS;
     double under = (average - target.share()) * target.capacity() / NodeUtilization.POINTS;

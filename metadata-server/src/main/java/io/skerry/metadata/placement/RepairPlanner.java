@@ -18,28 +18,29 @@ import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/// Decides how placement groups change when nodes are lost, drained, or back.
+/// Plans placement group membership changes when nodes fail, drain or return.
 ///
-/// A node is *sound* if it takes data and has not been silent for too long. While a group has fewer
-/// full or filling members on sound nodes than copies, it gets filling ones, chosen as for new
-/// groups; as many members on other nodes leave. A member whose sweep has ended is full. A leaving
-/// or surplus member whose node is sound fills again, as long as the group is not whole: it has
-/// nearly everything, so it is full first. Once a whole group has been so for a while, what leaves
-/// is surplus; what has nothing left is forgotten.
+/// A node is *in service* if it accepts data and is not out. A group with too few full or
+/// backfilling members in service gets new backfilling members, chosen as for a new group, and the
+/// members they replace become leaving. A backfilling member becomes full when its sweep completes.
+/// While the group is degraded, a leaving or surplus member whose node is back in service is
+/// reinstated as backfilling; it has most of the data and finishes first. Once a fully replicated
+/// group has been stable for a while, leaving members become surplus. Empty surplus members are
+/// removed.
 ///
-/// A member that moves to even out nodes ({@link RebalancePlanner}) goes the same way, but is taken
-/// back only when the group needs it: when the one that fills for it, or another, is lost. So is
-/// what an earlier move has left surplus.
+/// A member moved by {@link RebalancePlanner} follows the same path, but is reinstated only if its
+/// replacement or another member is lost. The same applies to surplus members left by earlier
+/// moves.
 ///
-/// Of a group that is bound to sites, the members at each site are planned as a group of their own.
-/// When its sites have changed, none gives a copy up before all have theirs (ADR 0078).
+/// Under a site constraint, each site is planned separately. When the constraint changes, no site
+/// gives up a replica until all sites have theirs (ADR 0078).
 ///
-/// Nothing here gives up a copy: surplus copies are judged chunk by chunk when they are swept.
+/// This class never deletes a replica. The sweep checks surplus replicas chunk by chunk.
 public final class RepairPlanner {
-  /// Groups that one plan changes; the next plan goes on.
+  /// Maximum number of groups changed per plan.
   static final int MAX_CHANGES = 64;
 
-  /// Groups for which one node is being filled at the same time; twice as many with those at risk.
+  /// Maximum number of concurrent backfills per node. Doubled for groups at risk.
   static final int MAX_FILLING_PER_NODE = 8;
 
   private final Sight sight;
@@ -48,19 +49,18 @@ public final class RepairPlanner {
   private final Stripes stripes;
   private final BackfillTargets targets;
 
-  /// What the leader knows besides the map.
+  /// Leader state that is not part of the cluster map.
   ///
-  /// @param out nodes that have been silent for so long that they count as lost
-  /// @param swept whether nothing remains to be done for a member that is filling or surplus
-  /// @param settled whether a group has been as it is for long enough that writers of the time
-  ///   before are through
-  /// @param awaited whether a writer is known to need the members that leave all the same
+  /// @param out whether a node has exceeded the node-out timeout
+  /// @param swept whether a backfilling or surplus member has no work left
+  /// @param settled whether a group has been unchanged long enough for earlier writes to finish
+  /// @param blockedByWriters whether a writer is known to still need the leaving members
   public record Sight(
       IntPredicate out,
       BiPredicate<PlacementGroup, Member> swept,
       Predicate<PlacementGroup> settled,
       Predicate<PlacementGroup> awaited) {
-    /// One in which no writer is awaited.
+    /// Creates inputs in which no writer blocks a group.
     public Sight(
         IntPredicate out,
         BiPredicate<PlacementGroup, Member> swept,
@@ -82,13 +82,13 @@ public final class RepairPlanner {
       }
     }
     for (PlacementGroup group : groups) {
-      // Where nobody has everything, a lost chunk may keep members filling for ever: they must not
-      // keep other groups waiting. One lost fragment can be made again in every code.
+      // Without a complete source, a lost chunk can stall a backfill forever, so such groups must
+      // not occupy backfill slots. Every erasure scheme can rebuild a single lost shard.
       boolean fillable =
           hasSource(group)
               || (group.striped() && lostOfStripe.getOrDefault(group.stripe(), 0) == 1);
       boolean onlyMoves = group.moving() && group.in(State.FILLING).size() == 1;
-      if (fillable && !onlyMoves) { // nor must groups that lack nothing
+      if (fillable && !onlyMoves) { // rebalance moves do not occupy slots either
         group.in(State.FILLING).forEach(node -> filling.merge(node, 1, Integer::sum));
       }
     }
@@ -99,8 +99,8 @@ public final class RepairPlanner {
         .anyMatch(member -> member.state() != State.FILLING && !sight.out().test(member.node()));
   }
 
-  /// The next memberships of groups that are not as they should be, those with fewest full members
-  /// that are up first; empty when nothing can be done.
+  /// Returns the new memberships of the groups that need a change, those with the fewest live full
+  /// members first. Empty if nothing can be done.
   public static List<PlacementGroup> plan(
       List<Node> nodes, List<PlacementGroup> groups, Sight sight) {
     return plan(nodes, groups, sight, MAX_CHANGES);
@@ -119,8 +119,8 @@ public final class RepairPlanner {
     return changed;
   }
 
-  /// Whether every group has full members on sound nodes only, as many as copies, so that a plan
-  /// would change nothing: true nearly always, and far cheaper to see.
+  /// Cheap precheck: returns whether every group consists of exactly the required full members, all
+  /// in service, so that planning would change nothing.
   public static boolean atRest(List<Node> nodes, List<PlacementGroup> groups, IntPredicate out) {
     return restless(nodes, groups, out).findAny().isEmpty();
   }
@@ -168,7 +168,7 @@ public final class RepairPlanner {
     SiteReplicas kept =
         new SiteReplicas(group.full().stream().filter(this::sound).map(this::site).toList());
     for (String site : wanted.names()) {
-      // A site does not shrink while a member there is down: that might be the one that stays.
+      // Do not shrink a site while one of its members is down: that member might be the one kept.
       int replicas =
           arrived && kept.at(site) == there.at(site)
               ? wanted.at(site)
@@ -201,16 +201,16 @@ public final class RepairPlanner {
     return Optional.ofNullable(nodes.get(node)).filter(it -> it.space().full()).isPresent();
   }
 
-  /// The membership of one group as it is being changed.
+  /// Working copy of one group's membership.
   private final class Draft {
     private final PlacementGroup group;
     private final List<Member> members;
     private final int replicas;
     private final IntPredicate here;
 
-    /// @param members all of the group; changed in place
-    /// @param replicas that the nodes here are to have
-    /// @param here the nodes that this draft is about
+    /// @param members all members of the group; modified in place
+    /// @param replicas required number of replicas on the nodes in scope
+    /// @param inScope selects the nodes that this draft covers
     Draft(PlacementGroup group, List<Member> members, int replicas, IntPredicate here) {
       this.group = group;
       this.members = members;
@@ -243,12 +243,12 @@ public final class RepairPlanner {
       return in(state).stream().filter(member -> sound(member.node())).toList();
     }
 
-    /// Whether enough full members are on sound nodes.
+    /// Returns whether enough full members are in service.
     private boolean whole() {
       return soundIn(State.FULL).size() >= replicas;
     }
 
-    /// A node that is down has nothing deleted.
+    /// Skips nodes that are down, which cannot have deleted their chunks.
     void forget() {
       for (Member member : in(State.SURPLUS)) {
         if (up(member.node()) && sight.swept().test(group, member)) {
@@ -289,7 +289,7 @@ public final class RepairPlanner {
       return replicas - soundIn(State.FULL).size() - (int) coming;
     }
 
-    /// Nobody counts on a member whose disk has filled up before it had everything.
+    /// A member whose disk filled up during backfill does not count toward the replicas.
     private boolean counts(Member member) {
       return member.writes()
           && (member.state() == State.FULL || group.moving() || !full(member.node()));
@@ -310,8 +310,8 @@ public final class RepairPlanner {
       }
     }
 
-    /// The best node to fill. When it has enough to do already the group waits for it: a worse
-    /// place would be worse for ever.
+    /// Returns the best backfill target, or empty if it is busy. The group then waits, because a
+    /// worse placement would be permanent.
     private Optional<Node> best() {
       SortedSet<Integer> others = stripes.others(group);
       List<Node> staying =
@@ -332,7 +332,7 @@ public final class RepairPlanner {
       return node -> filling.getOrDefault(node.id(), 0) >= times * MAX_FILLING_PER_NODE;
     }
 
-    /// Members that others stand in for take no more chunks.
+    /// Marks replaced members as leaving, so that they receive no new chunks.
     void leave() {
       in(State.FILLING).stream()
           .filter(member -> whole() || !sound(member.node()) || outOfRoom(member))
@@ -348,8 +348,8 @@ public final class RepairPlanner {
       }
     }
 
-    /// Whether a member moves and this one, as it was before, can take nothing more: nobody waits
-    /// for a node that has filled up meanwhile, nor does one come back that is full itself.
+    /// Returns whether an existing member of a moving group has a full disk. Such a member is
+    /// neither waited for nor reinstated.
     private boolean outOfRoom(Member member) {
       return group.moving() && group.members().contains(member) && full(member.node());
     }
@@ -358,7 +358,8 @@ public final class RepairPlanner {
       return soundIn(State.FULL).size() > replicas;
     }
 
-    /// Lost nodes before those that are drained, before sound ones, the newest of these first.
+    /// Orders nodes that are out first, then draining nodes, then the rest; newest first within
+    /// each class.
     private int firstToLeave(Member one, Member other) {
       int byRank = Integer.compare(rank(one), rank(other));
       return byRank != 0 ? byRank : Integer.compare(other.since(), one.since());
@@ -377,9 +378,9 @@ public final class RepairPlanner {
       }
       boolean awaited = sight.awaited().test(group);
       for (Member member : leaving) {
-        // What a lost node has confirmed is no copy that a commit should count.
+        // A commit should not count a receipt from a node that is out.
         boolean needed = awaited && !sight.out().test(member.node());
-        // One that begins to leave now has writers that are not yet through.
+        // A member that starts leaving in this plan may still have writes in flight.
         if (member.since() <= group.epoch() && !needed) {
           turn(member, State.SURPLUS);
         }

@@ -6,36 +6,36 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 
-/// How far the members of a group are spread over failure domains.
+/// Measures how well the members of a placement group are spread over failure domains.
 final class Spread {
   private Spread() {}
 
-  /// Nodes first that have fewest of these members at their site, then in their rack.
+  /// Orders nodes by the number of members at their site, then in their rack, fewest first.
   static Comparator<Node> order(List<Node> members) {
     return Comparator.comparingLong(node -> rank(members, node.place()));
   }
 
-  /// The same order as a number. Asked for every node or rack of a cluster, so without streams.
+  /// Returns the sort key of [#order]. Called for every node or rack, so it avoids streams.
   static long rank(List<Node> members, Node.Place place) {
     return atSite(members, place.site()) << 32 | inRack(members, place);
   }
 
-  /// Whether these members are spread over sites and racks no worse than others.
+  /// Returns whether `after` is spread over sites and racks at least as well as `before`.
   static boolean keeps(List<Node> before, List<Node> after) {
     return crowding(after, node -> node.place().site())
             <= crowding(before, node -> node.place().site())
         && crowding(after, Node::place) <= crowding(before, Node::place);
   }
 
-  /// Whether they are spread better with one of them at another place: over sites, or equally over
-  /// sites and better over racks.
+  /// Returns whether moving a member improves the spread over sites or, if that is unchanged, over
+  /// racks.
   static boolean widens(List<Node> members, Node member, Node.Place to) {
     List<Node> others = new ArrayList<>(members);
     others.remove(member);
     return rank(others, to) < rank(others, member.place());
   }
 
-  /// Pairs of members that fail together; each counted twice, and each member with itself.
+  /// Counts the ordered pairs of members that share a failure domain, including self-pairs.
   private static long crowding(List<Node> members, Function<Node, Object> domain) {
     return members.stream()
         .mapToLong(

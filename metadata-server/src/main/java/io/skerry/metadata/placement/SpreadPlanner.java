@@ -15,19 +15,19 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntPredicate;
 
-/// Finds placement groups whose copies lie at fewer sites, or in fewer racks, than they could:
-/// repair takes what there is while a site is away (ADR 0091). Each move that it suggests spreads a
-/// group further and no other move undoes that, so there is a last one. A fragment is spread among
-/// the others of its stripe. Groups that are bound to sites are left alone.
+/// Finds placement groups that span fewer sites or racks than they could, typically after a repair
+/// during a site outage (ADR 0091). Every suggested move improves the spread and no other move
+/// reverses it, so the process terminates. A shard is evaluated against the rest of its stripe.
+/// Groups with a site constraint are ignored.
 public final class SpreadPlanner {
   private final NavigableMap<Integer, Node> nodes = new TreeMap<>();
 
-  /// How many nodes stand in each rack of each site.
+  /// Node count by site and rack.
   private final NavigableMap<String, NavigableMap<Node.Place, Integer>> sites = new TreeMap<>();
 
   private final long racks;
 
-  /// Of each stripe that lacks nothing, where its fragments lie once those that move have arrived.
+  /// For each complete stripe, the nodes that hold its shards once pending moves finish.
   private final NavigableMap<Integer, List<Node>> stripes = new TreeMap<>();
 
   SpreadPlanner(List<Node> known, List<PlacementGroup> groups) {
@@ -58,8 +58,8 @@ public final class SpreadPlanner {
     return ids.stream().flatMap(id -> Optional.ofNullable(nodes.get(id)).stream()).toList();
   }
 
-  /// Those of the groups that could be spread further: first those of copies, then fragments, of
-  /// which the most crowded come first, so that few have to move.
+  /// Returns the groups whose spread can be improved. Replicated groups come first, then shards,
+  /// most concentrated first to minimize the number of moves.
   public static List<PlacementGroup> crowdedOf(List<Node> nodes, List<PlacementGroup> groups) {
     return new SpreadPlanner(nodes, groups).crowdedOf(groups);
   }
@@ -77,8 +77,9 @@ public final class SpreadPlanner {
         : 0;
   }
 
-  /// Whether a whole group could be at more sites or in more racks, or its fragment at one that has
-  /// fewer of the stripe: it counts how many are lost together, not whether one is left.
+  /// Returns whether a healthy group could span more sites or racks, or a shard could move to a
+  /// failure domain with fewer shards of its stripe. For a stripe, what matters is how many shards
+  /// fail together.
   boolean crowded(PlacementGroup group) {
     List<Node> full = known(group.full());
     if (!group.sites().anywhere()
@@ -97,7 +98,7 @@ public final class SpreadPlanner {
     return of.stream().map(domain).distinct().count();
   }
 
-  /// Of a site with more racks than there are fragments, some are enough to find one that has none.
+  /// Checking one more rack per site than there are shards is enough to find an unused rack.
   private boolean betterPlace(List<Node> stripe, Node member) {
     return sites.values().stream()
         .flatMap(site -> site.entrySet().stream().limit(stripe.size() + 1L))
@@ -105,12 +106,12 @@ public final class SpreadPlanner {
         .anyMatch(rack -> Spread.widens(stripe, member, rack.getKey()));
   }
 
-  /// The nodes that have the chunks of a crowded group, as copies or as fragments.
+  /// Returns the nodes that hold the group's replicas or its stripe's shards.
   List<Node> together(PlacementGroup group) {
     return group.striped() ? stripes.getOrDefault(group.stripe(), List.of()) : known(group.full());
   }
 
-  /// The full members in whose place a node would spread a group further, the most crowded first.
+  /// Returns the full members whose replacement would improve the spread, most concentrated first.
   List<Node> replaceable(PlacementGroup group, Node by) {
     List<Node> before = together(group);
     return known(group.full()).stream()
@@ -122,12 +123,13 @@ public final class SpreadPlanner {
         .toList();
   }
 
-  /// Members that were replaced while they were away take their place again where that spreads the
-  /// group, before they delete what would have to be sent to their site once more.
+  /// Reinstates members that were replaced during an outage, if that improves the spread. This
+  /// happens before they delete data that would otherwise have to be copied to their site again.
   ///
-  /// @param back nodes that were down a short while ago. Not any, or one that is too small would be
-  ///   filled and given up for ever
-  /// @return the next memberships; one of each stripe, since it changes what is good for the next
+  /// @param recentlyDown selects nodes that were down recently. Without this filter, an undersized
+  ///   node would be backfilled and evicted endlessly
+  /// @return the new memberships; at most one per stripe, because each change affects the next
+  ///   choice
   public static List<PlacementGroup> takeBack(
       List<Node> nodes, List<PlacementGroup> groups, IntPredicate back) {
     SpreadPlanner planner = new SpreadPlanner(nodes, groups);
@@ -155,7 +157,7 @@ public final class SpreadPlanner {
         .findFirst();
   }
 
-  /// One member moves, and a node fills for it.
+  /// Returns the group with `source` marked as moving and `target` as backfilling.
   static PlacementGroup moved(PlacementGroup group, int source, int target) {
     int epoch = group.epoch() + 1;
     List<Member> members = new ArrayList<>();

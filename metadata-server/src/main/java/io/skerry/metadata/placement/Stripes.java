@@ -21,24 +21,25 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
-/// Placement groups that hold fragments of the same chunks: no node may be in two of one stripe, or
-/// its loss would cost two fragments.
+/// Operations on stripes. A stripe is a set of placement groups that hold the shards of the same
+/// chunks. A node must not be in two groups of one stripe, because its failure would lose two
+/// shards.
 public final class Stripes {
   private final SortedMap<Integer, SortedMap<Integer, SortedSet<Integer>>> nodes = new TreeMap<>();
 
-  /// What stripes have in common that stand in for each other.
+  /// The properties shared by interchangeable stripes.
   public record Kind(int shards, Optional<SiteErasureCoding> bound) {
-    /// For the chunks of namespaces with this coding and these sites.
+    /// Returns the kind used by namespaces with this erasure scheme and site constraint.
     public static Kind of(ErasureScheme coding, SiteReplicas sites) {
       return new Kind(coding.shards(), SiteErasureCoding.of(coding, sites));
     }
 
-    /// How many fragments lie at which sites.
+    /// Returns the number of shards at each site.
     public SiteReplicas shares() {
       return bound.map(SiteErasureCoding::shares).orElse(SiteReplicas.ANYWHERE);
     }
 
-    /// Of the groups of one stripe.
+    /// Returns the kind of an existing stripe.
     public static Kind of(List<PlacementGroup> stripe) {
       return new Kind(stripe.size(), stripe.getFirst().bound());
     }
@@ -58,8 +59,8 @@ public final class Stripes {
     }
   }
 
-  /// Nodes that hold something for the other groups of its stripe, and are to keep it; none of a
-  /// group that holds whole chunks.
+  /// Returns the non-surplus members of the other groups in the stripe; empty for a replicated
+  /// group.
   SortedSet<Integer> others(PlacementGroup group) {
     SortedSet<Integer> others = new TreeSet<>();
     groups(group)
@@ -76,26 +77,26 @@ public final class Stripes {
     return nodes.getOrDefault(group.stripe(), Collections.emptySortedMap());
   }
 
-  /// Whether another fragment of its stripe is on its way. Two moves that are each judged without
-  /// the other may together spread a stripe worse.
+  /// Returns whether another shard of the stripe is moving. Two independently planned moves could
+  /// together worsen the spread.
   boolean othersMove(PlacementGroup group) {
     return group.striped() && others(group).size() >= groups(group).size();
   }
 
-  /// Notes that a plan puts a node into a group.
+  /// Records that the plan adds the node to the group.
   void join(PlacementGroup group, int node) {
     if (group.striped()) {
       groups(group).computeIfAbsent(group.id(), any -> new TreeSet<>()).add(node);
     }
   }
 
-  /// Groups of the same kind stand in for each other when nodes get their share of them: those of
-  /// as many copies, or of stripes with as many fragments.
+  /// Returns a key shared by groups that count toward the same per-node target: those with the same
+  /// replica count or stripe width.
   int kind(PlacementGroup group) {
     return group.striped() ? -groups(group).size() : group.replicas();
   }
 
-  /// The groups of each stripe.
+  /// Groups the erasure-coded placement groups by stripe.
   public static Collection<List<PlacementGroup>> of(List<PlacementGroup> groups) {
     SortedMap<Integer, List<PlacementGroup>> stripes = new TreeMap<>();
     for (PlacementGroup group : groups) {
@@ -106,7 +107,7 @@ public final class Stripes {
     return stripes.values();
   }
 
-  /// The kinds that namespaces cut their chunks for, each once.
+  /// Returns the distinct stripe kinds that the namespaces require.
   public static List<Kind> wanted(List<Namespace> namespaces) {
     return namespaces.stream()
         .filter(namespace -> !namespace.erased())
@@ -117,7 +118,8 @@ public final class Stripes {
         .toList();
   }
 
-  /// The next epochs of groups whose stripes are open and not wanted, or closed and wanted again.
+  /// Returns the updated groups of stripes that must be closed (no longer required) or reopened
+  /// (required again).
   public static List<PlacementGroup> reviewed(
       List<PlacementGroup> groups, List<Namespace> namespaces) {
     List<Kind> wanted = wanted(namespaces);
@@ -128,7 +130,7 @@ public final class Stripes {
         .toList();
   }
 
-  /// Every stripe of a kind as one group, so that more are planned beside them.
+  /// Represents each stripe of a kind as a single group, for use with [PlacementGroupPlanner].
   public static List<PlacementGroup> asGroups(List<PlacementGroup> groups, Kind kind) {
     SiteReplicas shares = kind.shares();
     return of(groups).stream().filter(kind::has).map(stripe -> asGroup(stripe).at(shares)).toList();
@@ -143,11 +145,11 @@ public final class Stripes {
     return new PlacementGroup(stripe.get(0).stripe(), 1, stripe.size(), members);
   }
 
-  /// The next epochs of a stripe's groups when its contents are bound to other sites. A fragment
-  /// stays where it is, or is being copied to, while that site's share lasts. So as few move as can
-  /// be, and none waits for a node that another one leaves only after it.
+  /// Reassigns a stripe's groups to sites after its site constraint changes. A shard stays at its
+  /// current or destination site while that site has slots left. This minimizes moves and prevents
+  /// shards from waiting for each other's nodes.
   ///
-  /// @param site of a node
+  /// @param site maps a node ID to its site
   public static List<PlacementGroup> movedTo(
       List<PlacementGroup> stripe, SiteErasureCoding next, IntFunction<String> site) {
     List<String> free = new ArrayList<>(next.shares().ofReplicas());
@@ -169,11 +171,11 @@ public final class Stripes {
     return List.copyOf(moved.values());
   }
 
-  /// A stripe for one chunk, by the seed of those that can take one now: it is open, and each of
-  /// its groups has one member, which is up and has space. Nodes are avoided only if there is a
-  /// stripe without them.
+  /// Chooses a writable stripe for one chunk, using the seed. A stripe is writable if it is open
+  /// and each group has one member that is up and has free space. `avoidNodes` is ignored if no
+  /// stripe would qualify.
   ///
-  /// @return its groups; none if there is no such stripe
+  /// @return the stripe's groups, or an empty list if no stripe is writable
   public static List<PlacementGroup> choose(
       ClusterMap map, Kind kind, long seed, List<Integer> avoidNodes) {
     Set<Integer> usable = new TreeSet<>();

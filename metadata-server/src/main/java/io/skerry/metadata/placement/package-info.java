@@ -1,6 +1,6 @@
-/// Where chunks go: how nodes form placement groups and which of them a new chunk is given to. Pure
-/// and deterministic: the same nodes and the same seed give the same answer on every machine. Start
-/// with {@link io.skerry.metadata.placement.Placement}.
+/// Data placement: forms placement groups, assigns new chunks to them, and plans repair and
+/// rebalancing. All planners are pure and deterministic: the same nodes and seed give the same
+/// result on every machine. Start with {@link io.skerry.metadata.placement.Placement}.
 @NullMarked
 package io.skerry.metadata.placement;
 

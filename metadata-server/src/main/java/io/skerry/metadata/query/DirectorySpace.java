@@ -8,8 +8,8 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import java.util.Optional;
 
-/// What can still be written below a directory: the nearest quota on the way says what is there,
-/// and whatever has least left, a directory or the namespace, how much may come.
+/// Computes the space available under a directory. Usage comes from the nearest quota; the
+/// remaining space is the minimum over all enclosing quotas and the namespace quota.
 public record DirectorySpace(int namespace, FindQuota below) {
   public Space answer(StateReader state) throws RejectedException {
     Space whole = new FileSystemSpace(namespace).answer(state);
@@ -43,7 +43,7 @@ public record DirectorySpace(int namespace, FindQuota below) {
     return limit == 0 ? Long.MAX_VALUE : Math.max(0, limit - used);
   }
 
-  /// 0 would be no limit.
+  /// Returns at least 1 for a finite limit, because 0 means unlimited.
   private static long limit(long used, long left) {
     return left == Long.MAX_VALUE ? 0 : Math.max(1, used + left);
   }

@@ -21,12 +21,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// What a caller may know of the events of a namespace (P5): those in directories that he could
-/// list when they happened and can list now. Of a directory that is gone the first must do.
+/// Decides which change feed events a caller may see (P5): those in directories that the caller
+/// could list at the time and can still list. For a deleted directory, only the first condition
+/// applies.
 final class FeedAccessFilter {
   private static final int LIST = Permissions.READ | Permissions.EXECUTE;
 
-  /// Nobody goes through more directories than that.
+  /// Directories nested more deeply are treated as inaccessible.
   private static final int MAX_DEPTH = 8_192;
 
   private final StateReader state;
@@ -42,9 +43,9 @@ final class FeedAccessFilter {
     this.root = root;
   }
 
-  /// Refuses unless the caller can get to what is watched, and into it if it is a directory.
+  /// Checks that the caller can reach the watched inode, and search it if it is a directory.
   ///
-  /// @return whether it is still there
+  /// @return whether the inode still exists
   boolean requireRoot() throws RejectedException {
     Optional<Inode> found = inode(root);
     if (found.isEmpty()) {
@@ -57,8 +58,8 @@ final class FeedAccessFilter {
     return true;
   }
 
-  /// An inode that names lead to. What lies in a removed tree keeps its own; a file with several
-  /// knows only one of them.
+  /// Returns the inode if it is reachable from the root. Inodes in a deleted tree keep their links,
+  /// so the ancestors are checked, except for a hard-linked file, which records only one parent.
   private Optional<Inode> inode(InodeId id) {
     return named(id)
         .filter(
@@ -78,7 +79,7 @@ final class FeedAccessFilter {
     return Permissions.allow(state, caller, inode, bits);
   }
 
-  /// Whether the caller can go through a directory, and through all above it.
+  /// Whether the caller can search a directory and all its ancestors.
   private enum Passage {
     OPEN,
     CLOSED,
@@ -89,7 +90,7 @@ final class FeedAccessFilter {
     return passage(id) == Passage.OPEN;
   }
 
-  /// Goes up until something is known, and notes the whole way down again.
+  /// Walks up to the first cached ancestor, then caches the result for each directory below it.
   private Passage passage(InodeId directory) {
     Deque<Inode> way = new ArrayDeque<>();
     InodeId at = directory;
@@ -124,7 +125,7 @@ final class FeedAccessFilter {
     return new Glance(batch);
   }
 
-  /// The directories of one batch as the caller sees them. Each stands behind the one above it.
+  /// The caller's access to the directories of one batch. Relies on parents preceding children.
   final class Glance {
     private final FeedBatch batch;
     private final boolean[] inside;
@@ -145,7 +146,7 @@ final class FeedAccessFilter {
       }
     }
 
-    /// Whether the caller might, then and now, having got so far.
+    /// Checks both past and current permissions, given the result for the path so far.
     private Right may(Right sofar, Directory directory, int bits) {
       if (caller.superuser() || sofar == Right.NONE) {
         return sofar;
@@ -156,8 +157,8 @@ final class FeedAccessFilter {
       }
       boolean lost =
           directory.acl() != 0 && state.get(Acl.key(namespace, directory.acl())).isEmpty();
-      // Nobody knows any more what a list said that is gone: only the owner is sure. That a
-      // directory has gone itself is told, and is enough.
+      // If the old ACL has been deleted, only the owner's access can be determined. If the
+      // directory was deleted too, the event for its removal is sufficient.
       if (lost && caller.uid() != directory.ownership().uid()) {
         return now.isPresent() ? Right.UNKNOWN : Right.NONE;
       }
@@ -183,15 +184,14 @@ final class FeedAccessFilter {
       return allowed(was, bits);
     }
 
-    /// Whether a place of an event is watched, and the caller may be missing it or not be allowed
-    /// to know of it.
+    /// Returns whether the location is watched but the caller's access to it cannot be determined.
     boolean unsure(Event event, Place place) {
       return place.exists()
           && listable[place.directory()] == Right.UNKNOWN
           && (inside[place.directory()] || event.what().inode().equals(root));
     }
 
-    /// The way from what is watched to a place of an event, if the caller may know of it.
+    /// Returns the location's path relative to the watched inode, if the caller may see it.
     Optional<Way> way(Event event, Place place) {
       if (!place.exists() || listable[place.directory()] != Right.GIVEN) {
         return Optional.empty();

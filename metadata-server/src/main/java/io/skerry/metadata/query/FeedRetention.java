@@ -5,18 +5,19 @@ import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.state.StateReader;
 import java.util.List;
 
-/// How long the events of a namespace's change feed are kept.
+/// The retention limits of a namespace's change feed.
 ///
-/// @param ageNanos older ones go
-/// @param events no more than these stay
+/// @param ageNanos maximum age of an event
+/// @param events maximum number of events
 public record FeedRetention(long ageNanos, long events) {
-  /// Three times the usual. Alone in its batch an event takes all directories above it along.
+  /// Three times the typical event size, because an event that is alone in its batch is stored with
+  /// all its ancestor directories.
   private static final long EVENT_BYTES = 512;
 
-  /// What there is of a feed.
+  /// The range of retained events.
   ///
-  /// @param trimmed number of the last event that is gone
-  /// @param last number of the newest event
+  /// @param trimmed sequence number of the last trimmed event
+  /// @param last sequence number of the newest event
   public record Extent(long trimmed, long last) {
     public static Extent of(StateReader state, int namespace) {
       return new Extent(
@@ -33,18 +34,19 @@ public record FeedRetention(long ageNanos, long events) {
     }
   }
 
-  /// No more than these stay, however few events they are.
+  /// Returns the maximum size of the feed, which applies regardless of the event count.
   public long bytes() {
     return events * EVENT_BYTES;
   }
 
-  /// Number of the last event that should go by age or count; that of the last that is gone, if
-  /// none should.
+  /// Returns the sequence number of the last event that exceeds the age or count limit, or the
+  /// current trim position if none does.
   public long through(StateReader state, int namespace, long nowNanos) {
     Extent extent = Extent.of(state, namespace);
     long low = Math.max(extent.trimmed(), extent.last() - events);
     long high = extent.last();
-    // Times grow with the numbers, but for what leaders' clocks differ.
+    // Binary search: timestamps increase with sequence numbers, apart from clock skew between
+    // leaders.
     while (low < high) {
       long middle = low + (high - low) / 2;
       List<FeedBatch> found = state.scan(FeedBatch.after(namespace, middle), 1);

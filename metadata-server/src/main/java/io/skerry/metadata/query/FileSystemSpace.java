@@ -13,10 +13,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.ToLongFunction;
 
-/// What a namespace can still take, as `df` shows it.
+/// Computes a namespace's capacity and free space for `df`.
 public record FileSystemSpace(int namespace) {
-  /// Raw bytes of all storage nodes that placement groups write to; what the namespace has and may
-  /// have.
+  /// The raw space of all storage nodes that receive writes, and the namespace's usage and quota.
   public record Space(
       long capacityBytes,
       long freeBytes,
@@ -48,8 +47,8 @@ public record FileSystemSpace(int namespace) {
         row.quota());
   }
 
-  /// Where copies are bound to sites, the one with least for each of its copies decides. One that
-  /// has nothing, as when it is down, does not: writes go on without it.
+  /// Under a site constraint, the site with the least space per replica is the limit. A site with
+  /// no space, such as one that is down, is ignored because writes continue without it.
   private static long usable(List<Node> nodes, SiteReplicas sites, ToLongFunction<Node> bytes) {
     if (sites.anywhere()) {
       return nodes.stream().mapToLong(bytes).sum();

@@ -14,16 +14,16 @@ import io.skerry.metadata.state.StateReader;
 import java.util.Comparator;
 import java.util.Optional;
 
-/// Who would keep an owner from having a lock.
+/// Finds a lock that conflicts with a request, like `F_GETLK`.
 public record FindLock(Caller caller, FileTarget target, LockRequest wish) {
-  /// A lock that stands against it.
+  /// A conflicting lock.
   ///
-  /// @param principal whose it is; empty if its session is just ending
+  /// @param principal its holder; empty if the holder's session is ending
   public record Found(Lock lock, String principal) {}
 
-  /// The one with the first byte; empty if nothing stands against it.
+  /// Returns the conflicting lock with the lowest start offset, if any.
   ///
-  /// @throws RejectedException if the file is not there, or the caller may not lock it so
+  /// @throws RejectedException if the file does not exist or the caller may not take the lock
   public Optional<Found> answer(StateReader state) throws RejectedException {
     Inode file = file(state);
     return new FileLocks(state, file.namespace(), file.id())
@@ -32,9 +32,9 @@ public record FindLock(Caller caller, FileTarget target, LockRequest wish) {
             .map(lock -> new Found(lock, principal(state, lock.owner().session())));
   }
 
-  /// The file, which the caller may lock so.
+  /// Resolves the file.
   ///
-  /// @throws RejectedException if not
+  /// @throws RejectedException if it does not exist or the caller may not take the lock
   public Inode file(StateReader state) throws RejectedException {
     Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).resolve(target));
     FileLocks.requireRight(state, caller, target, file, wish);

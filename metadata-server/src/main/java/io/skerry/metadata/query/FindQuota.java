@@ -10,13 +10,13 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
 import java.util.Optional;
 
-/// The nearest directory with a quota that counts a file or directory.
+/// Finds the nearest directory quota that applies to an inode.
 public record FindQuota(Caller caller, FileTarget target) {
-  /// @param name of the directory; empty once it is removed
-  /// @param counting whether what was there before the quota is still being counted
+  /// @param name the quota directory's name; empty if it was deleted
+  /// @param scanning whether the initial quota scan is still running
   public record Found(DirectoryQuota row, String name, boolean counting) {}
 
-  /// Empty if no directory on the way has one.
+  /// Returns empty if no directory quota applies.
   public Optional<Found> answer(StateReader state) throws RejectedException {
     Inode inode = new Lookup(caller, target).answer(state);
     if (inode.extras().quota() == 0) {

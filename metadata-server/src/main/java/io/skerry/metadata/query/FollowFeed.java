@@ -12,55 +12,54 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The next events below a directory, or about one file, that the caller may know of.
+/// Reads the next change feed events for a directory tree or file that the caller may see.
 ///
-/// @param root what is watched
-/// @param after number of the last event that the caller has seen
-/// @param limit events of the answer
+/// @param root the watched inode
+/// @param after sequence number of the last event that the caller has seen
+/// @param limit maximum number of events to return
 public record FollowFeed(Caller caller, int namespace, InodeId root, long after, int limit) {
   public static final int MAX_LIMIT = 4_096;
 
-  /// Batches that are fetched at once.
+  /// Number of batches read per scan.
   private static final int PAGE = 16;
 
-  /// Events that one call looks at, seen by the caller or not.
+  /// Maximum number of events scanned per call, whether visible or not.
   private static final int MAX_LOOKED = 20_000;
 
-  /// Of the paths of one answer, in UTF-16; one path may have a hundred thousand.
+  /// Maximum total path length per response, in UTF-16 units. A single path can reach 100,000.
   private static final int MAX_CHARACTERS = 1 << 20;
 
-  /// An event as the caller sees it.
+  /// An event as presented to the caller.
   ///
-  /// @param kind of what came from where the caller does not see, CREATED; of what went there,
-  ///   REMOVED
-  /// @param path from what is watched, without a slash in front; empty: that itself
-  /// @param from of what was moved, the path before
+  /// @param kind a move into the caller's view is CREATED, and a move out of it is REMOVED
+  /// @param path relative to the watched inode; empty for that inode itself
+  /// @param from the previous path of a renamed entry
   public record Seen(
       long number, long timeNanos, Kind kind, Way path, Optional<Way> from, Event event) {}
 
-  /// A name and the way there.
+  /// The relative path of an entry.
   ///
-  /// @param parent the directory that has the name
+  /// @param parent the directory that contains the entry
   public record Way(String path, InodeId parent) {}
 
-  /// Some events.
+  /// A page of events.
   ///
-  /// @param last number of the last event that was looked at: where to go on
-  /// @param behind events that wait
+  /// @param last sequence number of the last event scanned, from which to resume
+  /// @param lag number of events not yet scanned
   public record Page(List<Seen> events, long last, long behind) {}
 
-  /// @throws RejectedException PLACE_LOST if events behind the given one are gone, or it never was;
-  ///   STALE if what is watched is gone and everything was told
+  /// @throws RejectedException CURSOR_EXPIRED if `after` is outside the retained range; STALE if
+  ///   the watched inode was deleted and all events have been delivered
   public Page answer(StateReader state) throws RejectedException {
     FeedRetention.Extent extent = FeedRetention.Extent.of(state, namespace);
     if (after < extent.trimmed() || after > extent.last()) {
       throw new RejectedException(
           ErrorCode.PLACE_LOST,
-          "the feed has the events from "
+          "the change feed retains events "
               + (extent.trimmed() + 1)
               + " to "
               + extent.last()
-              + ", not what follows "
+              + " and cannot resume after event "
               + after);
     }
     FeedAccessFilter sight = new FeedAccessFilter(state, caller, namespace, root);
@@ -71,7 +70,7 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
     while (last < end && !seen.enough()) {
       List<FeedBatch> page = state.scan(FeedBatch.after(namespace, last), PAGE);
       if (page.isEmpty()) {
-        throw new IllegalStateException("no event " + (last + 1) + " of " + extent);
+        throw new IllegalStateException("missing change feed event " + (last + 1) + " in " + extent);
       }
       for (FeedBatch batch : page) {
         last = look(sight.on(batch), batch, last, seen);
@@ -81,12 +80,12 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
       }
     }
     if (!there && seen.events.isEmpty() && last == extent.last()) {
-      throw new RejectedException(ErrorCode.STALE, "What was watched is gone");
+      throw new RejectedException(ErrorCode.STALE, "The watched file or directory was deleted");
     }
     return new Page(List.copyOf(seen.events), last, extent.last() - last);
   }
 
-  /// The events of an answer so far.
+  /// Collects events until a limit is reached.
   private static final class Found {
     private final List<Seen> events = new ArrayList<>();
     private final int wanted;
@@ -103,14 +102,15 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
           event.path().path().length() + event.from().map(way -> way.path().length()).orElse(0);
     }
 
-    /// Nobody knows whether the caller may see this event; what he may see before it he gets.
+    /// Ends the page before an event whose visibility cannot be determined. Fails only if there are
+    /// no earlier events to deliver.
     void endBefore(long number) throws RejectedException {
       if (events.isEmpty()) {
         throw new RejectedException(
             ErrorCode.PLACE_LOST,
-            "the access list of a directory has changed since event "
+            "a directory's ACL has changed since event "
                 + number
-                + ", and who might see that is no longer known");
+                + ", so access to that event can no longer be checked");
       }
       ended = true;
     }
@@ -120,7 +120,7 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
     }
   }
 
-  /// Goes through a batch from behind an event on; answers the number of the last one looked at.
+  /// Collects a batch's events after `from` and returns the last sequence number scanned.
   private long look(FeedAccessFilter.Glance glance, FeedBatch batch, long from, Found seen)
       throws RejectedException {
     long number = from;
@@ -145,7 +145,8 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
       Kind kind = arrived ? Kind.CREATED : event.kind();
       return Optional.of(new Seen(number, batch.timeNanos(), kind, place.get(), from, event));
     }
-    // What was exchanged out of sight has left its name to something else, which is told.
+    // An exchange out of view is not a removal: the entry that took over the name has its own
+    // event.
     return event.kind() == Kind.EXCHANGED
         ? Optional.empty()
         : from.map(

@@ -16,45 +16,45 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// One page of a directory's entries in byte order of their names.
+/// Lists one page of a directory's entries, in byte order of their names.
 ///
-/// @param after the last name seen; empty starts
-/// @param limit entries of the page, at most {@link #LIMIT_MAX}
-/// @param namesOnly whether nobody looks at the attributes
+/// @param after the last name of the previous page; empty for the first page
+/// @param limit page size, capped at {@link #MAX_LIMIT}
+/// @param namesOnly whether the response will omit attributes
 public record ListDirectory(
     Caller caller, FileTarget target, Optional<Name> after, int limit, boolean namesOnly) {
   public static final int MAX_LIMIT = 4096;
 
-  /// One that shows attributes.
+  /// Creates a query that includes attributes.
   public ListDirectory(Caller caller, FileTarget target, Optional<Name> after, int limit) {
     this(caller, target, after, limit, /* namesOnly= */ false);
   }
 
-  /// One name and what it names.
+  /// A name and its inode.
   public record Entry(Name name, Inode inode) {}
 
-  /// Neighbouring entries.
+  /// Consecutive entries.
   ///
-  /// @param more whether entries follow
+  /// @param more whether further entries follow
   public record Page(List<Entry> entries, boolean more) {}
 
   public Page answer(StateReader state) throws RejectedException {
     return page(state, directory(state));
   }
 
-  /// What is to be listed, if the caller may.
+  /// Resolves the directory and checks that the caller may list it.
   public Inode directory(StateReader state) throws RejectedException {
     Inode directory = new PathWalk(state, caller).resolve(target);
     if (!directory.directory()) {
       throw new RejectedException(ErrorCode.NOT_A_DIRECTORY);
     }
-    // For names POSIX wants read, for attributes search, too.
+    // POSIX requires read permission for names, and search permission as well for attributes.
     int search = namesOnly ? 0 : Permissions.EXECUTE;
     Permissions.require(state, caller, directory, Permissions.READ | search);
     return directory;
   }
 
-  /// The same for all who may list that directory.
+  /// Reads the page without checking permissions. The result does not depend on the caller.
   public Page page(StateReader state, Inode directory) {
     int wanted = Math.max(1, Math.min(limit, MAX_LIMIT));
     RowRange<Dentry> all = Dentry.of(directory.namespace(), directory.id());

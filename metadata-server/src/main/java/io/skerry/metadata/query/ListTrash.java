@@ -10,25 +10,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A page of what the caller may bring back from the trash of a namespace, newest first.
+/// Lists one page of the trash entries that the caller may restore, newest first.
 ///
-/// @param path only what was removed from this path or from below it, each name behind a slash;
-///   empty for everything
-/// @param before only what came into the trash before the thing with this number
-/// @param limit things on the page, at most {@link #LIMIT_MAX}
+/// @param path selects entries deleted at or under this path, which starts with a slash; empty for
+///   all
+/// @param before selects entries with a lower sequence number
+/// @param limit page size, capped at {@link #MAX_LIMIT}
 public record ListTrash(Caller caller, int namespace, String path, long before, int limit) {
   public static final int MAX_LIMIT = 1_000;
 
-  /// Things that one page looks at, the caller's or not: some tens of milliseconds.
+  /// Maximum number of entries scanned per page, whether visible or not. Takes tens of
+  /// milliseconds.
   private static final int MAX_EXAMINED = 8 * MAX_LIMIT;
 
-  /// Something in the trash.
+  /// A trash entry.
   ///
-  /// @param path where it was, each name behind a slash; the name alone if its directory is gone
-  /// @param inPlace whether it can get its old name again: its directory is there
+  /// @param path the original path, or only the name if the parent directory no longer exists
+  /// @param inPlace whether it can be restored to its original directory
   public record Found(TrashedInode row, Inode inode, String path, boolean inPlace) {}
 
-  /// @param next where the next page begins: `before`; 0 if there is none
+  /// @param next the value of `before` for the next page; 0 if there is none
   public record Page(List<Found> found, long next) {}
 
   public Page answer(StateReader state) {
@@ -43,7 +44,7 @@ public record ListTrash(Caller caller, int namespace, String path, long before, 
       for (TrashedInode row :
           state.scan(TrashedInode.after(namespace, low), (int) (high - low)).reversed()) {
         if (row.number() > high) {
-          continue; // there are fewer than numbers
+          continue; // the scan overshoots if the sequence has gaps
         }
         look(state, rights, row).ifPresent(found::add);
         if (found.size() == wanted) {

@@ -14,17 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A page of a directory, and in which chunks the contents of its files lie (ADR 0122).
+/// Lists one page of a directory together with the chunks that store each file (ADR 0122).
 ///
-/// @param maxExtents the page ends with the file that makes so many; of a file with more nothing is
-///   said
+/// @param maxExtents the page ends with the file that reaches this total; no layout is returned for
+///   a file that exceeds it alone
 public record LocateEntries(ListDirectory listing, int maxExtents) {
-  /// The next bytes of a file.
+  /// A contiguous range of a file.
   ///
-  /// @param chunk or fragment; empty for a hole
+  /// @param chunk the chunk or shard that stores it; empty for a hole
   public record Run(long length, Optional<Chunk> chunk) {}
 
-  /// @param contents for each entry, from its first byte to its last; no runs if the caller may not
+  /// @param layouts for each entry, runs that cover the whole file; no runs if the caller may not
   ///   read it
   public record Located(ListDirectory.Page page, List<Optional<List<Run>>> contents) {}
 

@@ -13,28 +13,29 @@ import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
 
-/// Finds one inode.
+/// Resolves one inode.
 ///
-/// @param rights that the caller must have to it, or the query is refused, as by access(2)
+/// @param requiredPermissions permissions that the caller must have on it, as in access(2)
 public record Lookup(Caller caller, FileTarget target, int rights) {
   private static final int MAX_SIBLINGS = 1_000;
 
-  /// One for whom it is enough to get there.
+  /// Creates a lookup that requires only search permission along the path.
   public Lookup(Caller caller, FileTarget target) {
     this(caller, target, 0);
   }
 
-  /// The inode itself; a symbolic link at the end is not followed.
+  /// Returns the inode. A trailing symbolic link is not followed.
   public Inode answer(StateReader state) throws RejectedException {
     Inode found = new PathWalk(state, caller).resolve(target);
     Permissions.requireAccess(state, caller, found, rights);
     return found;
   }
 
-  /// All names of a directory.
+  /// All names in a directory.
   public record Siblings(InodeId directory, List<Name> names) {}
 
-  /// The names beside one that is missing, if the caller may list them and they are few.
+  /// Returns the names in the directory where the lookup failed, if it is small and the caller may
+  /// list it.
   public Optional<Siblings> siblings(StateReader state) {
     try {
       Optional<Inode> found = new PathWalk(state, caller).missingIn(target);
@@ -49,7 +50,7 @@ public record Lookup(Caller caller, FileTarget target, int rights) {
           ? Optional.empty()
           : Optional.of(new Siblings(directory.id(), all.stream().map(Dentry::name).toList()));
     } catch (RejectedException e) {
-      return Optional.empty(); // the lookup itself says what is wrong
+      return Optional.empty(); // the lookup itself reports the error
     }
   }
 }

@@ -26,13 +26,13 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Everything that reading a stretch of a file takes.
+/// Collects the metadata needed to read a range of a file.
 ///
-/// @param held whether the caller has come to the file before and named it by its number: the way
-///   there is not walked again, but the file must still let the caller read
-/// @param fromOffset extents that end at or before it are left out
-/// @param maxExtents at most {@link #EXTENTS_MAX}
-/// @param expectedVersion not 0: refuse with VERSION_CONFLICT when the content has changed
+/// @param alreadyOpen whether the caller opened the file earlier and now addresses it by ID; the
+///   path is not checked again, but read permission on the file is
+/// @param fromOffset extents that end at or before this offset are omitted
+/// @param maxExtents capped at {@link #MAX_EXTENTS}
+/// @param expectedVersion if not 0, fail with VERSION_CONFLICT if that version's data has changed
 public record OpenForRead(
     Caller caller,
     FileTarget target,
@@ -42,31 +42,33 @@ public record OpenForRead(
     long expectedVersion) {
   public static final int MAX_EXTENTS = 4096;
 
-  /// Contents that one answer brings along; of a file joined from many small ones the rest follows.
+  /// Limit on inline data per response. A file concatenated from many inline files takes several
+  /// pages.
   static final int MAX_INLINE_BYTES = 1 << 20;
 
-  /// Chunks, fragments counted, of one answer; a client may say of as many that it reads them.
+  /// Limit on chunks and shards per response. A client may lease the same number for reading.
   private static final int MAX_CHUNKS = MAX_EXTENTS - ErasureScheme.MAX_SHARDS;
 
   public OpenForRead {
     if (held && !target.names().isEmpty()) {
-      throw new IllegalArgumentException("held by a number that leads on: " + target);
+      throw new IllegalArgumentException("an open file must be addressed by inode ID without a path: " + target);
     }
   }
 
-  /// One that finds its way.
+  /// Creates a query that resolves and checks the path.
   public OpenForRead(
       Caller caller, FileTarget target, long fromOffset, int maxExtents, long expectedVersion) {
-    this(caller, target, /* held= */ false, fromOffset, maxExtents, expectedVersion);
+    this(caller, target, /* alreadyOpen= */ false, fromOffset, maxExtents, expectedVersion);
   }
 
-  /// A stretch of a file and what opens it.
+  /// The extents of a file range and the rows needed to read them.
   ///
-  /// @param chunks those that the extents lie in, one row each, and their fragments
-  /// @param keys those that the chunks were sealed under
-  /// @param inline bytes of those chunks that this group keeps itself
-  /// @param placementGroups of the others, as this group has adopted them
-  /// @param moreExtents whether extents follow
+  /// @param chunks the distinct chunks that the extents reference, and their shards
+  /// @param keys the keys that encrypt those chunks
+  /// @param inline the data of inline chunks
+  /// @param placementGroups placement groups of the other chunks, as last imported by this metadata
+  ///   group
+  /// @param moreExtents whether further extents follow
   public record Content(
       Inode inode,
       Namespace namespace,
@@ -78,9 +80,9 @@ public record OpenForRead(
       boolean moreExtents,
       long layout) {}
 
-  /// A number that changes when a file's content may have come to lie elsewhere though its version
-  /// stays. A chunk that is cut into fragments does not know its files, so that counts for all
-  /// files of the namespace.
+  /// Returns a value that changes whenever a file's data may have moved without a version change.
+  /// Chunks have no back references to files, so erasure coding changes it for every file in the
+  /// namespace.
   public static long layout(StateReader state, Inode file) {
     RowKey<Counter> coded = Counter.key(Counter.Kind.CODED_BYTES, file.namespace());
     return file.extras().layout() + (state.get(coded).map(Counter::last).orElse(0L) << 16);
@@ -110,7 +112,7 @@ public record OpenForRead(
 
   private List<Extent> extents(StateReader state, Inode file, int wanted) {
     List<Extent> extents = new ArrayList<>();
-    ExtentSearch search = new ExtentSearch(state, file, fromOffset, /* seam= */ 0);
+    ExtentSearch search = new ExtentSearch(state, file, fromOffset, /* boundary= */ 0);
     while (extents.size() < wanted && !search.ended()) {
       extents.addAll(search.next(wanted - extents.size()));
     }
@@ -158,12 +160,13 @@ public record OpenForRead(
         layout(state, file));
   }
 
-  /// Copies beside fragments are for backups, and go without a word to readers: they are read only
-  /// while a fragment is missing, which keeps them.
+  /// Returns a chunk as readers should see it. The replicas of an erasure-coded chunk are retained
+  /// for backups and deleted without notice, so they are exposed only while a missing shard
+  /// prevents their deletion.
   static Chunk toRead(StateReader state, ChunkId id) {
     Chunk chunk = state.get(Chunk.key(id)).orElseThrow();
     return !chunk.placeless() && ErasureCodedChunks.betterThanReplicas(state, chunk)
-        ? chunk.withShards(chunk.coded().orElseThrow(), /* copies= */ false)
+        ? chunk.withShards(chunk.coded().orElseThrow(), /* keepReplicas= */ false)
         : chunk;
   }
 }

@@ -11,11 +11,12 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import java.util.List;
 
-/// The lists of rights of one inode. Like its mode, whoever gets there may see them.
+/// Reads an inode's ACLs. Like reading its mode, this requires only search permission along the
+/// path.
 public record ReadAcl(Caller caller, FileTarget target) {
-  /// Both lists whole.
+  /// The complete access and default ACLs.
   ///
-  /// @param defaults of a directory that has one; otherwise empty
+  /// @param defaults empty unless the inode is a directory with a default ACL
   public record Lists(Inode inode, List<Acl.Entry> access, List<Acl.Entry> defaults) {}
 
   public Lists answer(StateReader state) throws RejectedException {

@@ -13,11 +13,11 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
-/// Extended attributes of one inode: their names, or the value of one.
+/// Lists an inode's extended attributes or reads one value.
 ///
-/// @param name whose value is wanted; empty: the names of all
+/// @param name the attribute to read; empty to list all names
 public record ReadExtendedAttributes(Caller caller, FileTarget target, Optional<String> name) {
-  /// Values are there only if one was asked for by name.
+  /// Read permission is checked only if `name` is present, so values must not be exposed otherwise.
   public List<ExtendedAttribute> answer(StateReader state) throws RejectedException {
     Inode inode = new PathWalk(state, caller).resolve(target);
     if (name.isEmpty()) {

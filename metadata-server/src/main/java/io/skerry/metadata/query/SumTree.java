@@ -15,25 +15,26 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/// Sums up what is below a directory, in the order of names and each directory before what is in
-/// it, a bounded number of entries at a time. Each piece is of one moment.
+/// Computes the usage of a directory tree in bounded pages, traversing it in preorder by name. Each
+/// page reads one consistent snapshot.
 ///
-/// @param counted names that lead from the tree to the last entry of the piece before; none: begins
-/// @param maxEntries entries of a piece
+/// @param cursor relative path of the last entry of the previous page; empty for the first page
+/// @param maxEntries maximum number of entries per page
 public record SumTree(Caller caller, FileTarget tree, List<Name> counted, int maxEntries) {
   private static final int PAGE = 256;
 
-  /// Directories on the way that keep a page of entries in memory; those above read theirs again.
+  /// Maximum number of levels that buffer entries while a subdirectory is traversed. Deeper levels
+  /// reread theirs.
   private static final int MAX_PAGES = 32;
 
   private static final int LIST = Permissions.READ | Permissions.EXECUTE;
 
-  /// A piece of the whole.
+  /// The totals of one page.
   ///
-  /// @param files everything but directories, once for each name
-  /// @param bytes sizes of the files
-  /// @param closed directories that the caller may not list
-  /// @param counted where the next piece goes on; none if this was the last
+  /// @param files non-directories, counted once per link
+  /// @param bytes total file size
+  /// @param inaccessible directories that the caller may not list
+  /// @param cursor where the next page resumes; empty after the last page
   public record Sum(long files, long directories, long bytes, long closed, List<Name> counted) {}
 
   public SumTree {
@@ -48,7 +49,7 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> counted, int ma
     return new Walk(state).from(top);
   }
 
-  /// A directory on the way to where the walk is.
+  /// A directory on the traversal stack.
   private static final class Level {
     final Inode directory;
     final Deque<Dentry> page = new ArrayDeque<>();
@@ -59,7 +60,6 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> counted, int ma
       this.last = last;
     }
 
-    /// The next entry, if there is one.
     Optional<Dentry> next(StateReader state) {
       if (page.isEmpty()) {
         RowRange<Dentry> all = Dentry.of(directory.namespace(), directory.id());
@@ -107,7 +107,8 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> counted, int ma
       return new Sum(files, directories, bytes, closed, reached);
     }
 
-    /// Back to where the piece before ended; from what has gone since to what comes behind it.
+    /// Rebuilds the stack from the cursor. If a component was deleted, traversal resumes at the
+    /// next name.
     private void goOn(Inode top) {
       Optional<Inode> at = Optional.of(top);
       for (Name name : counted) {

@@ -18,10 +18,11 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 
-/// The sessions with a lock that the role of their user would not get now (P5, ADR 0072).
+/// Finds sessions that hold a lock which their user's current role no longer permits (P5, ADR
+/// 0072).
 ///
-/// @param users by the principal of a session; none for administrators and servers
-/// @param namespaces by their id, as group 0 has them
+/// @param users looks up a session's principal; empty for administrators and servers
+/// @param namespaces looks up a namespace by ID in the root group
 public record UnauthorizedLocks(
     Function<String, Optional<User>> users, IntFunction<Optional<Namespace>> namespaces) {
   private static final int PAGE = 1_024;
@@ -53,7 +54,7 @@ public record UnauthorizedLocks(
     if (!Permissions.hasRole(caller, namespace.get(), NamespaceRole.READER)) {
       return true;
     }
-    // Who acts for others takes locks by their roles, and no row says whose.
+    // An impersonating user acquires locks under the roles of other users, which are not recorded.
     return user.actsFor().isEmpty()
         && !Permissions.hasRole(caller, namespace.get(), NamespaceRole.WRITER)
         && state

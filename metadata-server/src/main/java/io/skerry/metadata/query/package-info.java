@@ -1,6 +1,6 @@
-/// The questions: what a caller may see of the namespace. Pure functions over one view of the
-/// state; every answer is checked against the caller's rights on the resolved path. Start with
-/// {@link io.skerry.metadata.query.Lookup}.
+/// Read-only operations: pure functions over one snapshot of the state. Queries on behalf of a
+/// caller check permissions on the resolved path. Start with {@link
+/// io.skerry.metadata.query.Lookup}.
 @NullMarked
 package io.skerry.metadata.query;
 

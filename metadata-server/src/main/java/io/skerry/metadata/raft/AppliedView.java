@@ -8,7 +8,7 @@ import io.skerry.metadata.store.StoreView;
 import java.util.List;
 import java.util.Optional;
 
-/// A view over the store of a replica.
+/// Adapts a view of the local store to [View].
 record AppliedView(StoreView rows) implements View {
   @Override
   public long index() {

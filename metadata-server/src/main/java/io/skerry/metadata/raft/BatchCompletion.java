@@ -12,32 +12,32 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Tells those who wait for the commands of a batch what has become of it.
+/// Delivers the result of a batch to the callbacks of its commands.
 ///
-/// @param replies where answers are completed; dependants of the answers run there
+/// @param replies runs the callbacks and any dependent actions
 record BatchCompletion(
     GroupIdentity identity, MetadataStore store, LockWaiters locks, Executor replies) {
   private static final Logger LOG = LoggerFactory.getLogger(BatchCompletion.class);
 
-  /// What a batch is told about when it is applied.
+  /// The parts of a batch that are needed on completion.
   ///
-  /// @param locked files whose locks it changes
+  /// @param lockedFiles the files whose locks the batch changes
   private record Effects(
       List<PendingBatch.Executed> executed, InFlightBatch flight, Set<LockWaiters.File> locked) {}
 
-  /// Answers all its commands once the log has decided.
+  /// Creates a proposal that responds to all commands of the batch when Raft completes it.
   Proposal whenDecided(PendingBatch draft, LogEntryCodec.Entry entry) {
     Effects effects = new Effects(draft.executed(), draft.flight(), draft.locked());
     return new Proposal(entry, result -> answer(effects, result));
   }
 
-  /// Called by the thread that applies, which must not wait.
+  /// Runs on the apply thread and must not block.
   private void answer(Effects effects, Proposal.Result result) {
     List<PendingBatch.Executed> executed = effects.executed();
     effects.flight().over();
     if (!result.status().isOk()) {
-      LOG.info("{}: outcome of a batch is unknown: {}", identity, result.status());
-      refuse(executed, ErrorCode.RETRY, "leadership was lost; the outcome is not known here");
+      LOG.info("{}: batch outcome unknown: {}", identity, result.status());
+      refuse(executed, ErrorCode.RETRY, "leadership lost; outcome unknown");
       return;
     }
     replies.execute(
@@ -48,16 +48,16 @@ record BatchCompletion(
             }
             locks.changed(effects.locked(), view);
           } catch (RuntimeException e) {
-            LOG.error("{}: answers of a batch were lost", identity, e);
+            LOG.error("{}: failed to deliver the responses of a batch", identity, e);
             executed.forEach(
-                one -> one.waiting().refuse(ErrorCode.RETRY, "the answer could not be made"));
+                one -> one.waiting().refuse(ErrorCode.RETRY, "failed to build the response"));
           } finally {
             executed.forEach(one -> one.waiting().response().delivered());
           }
         });
   }
 
-  /// Those that were not executed may ask again.
+  /// Rejects commands that were never executed with RETRY.
   void refuseWaiting(List<PendingCommand> waiting, String message) {
     replies.execute(() -> waiting.forEach(one -> one.refuse(ErrorCode.RETRY, message)));
   }

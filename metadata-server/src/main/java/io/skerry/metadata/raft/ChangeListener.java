@@ -3,8 +3,8 @@ package io.skerry.metadata.raft;
 import io.skerry.metadata.codec.EncodedChange;
 import java.util.List;
 
-/// Told of every entry's changes before they are in the store, so that whoever sees them there has
-/// been told. Called on the thread that applies: must not wait, read the store or fail.
+/// Receives the changes of each log entry before they become visible in the store. Called on the
+/// apply thread; must not block, read the store or throw.
 @FunctionalInterface
 public interface ChangeListener {
   void applying(long index, List<EncodedChange> changes);

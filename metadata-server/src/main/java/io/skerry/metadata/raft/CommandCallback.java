@@ -1,15 +1,15 @@
 package io.skerry.metadata.raft;
 
-/// Who waits for a command. Told exactly once, on a thread that others share: it must not wait.
+/// Receives the result of a command exactly once. Called on a shared thread; must not block.
 public interface CommandCallback {
-  /// The command is committed and applied here.
+  /// Called when the command has been committed and applied locally.
   ///
-  /// @param view rows at or behind the command's index; open during this call only
+  /// @param view the state at or after the command's index; valid only during this call
   void committed(Committed committed, View view);
 
-  /// The answers of all commands of the batch have been told, on the same thread.
+  /// Called on the same thread after the results of all commands in the batch have been delivered.
   default void delivered() {}
 
-  /// Nothing is known of the command, or it was not taken.
+  /// Called when the command was rejected or its outcome is unknown.
   void refused(RefusedException refusal);
 }

@@ -32,10 +32,12 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The one writer of a group. While this replica leads, it executes what waits over the applied
-/// state, proposes the changes as one entry bound to its term, and answers when that entry is
-/// applied here. One entry is in flight at a time; the next batch is executed meanwhile, over the
-/// state as it will be then, and given up if that entry fails (ADR 0061).
+/// The single writer of a metadata group. On the leader, it executes queued commands against the
+/// applied state, proposes their changes as one log entry bound to the current term, and responds
+/// once that entry is applied locally.
+///
+/// One entry is in flight at a time. Meanwhile the next batch executes speculatively on top of it,
+/// and is aborted if the entry fails (ADR 0061).
 final class CommitLoop implements AutoCloseable {
   static final int MAX_QUEUE = 8_192;
 
@@ -46,8 +48,8 @@ final class CommitLoop implements AutoCloseable {
   private static final long POLL_MILLIS = 500;
   private static final long CLOSE_MILLIS = 10_000;
 
-  /// Until the first look at what has come while an entry is on its way. A caller alone sends
-  /// nothing before he has his answer.
+  /// Initial interval for polling the queue while an entry is in flight. The interval is longer for
+  /// a single caller, which sends nothing until it has its response.
   private static final long LOOK_MICROS = 400;
 
   private static final long LOOK_ALONE_MICROS = 3_000;
@@ -66,25 +68,26 @@ final class CommitLoop implements AutoCloseable {
   private final GroupCommitDelay gathering = new GroupCommitDelay();
   private final Thread thread;
 
-  /// What the last batch knew of nodes and placement groups, which only batches of this loop change
-  /// while its term lasts; every new chunk needs all of them. Of the loop's thread.
+  /// The cluster map cached from the last batch, because every chunk allocation needs all of it.
+  /// Within a term only this loop changes it. Confined to the loop thread.
   private Optional<ClusterMap> map = Optional.empty();
 
   private long mapTerm;
 
-  /// Of the last entry: the first of many callers who are answered together comes back alone.
+  /// Size of the previous batch. One single-command batch does not imply a single caller: the first
+  /// of many callers to return often gets a batch of its own.
   private int commandsBefore;
 
   private volatile long openTerm;
   private volatile boolean closed;
 
-  /// An entry on its way through the log.
+  /// A proposed log entry that is being replicated.
   private record Entry(PendingBatch draft, Proposal proposal, int bytes, long proposedNanos) {}
 
-  /// What the leader has in memory of clients that wait or are waited for.
+  /// The leader's in-memory delegation and lock wait state.
   record Waiters(DelegationTable delegations, LockWaiters locks) {}
 
-  /// @param replies where answers are completed; dependants of the answers run there
+  /// @param replies runs command callbacks and any dependent actions
   CommitLoop(
       GroupIdentity identity,
       MetadataStore store,
@@ -105,9 +108,9 @@ final class CommitLoop implements AutoCloseable {
     this.thread = Thread.ofPlatform().daemon().name("commit-" + identity.group()).start(this::run);
   }
 
-  /// Begins to take commands. Everything before this term must be applied.
+  /// Starts accepting commands. All entries of earlier terms must have been applied.
   ///
-  /// @param unvouched for how long no earlier leader has renewed a delegation
+  /// @param sinceLastRenewal minimum time since an earlier leader last renewed a delegation lease
   void open(long term, Duration unvouched) {
     try (StoreView view = store.view()) {
       List<Session> sessions = view.scan(Session.all(), Integer.MAX_VALUE);
@@ -119,7 +122,7 @@ final class CommitLoop implements AutoCloseable {
     openTerm = term;
   }
 
-  /// Takes no more commands; what waits is answered with RETRY.
+  /// Stops accepting commands. Queued commands are rejected with RETRY.
   void shut() {
     openTerm = 0;
     delegations.cease();
@@ -130,30 +133,29 @@ final class CommitLoop implements AutoCloseable {
     return openTerm != 0;
   }
 
-  /// The term in which commands are taken; 0 if none are.
+  /// Returns the term in which commands are being accepted, or 0 if they are not.
   long term() {
     return openTerm;
   }
 
-  /// Queues a command; the caller has made sure that the loop was open. The answer comes once.
+  /// Queues a command. The caller must have checked that the loop is open. The callback is invoked
+  /// exactly once.
   void submit(Submission submission, CommandCallback response) {
     queue(new PendingCommand(submission, response));
   }
 
   private void queue(PendingCommand waiting) {
     if (!queue.offer(waiting)) {
-      waiting.refuse(ErrorCode.BUSY, MAX_QUEUE + " commands are waiting already");
+      waiting.refuse(ErrorCode.BUSY, MAX_QUEUE + " commands are already queued");
     } else if (closed) {
       refuseQueued("this server is stopping");
     }
   }
 
-  /// What the loop has done so far.
   CommitLoopMetrics meter() {
     return meter;
   }
 
-  /// Commands that wait.
   int queued() {
     return queue.size();
   }
@@ -166,7 +168,7 @@ final class CommitLoop implements AutoCloseable {
     thread.interrupt();
     try {
       if (!thread.join(Duration.ofMillis(CLOSE_MILLIS))) {
-        LOG.warn("{}: the commit loop does not end", identity);
+        LOG.warn("{}: timed out waiting for the commit loop to stop", identity);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -199,7 +201,7 @@ final class CommitLoop implements AutoCloseable {
   private Optional<PendingBatch> awaitCommands() throws InterruptedException {
     PendingCommand first = queue.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
     if (first == null) {
-      store.write(); // in a group at rest no later entry would
+      store.write(); // idle: no later entry will trigger the write
       return Optional.empty();
     }
     return join(Optional.empty(), first);
@@ -211,7 +213,7 @@ final class CommitLoop implements AutoCloseable {
     return draft.isEmpty() ? draft : more(draft, Optional.empty(), queue);
   }
 
-  /// Lets those who were just answered join a batch, if they come soon.
+  /// Briefly delays a batch so that callers that just received a response can join it.
   private void gather(PendingBatch draft) throws InterruptedException {
     try {
       while (!draft.full() && !draft.late()) {
@@ -229,11 +231,11 @@ final class CommitLoop implements AutoCloseable {
     gathering.proposed(draft.requests(), System.nanoTime());
   }
 
-  /// Waits until the log has decided about an entry, and executes what comes meanwhile. Callers
-  /// wait no longer than they should: what takes too long is answered with RETRY, while the loop,
-  /// which must not run ahead of the log, goes on waiting.
+  /// Waits for an in-flight entry to complete while executing newly queued commands. After the
+  /// commit timeout all callers receive RETRY, but the loop keeps waiting because it must not run
+  /// ahead of the log.
   ///
-  /// @return what can be proposed now
+  /// @return the next batch to propose, if any
   private Optional<PendingBatch> during(Entry ahead) throws InterruptedException {
     Optional<PendingBatch> draft = Optional.empty();
     int commands = ahead.draft().executed().size();
@@ -243,7 +245,7 @@ final class CommitLoop implements AutoCloseable {
       while (!ahead.proposal().decidedWithin(look)) {
         long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ahead.proposedNanos());
         if (waited > DECISION_MILLIS) {
-          String reason = "no majority has answered for " + waited + " ms";
+          String reason = "no response from a quorum for " + waited + " ms";
           responses.refuse(ahead.draft().executed(), ErrorCode.RETRY, reason);
           draft.ifPresent(it -> giveUp(it, reason));
           draft = Optional.empty();
@@ -262,20 +264,19 @@ final class CommitLoop implements AutoCloseable {
     }
     if (!ahead.proposal().applied()) {
       map = Optional.empty();
-      draft.ifPresent(it -> giveUp(it, "what it was executed over has not been committed"));
+      draft.ifPresent(it -> giveUp(it, "the preceding batch was not committed"));
       return Optional.empty();
     }
     long now = System.nanoTime();
-    long flight = now - ahead.proposedNanos();
+    long replicationNanos = now - ahead.proposedNanos();
     gathering.applied(
-        ahead.draft().requests(), draft.map(PendingBatch::requests).orElse(0), flight, now);
+        ahead.draft().requests(), draft.map(PendingBatch::requests).orElse(0), replicationNanos, now);
     meter.batch(
         new CommitLoopMetrics.Batch(
             ahead.draft().executed().size(),
             ahead.bytes(),
             ahead.draft().waitingNanos(),
-            ahead.draft().executionNanos(),
-            flight));
+            ahead.draft().executionNanos(), replicationNanos));
     return draft.filter(PendingBatch::late).isPresent()
         ? draft
         : more(draft, Optional.empty(), queue);
@@ -285,25 +286,25 @@ final class CommitLoop implements AutoCloseable {
     return draft.map(it -> it.executed().size()).orElse(0);
   }
 
-  /// Lets commands that wait join a batch; begins one if there is none yet and it can be done.
+  /// Executes queued commands in the current batch, starting one if necessary and possible.
   ///
-  /// @param ahead an entry that may not be applied yet
+  /// @param preceding an entry that may not have been applied yet
   private Optional<PendingBatch> more(
       Optional<PendingBatch> present, Optional<Entry> ahead, Queue<PendingCommand> waiting) {
     if (waiting.isEmpty()) {
       return present;
     }
-    Optional<PendingBatch> draft = present.isPresent() ? present : draft(ahead, waiting);
+    Optional<PendingBatch> draft = present.isPresent() ? present : startBatch(ahead, waiting);
     draft.ifPresent(it -> it.execute(waiting, blocked -> park(blocked, it.flight().blocked())));
     return draft;
   }
 
-  private Optional<PendingBatch> draft(Optional<Entry> ahead, Queue<PendingCommand> waiting) {
+  private Optional<PendingBatch> startBatch(Optional<Entry> ahead, Queue<PendingCommand> waiting) {
     long term = openTerm;
     if (term == 0) {
       PendingCommand first = waiting.poll();
       if (first != null) {
-        first.refuse(ErrorCode.RETRY, "this server no longer leads the group");
+        first.refuse(ErrorCode.RETRY, "this server is no longer the leader");
       }
       return Optional.empty();
     }
@@ -314,7 +315,7 @@ final class CommitLoop implements AutoCloseable {
     try {
       view = store.view();
     } catch (RuntimeException e) {
-      LOG.error("{}: the state cannot be read", identity, e);
+      LOG.error("{}: failed to read the metadata store", identity, e);
       Optional.ofNullable(waiting.poll())
           .ifPresent(it -> it.refuse(ErrorCode.INTERNAL, "the command could not be executed"));
       return Optional.empty();
@@ -356,7 +357,7 @@ final class CommitLoop implements AutoCloseable {
     return Optional.of(new Entry(draft, proposal, entry.length, proposed));
   }
 
-  /// Of a batch that was not proposed nothing is left.
+  /// Discards a batch that has not been proposed and rejects its commands with RETRY.
   private void giveUp(PendingBatch draft, String reason) {
     draft.flight().over();
     draft.close();
@@ -365,14 +366,14 @@ final class CommitLoop implements AutoCloseable {
 
   private void park(PendingCommand waiting, RecallWait wait) {
     if (!parking.park(wait, waiting.queuedNanos(), () -> queue(waiting))) {
-      waiting.refuse(ErrorCode.RETRY, "clients still have in memory what this would change");
+      waiting.refuse(ErrorCode.RETRY, "conflicting client delegations could not be recalled");
     }
   }
 
   private static byte[] encode(LogEntryCodec.Entry changes) {
     byte[] entry = LogEntryCodec.encode(changes);
     if (entry.length > MAX_ENTRY_BYTES) {
-      throw new IllegalStateException("an entry of " + entry.length + " bytes cannot be sent");
+      throw new IllegalStateException("log entry of " + entry.length + " bytes exceeds the size limit");
     }
     return entry;
   }

@@ -2,8 +2,8 @@ package io.skerry.metadata.raft;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/// What a commit loop has done since the start, as sums; differences between two readings make
-/// rates and means.
+/// Cumulative counters of a commit loop. Rates and means follow from the difference between two
+/// readings. Thread-safe.
 public final class CommitLoopMetrics {
   private final LongAdder batches = new LongAdder();
   private final LongAdder commands = new LongAdder();
@@ -12,11 +12,11 @@ public final class CommitLoopMetrics {
   private final LongAdder executionNanos = new LongAdder();
   private final LongAdder replicationNanos = new LongAdder();
 
-  /// One batch that was decided.
+  /// Measurements of one committed batch.
   ///
-  /// @param waitingNanos from the arrival of its first command until it was begun
-  /// @param executionNanos spent on its commands, perhaps while the batch before was replicated
-  /// @param replicationNanos from its proposal until it was applied here
+  /// @param waitingNanos time that the first command spent in the queue
+  /// @param executionNanos execution time, which may overlap the replication of the previous batch
+  /// @param replicationNanos time from proposal to local apply
   record Batch(
       int commands, int bytes, long waitingNanos, long executionNanos, long replicationNanos) {}
 
@@ -41,7 +41,7 @@ public final class CommitLoopMetrics {
     return bytes.sum();
   }
 
-  /// Nanoseconds that first commands of batches have waited in the queue.
+  /// Returns the total queue time of the first command of each batch.
   public long waitingNanos() {
     return waitingNanos.sum();
   }

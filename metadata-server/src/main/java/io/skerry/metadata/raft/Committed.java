@@ -2,7 +2,7 @@ package io.skerry.metadata.raft;
 
 import io.skerry.metadata.state.Outcome;
 
-/// A command's outcome once the batch it was computed in is committed and applied here.
+/// The outcome of a command whose batch has been committed and applied locally.
 ///
-/// @param index of that batch; a view at or behind it shows what the command did
+/// @param index the log index of the batch; views at or after it include the command's changes
 public record Committed(Outcome outcome, long index) {}

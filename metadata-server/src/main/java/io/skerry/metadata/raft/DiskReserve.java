@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether the disk has room for more than what frees room. Asks the file system at most once a
-/// second.
+/// Checks whether free disk space has fallen below the reserve. Queries the file system at most
+/// once per second.
 final class DiskReserve {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -19,7 +19,7 @@ final class DiskReserve {
   private final Path directory;
   private final long minFreeBytes;
 
-  /// Found once: that reads the table of all mounts.
+  /// Cached because the lookup reads the whole mount table.
   private volatile Optional<FileStore> disk = Optional.empty();
 
   private volatile Reading last;
@@ -32,12 +32,12 @@ final class DiskReserve {
     this.last = new Reading(measure(), System.nanoTime());
   }
 
-  /// Whether less is free than must stay free.
+  /// Returns whether free space is below the reserve.
   boolean low() {
     return space().full();
   }
 
-  /// What the disk has; the reserve is not free.
+  /// Returns the capacity and the free space in excess of the reserve.
   Node.Space space() {
     Reading reading = last;
     long now = System.nanoTime();
@@ -47,9 +47,9 @@ final class DiskReserve {
     Node.Space space = measure();
     if (space.full() != reading.space().full()) {
       LOG.warn(
-          "disk of {} has {} than its reserve of {} bytes free",
+          "free space in {} is {} the reserve of {} bytes",
           directory,
-          space.full() ? "less" : "more",
+          space.full() ? "below" : "above",
           minFreeBytes);
     }
     last = new Reading(space, now);
@@ -63,7 +63,7 @@ final class DiskReserve {
       return new Node.Space(
           store.getTotalSpace(), Math.max(0, store.getUsableSpace() - minFreeBytes));
     } catch (IOException e) {
-      LOG.warn("free space of {} is unknown", directory, e);
+      LOG.warn("cannot determine free space in {}", directory, e);
       return new Node.Space(1, 1);
     }
   }

@@ -11,15 +11,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
-/// Lets JRaft look for a silent leader when it is a follower's turn. By itself it looks once in an
-/// election timeout, and so finds out after one to two of them. Whether there is an election is
-/// still up to Raft and the lease book: a wrong moment costs time only.
+/// Fires JRaft's election timer at the times given by [StaggeredElectionTimeout]. By default JRaft
+/// checks once per election timeout and so takes one to two timeouts to detect a failed leader.
+/// Raft and the lease rules still decide whether an election starts, so timing does not affect
+/// safety.
 @SPI(priority = 1)
 public final class ElectionTimers extends DefaultRaftTimerFactory {
-  /// JRaft knows one factory for the whole JVM, and asks it while a node is initialised.
+  /// Passes per-node state to JRaft's JVM-wide factory, which is called during node initialization.
   private static final ScopedValue<LeadershipTransfer> OF_NODE = ScopedValue.newInstance();
 
-  /// Initialises a node.
+  /// Runs a node's initialization with its election timer bound to `leadership`.
   static boolean with(LeadershipTransfer succession, BooleanSupplier init) {
     return ScopedValue.where(OF_NODE, succession).call(init::getAsBoolean);
   }
@@ -43,7 +44,7 @@ public final class ElectionTimers extends DefaultRaftTimerFactory {
     }
   }
 
-  /// Put off again and again while the leader is heard, or the replica must not stand.
+  /// A timeout that is postponed while the leader is responsive or this replica must not campaign.
   private static final class Look implements Timeout {
     private final ByTurns timer;
     private final TimerTask task;

@@ -14,16 +14,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Those who wait for events of a group's change feeds. They are told that there are some and read
-/// them from the rows, each at its own pace: nobody who applies or decides waits for a reader, and
-/// nothing is kept for one.
+/// Wakes readers that are waiting for change feed events in one metadata group. Readers fetch
+/// events from the store at their own pace, so a slow reader never delays commits and needs no
+/// buffer.
 public final class FeedWaiters implements ChangeListener {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// Numbers of the newest events, by namespace, that may not be in the store yet.
+  /// The latest event number per namespace that may not be in the store yet.
   private final Map<Integer, Long> coming = new ConcurrentHashMap<>();
 
-  /// Those that are.
+  /// The latest event number per namespace that is in the store.
   private final Map<Integer, Long> there = new ConcurrentHashMap<>();
 
   private final Map<Integer, CompletableFuture<Boolean>> signals = new ConcurrentHashMap<>();
@@ -31,10 +31,10 @@ public final class FeedWaiters implements ChangeListener {
   private final AtomicLong lost = new AtomicLong();
   private Slowest slowest = new Slowest(0, 0, 0);
 
-  /// @param before the same in the period before
+  /// The maximum reader lag, in events, in one period and in the preceding period.
   private record Slowest(long period, long events, long before) {}
 
-  /// The rows of feeds are the last of an entry.
+  /// Scans backwards because feed rows come last in an entry.
   @Override
   public void applying(long index, List<EncodedChange> changes) {
     for (int i = changes.size() - 1; i >= 0 && changes.get(i).table() == Table.FEED; i--) {
@@ -46,8 +46,8 @@ public final class FeedWaiters implements ChangeListener {
     }
   }
 
-  /// What was told before is in the store now. Called on the thread that applies, for which this is
-  /// little work when nobody waits.
+  /// Wakes readers once the pending events are in the store. Runs on the apply thread and is cheap
+  /// when no reader is waiting.
   void applied() {
     for (int namespace : List.copyOf(coming.keySet())) {
       Optional.ofNullable(coming.remove(namespace))
@@ -56,7 +56,7 @@ public final class FeedWaiters implements ChangeListener {
     }
   }
 
-  /// Waits until a namespace has events behind the one with this number, or for long enough.
+  /// Waits until the namespace has an event after `number` or the timeout elapses.
   public void await(int namespace, long number, long millis) throws InterruptedException {
     CompletableFuture<Boolean> signal =
         signals.computeIfAbsent(namespace, any -> new CompletableFuture<>());
@@ -66,23 +66,23 @@ public final class FeedWaiters implements ChangeListener {
     try {
       signal.get(millis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      // Nothing has happened.
+      // No new events.
     } catch (ExecutionException e) {
       throw new IllegalStateException(e);
     }
   }
 
-  /// Calls that read feeds now or wait for events.
+  /// Returns the number of calls that are reading a feed or waiting for events.
   public int readers() {
     return readers.get();
   }
 
-  /// Somebody begins to read, or ends.
+  /// Adjusts the reader count when a call starts or ends.
   public void reading(int delta) {
     readers.addAndGet(delta);
   }
 
-  /// A reader has so many events before it.
+  /// Records how many events a reader has yet to read.
   public synchronized void behind(long events) {
     long now = System.nanoTime() / PERIOD_NANOS;
     slowest =
@@ -91,7 +91,7 @@ public final class FeedWaiters implements ChangeListener {
             : new Slowest(now, events, slowest.period() == now - 1 ? slowest.events() : 0);
   }
 
-  /// Events that waited for the slowest reader, in this period or the one before.
+  /// Returns the maximum reader lag, in events, over the current and the previous period.
   public synchronized long behind() {
     long now = System.nanoTime() / PERIOD_NANOS;
     if (slowest.period() == now) {
@@ -100,7 +100,7 @@ public final class FeedWaiters implements ChangeListener {
     return slowest.period() == now - 1 ? slowest.events() : 0;
   }
 
-  /// Readers that were told that they had lost their place.
+  /// Returns the number of reads rejected because their cursor had expired.
   public long lost() {
     return lost.get();
   }

@@ -2,18 +2,19 @@ package io.skerry.metadata.raft;
 
 import java.util.concurrent.TimeUnit;
 
-/// How long a batch waits for callers who were just answered (ADR 0107). An entry costs as much as
-/// a dozen commands, and those who change many names send the next command at once: without waiting
-/// the first of them gets an entry of his own, and the others wait for two. Where they do not come
-/// back, waiting is tried less and less often. Of the commit loop's thread; times are those of
-/// System.nanoTime.
+/// Decides how long a batch waits for callers that just received a response (ADR 0107). A log entry
+/// costs as much as a dozen commands, and busy clients send their next command immediately. Without
+/// a delay, the first one gets an entry of its own and the others wait for two entries. If callers
+/// do not return, the delay is skipped with exponential backoff.
+///
+/// Confined to the commit loop thread. Timestamps come from `System.nanoTime`.
 final class GroupCommitDelay {
-  /// So many commands are worth an entry.
+  /// A batch with this many commands is proposed without delay.
   static final int MAX_COMMANDS = 64;
 
   static final long MAX_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(4);
 
-  /// Of batches that go without waiting after one has waited in vain.
+  /// Maximum number of batches that skip the delay after an unproductive wait.
   static final int MAX_REST = 63;
 
   private int present;
@@ -24,11 +25,11 @@ final class GroupCommitDelay {
   private int rest;
   private int resting;
 
-  /// An entry has been applied.
+  /// Records that an entry has been applied.
   ///
-  /// @param answered requests of clients in it
-  /// @param waiting requests in the batch behind it so far
-  /// @param flightNanos from its proposal until now
+  /// @param completed number of client requests in the entry
+  /// @param waiting number of requests already in the next batch
+  /// @param replicationNanos time since the entry was proposed
   void applied(int answered, int waiting, long flightNanos, long nowNanos) {
     present = waiting;
     expected = Math.min(MAX_COMMANDS, waiting + answered);
@@ -36,8 +37,7 @@ final class GroupCommitDelay {
     this.flightNanos = Math.max(1, flightNanos);
   }
 
-  /// Nanoseconds that a batch with so many requests should still wait for the next one; 0 if it
-  /// should go.
+  /// Returns how long a batch of this size should wait for another request, or 0 to propose it now.
   long timeoutNanos(int requests, long nowNanos) {
     if (requests >= expected || resting > 0) {
       return 0;
@@ -51,8 +51,9 @@ final class GroupCommitDelay {
     return left;
   }
 
-  /// The batch goes with so many requests. Waiting has paid if more than half have come back, not
-  /// counting others who come all the time, as they did while the last entry was on its way.
+  /// Records that the batch is being proposed. The wait was productive if more than half of the
+  /// expected callers returned, after subtracting unrelated arrivals at the rate seen during the
+  /// last replication.
   void proposed(int requests, long nowNanos) {
     if (waited) {
       int awaited = expected - present;

@@ -34,8 +34,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// This server's replica of one group: takes commands while it leads, answers reads, follows
-/// otherwise.
+/// This server's replica of one metadata group. Serves reads in any Raft role and executes commands
+/// while it is the leader. Thread-safe.
 public final class GroupReplica implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(GroupReplica.class);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
@@ -73,10 +73,11 @@ public final class GroupReplica implements AutoCloseable {
     events.attach(loop, lease);
   }
 
-  /// Opens the state and joins the group. The server's port must serve the transport, or soon will.
+  /// Opens the store and starts the Raft node. The server's port must serve the transport, now or
+  /// shortly afterwards.
   ///
-  /// @throws StoreRefusedException if the state is of another cluster, group or incarnation, or
-  ///   corrupt; nothing was touched
+  /// @throws StoreRefusedException if the store is corrupt or belongs to another cluster, group or
+  ///   incarnation; it is left unmodified
   public static GroupReplica start(GroupSettings settings, RaftTransport transport) {
     NativeLibrary.load();
     ProtobufMsgFactory.load();
@@ -102,17 +103,17 @@ public final class GroupReplica implements AutoCloseable {
     return settings.group();
   }
 
-  /// Whether this replica leads and its commit loop is open.
+  /// Returns whether this replica is the leader and is accepting commands.
   public boolean leading() {
     return loop.open();
   }
 
-  /// The newest term that this replica has led or followed in.
+  /// Returns the latest term in which this replica was leader or follower.
   public long term() {
     return events.term();
   }
 
-  /// host:port of the leader as known here.
+  /// Returns the leader's host:port, if known.
   public Optional<String> leaderAddress() {
     PeerId leader = node.getLeaderId();
     return leader == null || leader.isEmpty()
@@ -120,24 +121,24 @@ public final class GroupReplica implements AutoCloseable {
         : Optional.of(leader.getEndpoint().toString());
   }
 
-  /// host:port of every voter, as of the newest committed change that is applied here, or else as
-  /// the log has them; empty on a new server that knows none yet.
+  /// Returns the host:port of each voter, from the last applied configuration or else from the log.
+  /// Empty on a new server that has no configuration yet.
   public List<String> members() {
     List<String> told = events.members();
     return told.isEmpty() ? VoterChange.voters(node) : told;
   }
 
-  /// host:port of everybody who follows without a vote, as of the newest change that came here.
+  /// Returns the host:port of each learner in the latest configuration received.
   public List<String> learners() {
     return VoterChange.learners(node);
   }
 
-  /// Whether a server is known here as one or the other.
+  /// Returns whether the server is a known voter or learner.
   public boolean has(String address) {
     return !members().isEmpty() && (members().contains(address) || learners().contains(address));
   }
 
-  /// host:port of every voter that answers this replica, itself included; empty unless it leads.
+  /// Returns the host:port of each responsive voter, including this one. Empty on a follower.
   public List<String> reachable() {
     if (!leading()) {
       return List.of();
@@ -145,25 +146,25 @@ public final class GroupReplica implements AutoCloseable {
     try {
       return Stream.concat(
               Stream.of(settings.self()),
-              // Raft takes everybody for alive at the beginning of a term.
+              // JRaft considers all peers alive at the start of a term.
               node.listAlivePeers().stream()
                   .map(peer -> peer.getEndpoint().toString())
                   .filter(lease::answered))
           .distinct()
           .toList();
     } catch (IllegalStateException e) {
-      return List.of(); // it has ceased to lead meanwhile
+      return List.of(); // leadership was lost concurrently
     }
   }
 
-  /// Index of the last entry that is in the store here.
+  /// Returns the index of the last entry applied to the local store.
   public long appliedIndex() {
     return store.appliedIndex();
   }
 
-  /// Executes a command if this replica leads. Completes once the batch it was executed in is
-  /// committed and applied here, exceptionally with {@link RefusedException} if that is not known
-  /// to be so. The caller sets its own deadline.
+  /// Executes a command on the leader. The future completes once the command's batch is committed
+  /// and applied locally, or fails with {@link RefusedException} if the command was rejected or its
+  /// outcome is unknown. The caller applies its own deadline.
   public CompletableFuture<Committed> submit(Submission submission) {
     CompletableFuture<Committed> future = new CompletableFuture<>();
     submit(
@@ -182,7 +183,7 @@ public final class GroupReplica implements AutoCloseable {
     return future;
   }
 
-  /// The same for a caller that does not wait: the answer comes within seconds, whatever happens.
+  /// Callback variant of [#submit(Submission)]. The callback is always invoked within seconds.
   public void submit(Submission submission, CommandCallback response) {
     if (!loop.open()) {
       response.refused(refusal(ErrorCode.NOT_LEADER, "not the leader"));
@@ -190,14 +191,14 @@ public final class GroupReplica implements AutoCloseable {
         && !settings.takenWhenFull().test(submission)
         && !answered(submission)) {
       String reason =
-          "the metadata server's disk is full; only deletions are taken (skerry health)";
+          "the metadata server's disk is full; only deletions are accepted (see skerry health)";
       response.refused(refusal(ErrorCode.NO_SPACE, reason));
     } else {
       loop.submit(submission, response);
     }
   }
 
-  /// Whether it was made already, and only its answer is asked for again.
+  /// Returns whether the submission is a retry of a command that has already been applied.
   private boolean answered(Submission submission) {
     return submission.request().stream()
         .anyMatch(
@@ -208,77 +209,74 @@ public final class GroupReplica implements AutoCloseable {
             });
   }
 
-  /// What this server's disk has; the reserve is not free.
+  /// Returns the disk capacity and the free space in excess of the reserve.
   public io.skerry.metadata.model.Node.Space disk() {
     return reserve.space();
   }
 
-  /// How another replica comes to lead.
   public LeadershipTransfer succession() {
     return succession;
   }
 
-  /// Changes who votes or learns, if this replica leads. Completes when the change is committed,
-  /// exceptionally with {@link RefusedException} if it was not made or nobody knows.
+  /// Changes the Raft membership on the leader. The future completes when the change is committed,
+  /// or fails with {@link RefusedException} if it was rejected or its outcome is unknown.
   public CompletableFuture<Void> change(VoterChange change, String address) {
     if (change == VoterChange.REMOVE_VOTER && !(leading() && succession.loneVote().allow())) {
-      return CompletableFuture.failedFuture(refusal(ErrorCode.RETRY, "takes no voter out now"));
+      return CompletableFuture.failedFuture(refusal(ErrorCode.RETRY, "cannot remove a voter now"));
     }
     return change.make(node, address, this::submit);
   }
 
-  /// Commands that wait for the commit loop here.
+  /// Returns the number of commands queued for the commit loop.
   public int queued() {
     return loop.queued();
   }
 
-  /// What clients have open, while this replica leads.
+  /// Returns the open-file leases. Meaningful only on the leader.
   public OpenFileTable holds() {
     return holds;
   }
 
-  /// What clients may answer from memory, while this replica leads.
+  /// Returns the client delegations. Meaningful only on the leader.
   public DelegationTable delegations() {
     return delegations;
   }
 
-  /// Who waits for locks, while this replica leads.
+  /// Returns the lock wait queues. Meaningful only on the leader.
   public LockWaiters lockWaits() {
     return lockWaits;
   }
 
-  /// Who waits for events of change feeds here.
   public FeedWaiters feedWaits() {
     return events.feedWaits();
   }
 
-  /// Whether this replica leads and nobody else can at this moment, so that it may delegate.
+  /// Returns whether this replica holds the leader lease and may grant or renew delegations.
   public boolean vouches() {
     return !closed && barrier.vouches(standing(loop.term()));
   }
 
-  /// What the commit loop has done while this replica led.
   public CommitLoopMetrics meter() {
     return loop.meter();
   }
 
-  /// The rows with everything that was committed when this was called, on any replica; at once if
-  /// this one leads under a lease. Fails with {@link RefusedException} if the leader cannot be
-  /// reached in time. The caller closes the view.
+  /// Returns a view that includes everything committed before this call. Works on any replica and
+  /// completes immediately under a leader lease. Fails with {@link RefusedException} if the leader
+  /// cannot be reached in time. The caller closes the view.
   public CompletableFuture<View> linearizableView() {
     return viewAfterBarrier(loop.term());
   }
 
-  /// The same if it needs no waiting: this replica leads under a lease, and what is applied here is
-  /// all that is committed.
+  /// Returns a linearizable view if one is available without waiting, that is, if this replica
+  /// holds the leader lease and has applied all committed entries.
   public Optional<View> leasedView() {
     return !closed && barrier.passed(standing(loop.term()))
         ? Optional.of(appliedView())
         : Optional.empty();
   }
 
-  /// The rows with everything that was committed so long ago, on any replica, if that needs no
-  /// waiting.
+  /// Returns a view that is at most `maxStaleness` old, if one is available without waiting. Works
+  /// on any replica.
   public Optional<View> recentView(Duration age) {
     Optional<View> now = leasedView();
     Duration timeout = Duration.ofMillis(settings.readTimeoutMillis());
@@ -287,49 +285,48 @@ public final class GroupReplica implements AutoCloseable {
         : now;
   }
 
-  /// A linearizable view that rests on no clock: a majority is asked.
+  /// Returns a linearizable view that is confirmed by a quorum and does not depend on clocks.
   public CompletableFuture<View> confirmedView() {
-    return viewAfterBarrier(/* leading= */ 0);
+    return viewAfterBarrier(/* leaderTerm= */ 0);
   }
 
-  /// The rows as they are here, possibly behind. The caller closes the view.
+  /// Returns a view of the local state, which may be stale. The caller closes the view.
   public View appliedView() {
     return new AppliedView(store.view());
   }
 
-  /// How reads were answered here.
   public ReadCounts reads() {
     return barrier.counts();
   }
 
-  /// Calls back, on a thread of this group, when this replica begins to take commands; at once if
-  /// it does already.
+  /// Registers a callback that runs on the group's event thread whenever this replica starts
+  /// accepting commands, and immediately if it already does.
   public void onLeading(LongConsumer action) {
     events.onLeading(action);
   }
 
-  /// Calls back, on the same thread, when this replica has stopped to lead.
+  /// Registers a callback that runs on the event thread whenever this replica loses leadership.
   public void onFollowing(Runnable action) {
     events.onFollowing(action);
   }
 
-  /// Calls back, on the same thread, with the index up to which entries are applied: now, and
-  /// whenever more are; several at once if the action is slow.
+  /// Registers a callback that receives the applied index on the event thread, now and whenever it
+  /// advances. Notifications are coalesced if the callback is slow.
   public void onApplied(LongConsumer action) {
     events.onApplied(action);
   }
 
-  /// Tells of all changes from now on, on the thread that applies them.
+  /// Registers a listener for all subsequent changes. It runs on the apply thread.
   public void onApplying(ChangeListener listener) {
     events.onApplying(listener);
   }
 
-  /// Writes a snapshot, after which the log can be cut. Answers whether it was written.
+  /// Takes a snapshot so that the log can be truncated. The result tells whether it succeeded.
   public CompletableFuture<Boolean> snapshot() {
     return events.snapshot();
   }
 
-  /// Hands leadership over if it leads, answers what waits with RETRY and closes the state.
+  /// Transfers leadership if held, rejects pending commands with RETRY and closes the store.
   @Override
   public void close() {
     if (closed) {
@@ -340,14 +337,14 @@ public final class GroupReplica implements AutoCloseable {
     if (stopNode(STOP_TIMEOUT)) {
       store.close();
     } else {
-      LOG.error("group {} does not stop; its state is left open", settings.group());
+      LOG.error("group {}: timed out stopping the Raft node; leaving the store open", settings.group());
     }
     events.close();
   }
 
   private static LeaderLeaseTracker lease(GroupSettings settings) {
     LeaseRules rules = LeaseRules.ofElectionMillis(settings.electionTimeoutMillis());
-    // Raft writes the term down before it votes or follows for the first time.
+    // Raft persists the term before it first votes or follows a leader.
     return Files.exists(settings.directory().resolve(NodeTuning.VOTE))
         ? new LeaderLeaseTracker(rules, ClockReading::now)
         : LeaderLeaseTracker.unbound(rules, ClockReading::now);
@@ -365,25 +362,24 @@ public final class GroupReplica implements AutoCloseable {
         succession, () -> node.init(NodeTuning.options(settings, options, machine, vote)))) {
       closed = true;
       loop.close();
-      if (!stopNode(ABANDON_TIMEOUT)) { // JRaft waits for parts that it has not started
-        LOG.debug("group {}: the refused node is not waited for", settings.group());
+      if (!stopNode(ABANDON_TIMEOUT)) { // JRaft waits for components it never started
+        LOG.debug("group {}: abandoning the Raft node that failed to start", settings.group());
       }
       events.close();
       throw new StoreRefusedException(
           "Raft log or vote in "
               + settings.directory()
-              + " cannot be opened; move the whole directory of this group away and start again:"
-              + " the server then takes the state from its peers");
+              + " cannot be opened; move this group's whole directory aside and restart the server to fetch the state from its peers");
     }
     lease.listening();
   }
 
-  /// Reads rows here for damage: {@link MetadataStore#verify}.
+  /// Checks local rows for corruption. See {@link MetadataStore#verify}.
   public Optional<byte[]> verify(byte[] after, long bytes) {
     return store.verify(after, bytes);
   }
 
-  /// Writes to the disk what the state has in memory only: after a crash it begins there.
+  /// Flushes the store to disk, so that log replay after a crash starts from this point.
   public void flush() throws IOException {
     store.flush();
   }
@@ -397,9 +393,10 @@ public final class GroupReplica implements AutoCloseable {
     return NodeTuning.peer(settings.self());
   }
 
-  /// With everything that was committed when this was called, on any replica.
+  /// Returns a view that includes everything committed before this call.
   ///
-  /// @param leading the term in which this replica leads and takes commands; 0 if it does not
+  /// @param leaderTerm the term in which this replica accepts commands, or 0 to force a quorum
+  ///   check
   private CompletableFuture<View> viewAfterBarrier(long leading) {
     CompletableFuture<View> response = new CompletableFuture<>();
     if (closed) {
@@ -425,25 +422,25 @@ public final class GroupReplica implements AutoCloseable {
   private View readFailed(Throwable failure) {
     throw failure instanceof RefusedException known
         ? known
-        : refusal(ErrorCode.RETRY, "the leader has not answered in time");
+        : refusal(ErrorCode.RETRY, "timed out waiting for the leader");
   }
 
   private void completeRead(CompletableFuture<View> response, Status status) {
     if (!status.isOk()) {
       response.completeExceptionally(
-          refusal(ErrorCode.RETRY, "no read barrier from the leader: " + status.getErrorMsg()));
+          refusal(ErrorCode.RETRY, "cannot get a read index from the leader: " + status.getErrorMsg()));
       return;
     }
     View view;
     try {
       view = appliedView();
     } catch (RuntimeException e) {
-      LOG.error("group {}: the state cannot be read", settings.group(), e);
-      response.completeExceptionally(refusal(ErrorCode.INTERNAL, "the state cannot be read"));
+      LOG.error("group {}: failed to read the metadata store", settings.group(), e);
+      response.completeExceptionally(refusal(ErrorCode.INTERNAL, "failed to read the metadata store"));
       return;
     }
     if (!response.complete(view)) {
-      view.close(); // the caller did not wait
+      view.close(); // the read has already timed out
     }
   }
 

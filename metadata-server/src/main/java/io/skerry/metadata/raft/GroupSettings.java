@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// What one replica of one group needs to know.
+/// Configuration of one replica of a metadata group.
 ///
-/// @param directory of this group on this server: state, log, vote and snapshots
-/// @param self host:port under which the others reach this server
-/// @param voters host:port of every voter of a new group, self among them; empty if the group is
-///   there already and its leader will add this server. Counts only while the log is empty
+/// @param directory contains the replica's store, log, vote and snapshots
+/// @param self the host:port at which peers reach this server
+/// @param voters the host:port of each initial voter, including `self`, or empty if the leader of
+///   an existing group will add this server. Used only while the log is empty.
 /// @param readTimeoutMillis how long a linearizable read waits for its barrier
-/// @param snapshotIntervalSeconds 0 means never by the clock
-/// @param holdMillis how long what a client has open is held that does not say so again
-/// @param minFreeBytes below it the leader takes only what `takenWhenFull` lets through
-/// @param takenWhenFull what frees space or administers
-/// @param fatal called once, on a thread of its own, when the replica can no longer apply; the
-///   process should end
+/// @param snapshotIntervalSeconds the interval between periodic snapshots; 0 disables them
+/// @param openFileLeaseMillis how long an open-file lease lasts without renewal
+/// @param minFreeBytes free space below which only commands matching `allowedWhenFull` are accepted
+/// @param allowedWhenFull matches administrative commands and those that free space
+/// @param fatal called once, on a dedicated thread, when the replica can no longer apply entries;
+///   should terminate the process
 public record GroupSettings(
     int group,
     String cluster,
@@ -35,7 +35,8 @@ public record GroupSettings(
     Consumer<Throwable> fatal) {
   private static final int READ_TIMEOUT_MILLIS = 3_000;
 
-  /// Each snapshot cuts the log up to the one before: who fetches the state must be done by then.
+  /// Each snapshot truncates the log up to the previous one, so a snapshot transfer to a follower
+  /// must finish within this interval.
   private static final int SNAPSHOT_INTERVAL_SECONDS = 6 * 3_600;
 
   private static final int HOLD_MILLIS = 60_000;
@@ -45,18 +46,17 @@ public record GroupSettings(
     voters = List.copyOf(voters);
     if (!voters.isEmpty() && !voters.contains(self)) {
       throw new IllegalArgumentException(
-          "this server, " + self + ", is none of the voters " + voters);
+          "this server, " + self + ", is not among the voters " + voters);
     }
   }
 
-  /// What Raft calls the group. A server of an earlier incarnation that still runs has no part in
-  /// it.
+  /// Returns the Raft group name. It includes the incarnation to fence servers of earlier ones.
   String name() {
     return "group-" + group + '-' + Long.toHexString(incarnation);
   }
 
-  /// Settings with the defaults of read timeout, snapshots and disk reserve. On a full disk only
-  /// commands of the service itself are taken.
+  /// Creates settings with the default read timeout, snapshot interval and disk reserve. Only
+  /// internal commands are accepted when the disk is full.
   public GroupSettings(
       int group,
       String cluster,
@@ -82,7 +82,7 @@ public record GroupSettings(
         fatal);
   }
 
-  /// The same with another reserve of disk space.
+  /// Returns a copy with a different disk reserve.
   public GroupSettings withReserve(long freeBytes, Predicate<Submission> taken) {
     return new GroupSettings(
         group,
@@ -100,7 +100,7 @@ public record GroupSettings(
         fatal);
   }
 
-  /// The same with another life of holds.
+  /// Returns a copy with a different open-file lease duration.
   public GroupSettings withHolds(int millis) {
     return new GroupSettings(
         group,

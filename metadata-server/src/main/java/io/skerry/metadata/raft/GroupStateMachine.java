@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What happens to committed entries on every replica: their rows go to the store as they are.
-/// JRaft calls it from one thread. If a row cannot be written the replica stops, since going on
-/// would let it diverge.
+/// The Raft state machine, which writes the row changes of committed entries to the store verbatim.
+/// JRaft calls it from a single thread. A failed write stops the replica, which would otherwise
+/// diverge.
 final class GroupStateMachine extends StateMachineAdapter {
   private static final Logger LOG = LoggerFactory.getLogger(GroupStateMachine.class);
   static final String STATE = "state";
@@ -36,15 +36,15 @@ final class GroupStateMachine extends StateMachineAdapter {
   private final MetadataStore store;
   private final Events events;
 
-  /// What the rest of the replica learns from here. Called on JRaft's thread: must not wait.
+  /// Notifications to the rest of the replica. Called on JRaft's apply thread; must not block.
   interface Events {
-    /// These changes are about to be in the store, as the entry with this index.
+    /// Called before the changes of the entry at `index` are written to the store.
     void applying(long index, List<EncodedChange> changes);
 
-    /// @param bytes of the entries that were applied
+    /// @param bytes total size of the applied entries
     void applied(long index, long bytes);
 
-    /// Everything before this term is applied.
+    /// Called on a new leader once all entries of earlier terms have been applied.
     void leading(long term);
 
     void notLeading();
@@ -63,7 +63,7 @@ final class GroupStateMachine extends StateMachineAdapter {
   }
 
   @Override
-  @SuppressWarnings("CatchingUnchecked") // whatever it is, the replica must not go on
+  @SuppressWarnings("CatchingUnchecked") // any failure must stop the replica
   public void onApply(Iterator entries) {
     long bytes = 0;
     long index = 0;
@@ -98,31 +98,31 @@ final class GroupStateMachine extends StateMachineAdapter {
 
   private void apply(long index, ByteBuffer data, @Nullable Closure done) {
     if (index <= store.appliedIndex()) {
-      return; // replayed from the log after a restart; the rows are there
+      return; // replayed after a restart, but already in the store
     }
     LogEntryCodec.Entry entry =
         done instanceof Proposal own ? own.entry() : LogEntryCodec.decode(data);
     if (!entry.identity().equals(identity)) {
       throw new IllegalStateException(
-          "entry " + index + " is of " + entry.identity() + ", this replica of " + identity);
+          "entry " + index + " belongs to " + entry.identity() + ", but this replica belongs to " + identity);
     }
     events.applying(index, entry.changes());
     store.commit(index, entry.changes());
   }
 
-  /// Reports success only when the checkpoint is on the disk, since JRaft then cuts the log.
+  /// Reports success only once the checkpoint is durable, because JRaft then truncates the log.
   @Override
   public void onSnapshotSave(SnapshotWriter writer, Closure done) {
     long started = System.nanoTime();
     try {
       for (String file : store.checkpoint(Path.of(writer.getPath(), STATE))) {
         if (!writer.addFile(STATE + '/' + file)) {
-          throw new IOException("snapshot does not take " + file);
+          throw new IOException("cannot add file to snapshot: " + file);
         }
       }
     } catch (IOException | StoreFailedException e) {
-      LOG.error("{}: snapshot failed, the log stays as it is", identity, e);
-      // JRaft ends the replica for EIO.
+      LOG.error("{}: snapshot failed; the log was not truncated", identity, e);
+      // JRaft stops the replica on EIO.
       RaftError code =
           ResourceExhaustion.ofDescriptors(e.getMessage()) ? RaftError.EBUSY : RaftError.EIO;
       done.run(new Status(code, "snapshot failed: %s", e));
@@ -149,8 +149,8 @@ final class GroupStateMachine extends StateMachineAdapter {
     }
   }
 
-  /// JRaft calls it when the first entry of the new term, a configuration, is applied. Entries are
-  /// applied in order, so everything that earlier leaders committed is in the store by now.
+  /// Called when the configuration entry that starts the new term is applied. Entries are applied
+  /// in order, so the store now contains everything that earlier leaders committed.
   @Override
   public void onLeaderStart(long term) {
     events.leading(term);
@@ -177,7 +177,7 @@ final class GroupStateMachine extends StateMachineAdapter {
     failed(failure);
   }
 
-  /// Ends the replica; from any thread.
+  /// Stops the replica. May be called from any thread.
   void failed(Throwable failure) {
     events.fatal(failure);
   }

@@ -12,17 +12,18 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The way from one leader of a group to the next, as one replica sees it (ADR 0085).
+/// Handles leader changes on one replica: transfers leadership and lets requests wait for an
+/// imminent new leader (ADR 0085).
 public final class LeadershipTransfer {
-  /// For [#handOver]: the voter that has most of the log.
+  /// A target for [#transferTo] that selects the voter with the most up-to-date log.
   public static final String FURTHEST = PeerId.ANY_PEER.toString();
 
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
 
-  /// Well within what callers give one attempt.
+  /// Well below the clients' per-attempt timeout.
   private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
-  /// A leader that is heard again is no event of Raft's.
+  /// Polling is needed because JRaft emits no event when a leader becomes responsive again.
   private static final long LOOK_MILLIS = 5;
 
   private final GroupSettings settings;
@@ -50,11 +51,11 @@ public final class LeadershipTransfer {
     this.loneVote = new SingleVoterGuard(settings, node);
   }
 
-  /// Asks another voter to lead in place of this replica, which goes on if that one does not take
-  /// over in time. First it lets its delegations run out and serves as ever, so that the other one
-  /// need not wait for them.
+  /// Transfers leadership to another voter. This replica first keeps serving until its delegation
+  /// leases have expired, so that the new leader need not wait for them. It remains leader if the
+  /// target does not take over in time.
   ///
-  /// @return completes when the other one is being asked, or will not be
+  /// @return a future that completes when the transfer has been initiated or abandoned
   public CompletableFuture<Void> handOver(String address) {
     long term = loop.term();
     Duration left = lease.resign(DelegationTable.LEASE);
@@ -63,7 +64,7 @@ public final class LeadershipTransfer {
     return asked;
   }
 
-  /// Whether another voter is about to be asked, so that nothing else should be begun.
+  /// Returns whether a transfer is scheduled, in which case no other change should be started.
   public boolean handingOver() {
     return !handedOver.isDone();
   }
@@ -74,12 +75,12 @@ public final class LeadershipTransfer {
     }
     Status status = node.transferLeadershipTo(NodeTuning.peer(address));
     if (!status.isOk()) {
-      LOG.warn("group {}: {} cannot take over: {}", settings.group(), address, status);
+      LOG.warn("group {}: cannot transfer leadership to {}: {}", settings.group(), address, status);
     }
   }
 
-  /// Whether a new leader is about to be known here. Not for long: a server that is cut off must
-  /// send callers on at once.
+  /// Returns whether a new leader is expected shortly. True only for a limited time, because a
+  /// partitioned server must redirect clients promptly.
   public boolean pending() {
     if (loop.open()) {
       return false;
@@ -91,13 +92,13 @@ public final class LeadershipTransfer {
             && !leader.isEmpty()
             && !leader.getEndpoint().toString().equals(settings.self())
             && silence.compareTo(election.dividedBy(2)) < 0;
-    // Who has led and lost its majority is the last to hear of the next leader.
+    // A leader that lost its quorum is the last to learn of its successor.
     boolean led = events.leader().equals(settings.self());
     return !followed
         && silence.compareTo(led ? election.dividedBy(2) : election.multipliedBy(2)) < 0;
   }
 
-  /// Waits while that is so, for a second at most.
+  /// Waits up to one second while a leader change is pending.
   public void await() {
     settled().copy().completeOnTimeout(null, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS).join();
   }

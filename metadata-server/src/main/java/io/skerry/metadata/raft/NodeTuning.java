@@ -14,7 +14,7 @@ import io.skerry.metadata.raft.log.RaftLogStorage;
 import io.skerry.metadata.raft.transport.TransportOptions;
 import java.nio.file.Path;
 
-/// How JRaft is set up: what is synced, and how much memory and how many threads a group may take.
+/// JRaft configuration: durability settings and the memory and thread limits of a metadata group.
 public final class NodeTuning {
   static final String LOG = "log";
   static final String VOTE = "vote";
@@ -22,13 +22,13 @@ public final class NodeTuning {
 
   private static final int MAX_ELECTION_DELAY_MILLIS = 300;
 
-  /// Heartbeats in one election timeout. A lease lasts for half of that: two heartbeats and a half,
-  /// so that one may be lost or late.
+  /// The leader lease lasts half an election timeout, or 2.5 heartbeats, and so tolerates one lost
+  /// or late heartbeat.
   private static final int HEARTBEATS_PER_ELECTION = 5;
 
   private static final int RPC_TIMEOUT_MILLIS = 4_000;
 
-  /// Fetching a large state over a long line takes hours.
+  /// Installing a large snapshot over a high-latency link can take hours.
   private static final int INSTALL_MILLIS = 12 * 60 * 60 * 1_000;
 
   private static final int MAX_PROCESSORS = 16;
@@ -38,20 +38,20 @@ public final class NodeTuning {
   private static final int APPEND_BUFFER_BYTES = 1 << 20;
   private static final int FILE_BLOCK_BYTES = 1 << 20;
 
-  /// Entries stay on the heap until they are applied, and may come faster. More than the one entry
-  /// that may be undecided: behind that a new leader's first must be taken, or none is ever
-  /// applied.
+  /// Bounds the heap used by entries that arrive faster than they are applied. Must exceed the
+  /// largest uncommitted entry, which can commit only if a new leader's first entry is accepted
+  /// after it.
   private static final long MAX_UNAPPLIED_BYTES = CommitLoop.MAX_ENTRY_BYTES + (8L << 20);
 
   private NodeTuning() {}
 
-  /// Sets what JRaft reads once for the process; before anything else of it is used.
+  /// Sets JRaft's process-wide properties. Must be called before any other use of JRaft.
   ///
-  /// It reads each block of a snapshot into a buffer that it copies to make it a kibibyte larger,
-  /// again and again: half a gibibyte for each block. The step must not be larger than a block, or
-  /// more is sent than was asked for.
+  /// By default JRaft grows its snapshot read buffer in 1 KiB steps, which copies 512 MiB per
+  /// block. The step is raised to the block size. A larger step would send more bytes than
+  /// requested.
   public static void prepareProcess() {
-    // Several pools of JRaft and gRPC have a thread or two for each processor, and fill up at rest.
+    // Several JRaft and gRPC pools grow to one or two threads per processor even when idle.
     if (Runtime.getRuntime().availableProcessors() > MAX_PROCESSORS) {
       System.getProperties()
           .putIfAbsent("jraft.available_processors", Integer.toString(MAX_PROCESSORS));
@@ -60,7 +60,7 @@ public final class NodeTuning {
     }
     System.setProperty("jraft.byte_buf.size", Integer.toString(FILE_BLOCK_BYTES));
     if (Utils.RAFT_DATA_BUF_SIZE != FILE_BLOCK_BYTES) {
-      throw new IllegalStateException("JRaft was used before it was set up");
+      throw new IllegalStateException("JRaft was used before NodeTuning.prepareProcess()");
     }
   }
 
@@ -96,7 +96,7 @@ public final class NodeTuning {
   static PeerId peer(String address) {
     PeerId peer = new PeerId();
     if (!peer.parse(address)) {
-      throw new IllegalArgumentException("not an address: " + address);
+      throw new IllegalArgumentException("invalid peer address: " + address);
     }
     return peer;
   }
@@ -113,7 +113,7 @@ public final class NodeTuning {
     RaftOptions options = new RaftOptions();
     options.setSync(true);
     options.setSyncMeta(true);
-    options.setEnableLogEntryChecksum(false); // the log has a faster one (ADR 0107)
+    options.setEnableLogEntryChecksum(false); // the log has its own (ADR 0107)
     options.setMaxElectionDelayMs(MAX_ELECTION_DELAY_MILLIS);
     options.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION);
     options.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
@@ -126,7 +126,7 @@ public final class NodeTuning {
     return options;
   }
 
-  /// As the library makes them, but for the log and the vote.
+  /// Replaces JRaft's default log storage and vote storage.
   private static final class Storages extends DefaultJRaftServiceFactory {
     private final SingleVoterGuard vote;
     private final GroupStateMachine machine;

@@ -7,11 +7,11 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Commands that wait outside the commit loop until clients have forgotten what they would change.
+/// Holds commands outside the commit loop while conflicting delegations are recalled.
 final class ParkedCommands implements AutoCloseable {
   static final int MAX_COMMANDS = 8_192;
 
-  /// A command that finds new holders again and again is answered with RETRY after so long.
+  /// A command that keeps conflicting with new delegations is rejected with RETRY after this time.
   static final long TIMEOUT_MILLIS = 4_000;
 
   private final DelegationTable table;
@@ -23,12 +23,12 @@ final class ParkedCommands implements AutoCloseable {
     this.timer =
         new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("group-" + group + "-parked").factory());
-    timer.prestartCoreThread(); // later a want of threads would end the commit loop
+    timer.prestartCoreThread(); // failing to start it later would kill the commit loop
   }
 
-  /// Parks a command; false if too many are parked already, or it has waited for too long.
+  /// Parks a command. Returns false if too many are parked or the command has timed out.
   ///
-  /// @param queuedNanos when it came, by System.nanoTime
+  /// @param queuedNanos the command's arrival time, from `System.nanoTime`
   boolean park(RecallWait wait, long queuedNanos, Runnable resume) {
     long age = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - queuedNanos);
     if (age >= TIMEOUT_MILLIS) {
@@ -49,7 +49,7 @@ final class ParkedCommands implements AutoCloseable {
           timer.schedule(
               () -> table.expire(wait), table.millisUntil(wait.endNanos()), TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      table.cease(); // the replica is closed: nobody waits any more
+      table.cease(); // the replica is closed, so release all waiters
     }
     return true;
   }

@@ -6,18 +6,19 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 
-/// Time without the long pauses of this process, for judging the silence of others: a server that
-/// stood still could not hear them (ADR 0135). Never for a lease that it relies on itself.
+/// A monotonic clock that excludes long pauses of this process. Used for failure detection, because
+/// a paused server cannot receive heartbeats (ADR 0135). Must never be used for a lease that this
+/// server itself relies on.
 public final class PauseAwareClock {
   private static final long TICK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// So much of each pause counts.
+  /// Maximum time by which a single pause advances the clock.
   private static final long MAX_PAUSE_NANOS = 3 * TICK_NANOS;
 
   private static final PauseAwareClock OF_PROCESS = new PauseAwareClock(System::nanoTime);
 
   static {
-    Thread.ofPlatform().name("running-time").daemon().start(OF_PROCESS::tick);
+    Thread.ofPlatform().name("pause-aware-clock").daemon().start(OF_PROCESS::tick);
   }
 
   private final LongSupplier nanoClock;
@@ -30,12 +31,12 @@ public final class PauseAwareClock {
     this.last = new AtomicReference<>(new Look(nanoClock.getAsLong(), 0));
   }
 
-  /// Nanoseconds since a moment that is the same for the whole process.
+  /// Returns nanoseconds since an arbitrary process-wide origin.
   public static long nanos() {
     return OF_PROCESS.read();
   }
 
-  /// Whoever reads first after a pause takes it out.
+  /// The first read after a pause detects and subtracts it.
   long read() {
     while (true) {
       Look before = Objects.requireNonNull(last.get());

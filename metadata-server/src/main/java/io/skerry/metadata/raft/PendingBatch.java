@@ -21,16 +21,16 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The next batch while commands join it. Used by the thread of the commit loop, which closes it.
+/// A batch that is still accumulating commands. Used and closed by the commit loop thread.
 final class PendingBatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PendingBatch.class);
   private static final long EXECUTION_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /// Rows of 250 bytes, generously, make an entry of 4 MiB.
+  /// Yields a 4 MiB entry at a conservative estimate of 250 bytes per row.
   private static final int MAX_ROWS = 16_384;
 
-  /// Contents of files in one entry: what a majority writes in a few milliseconds, so that nobody's
-  /// change waits long behind them.
+  /// Limits inline data per entry to what a quorum can write in a few milliseconds, so that it does
+  /// not delay other commands.
   private static final int MAX_INLINE_BYTES = 1 << 20;
 
   private final long term;
@@ -44,8 +44,9 @@ final class PendingBatch implements AutoCloseable {
 
   record Executed(PendingCommand waiting, Outcome outcome) {}
 
-  /// @param term in which its commands were taken, and in which alone it may be committed
-  /// @param view what the batch reads; closed with this
+  /// @param term the term in which the commands were accepted; the batch may commit only in this
+  ///   term
+  /// @param view the state that the batch reads; closed with the batch
   PendingBatch(long term, StoreView view, Batch batch, InFlightBatch flight) {
     this.term = term;
     this.view = view;
@@ -65,17 +66,17 @@ final class PendingBatch implements AutoCloseable {
     return flight;
   }
 
-  /// Commands with their outcomes, in their order.
+  /// Returns the commands and their outcomes in execution order.
   List<Executed> executed() {
     return executed;
   }
 
-  /// Commands of clients among them.
+  /// Returns the number of executed commands that came from clients.
   int requests() {
     return requests;
   }
 
-  /// How long its first command had waited.
+  /// Returns the time that the first command spent in the queue.
   long waitingNanos() {
     return waitingNanos;
   }
@@ -84,19 +85,19 @@ final class PendingBatch implements AutoCloseable {
     return executionNanos;
   }
 
-  /// Whether nothing more may join.
   boolean full() {
     return batch.rows() >= MAX_ROWS || batch.inlineBytes() >= MAX_INLINE_BYTES;
   }
 
-  /// Whether executing has taken so long that what is done should not wait for more.
+  /// Returns whether the execution time budget is used up, so the batch should be proposed.
   boolean late() {
     return executionNanos > EXECUTION_NANOS;
   }
 
-  /// Executes what waits, until the batch is full or some milliseconds are over.
+  /// Executes queued commands until the batch is full or a few milliseconds have passed.
   ///
-  /// @param blocked takes what the flight does not admit now; it says what to wait for
+  /// @param blocked receives commands that must wait for delegation recalls; see
+  ///   [InFlightBatch#takeRecallWait]
   void execute(Queue<PendingCommand> queue, Consumer<PendingCommand> blocked) {
     long started = System.nanoTime();
     long taken = 0;
@@ -130,7 +131,7 @@ final class PendingBatch implements AutoCloseable {
     }
   }
 
-  /// The files whose locks it changes.
+  /// Returns the files whose locks this batch changes.
   Set<LockWaiters.File> locked() {
     Set<LockWaiters.File> files = new LinkedHashSet<>();
     for (RowKey<?> key : batch.changedKeys(Table.LOCK)) {

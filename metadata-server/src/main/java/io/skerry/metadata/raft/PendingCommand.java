@@ -4,9 +4,9 @@ import io.skerry.metadata.command.batch.Submission;
 import io.skerry.proto.types.ErrorCode;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// One submission and who waits for it, who is told once.
+/// A submitted command and its callback, which is invoked at most once.
 ///
-/// @param queuedNanos when it came, by System.nanoTime
+/// @param queuedNanos the arrival time, from `System.nanoTime`
 record PendingCommand(
     Submission submission, CommandCallback response, AtomicBoolean told, long queuedNanos) {
   PendingCommand(Submission submission, CommandCallback response) {

@@ -7,8 +7,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// One entry on its way through the log: decided when it is applied here, or when nothing is known
-/// of it any more.
+/// A proposed log entry. Completes when the entry is applied locally or its outcome becomes
+/// unknown.
 final class Proposal implements Closure {
   private final LogEntryCodec.Entry entry;
   private final Consumer<Result> decided;
@@ -16,18 +16,18 @@ final class Proposal implements Closure {
   private volatile long index;
   private volatile boolean applied;
 
-  /// @param decided called by the thread that applies, which must not wait
+  /// @param onComplete called on the apply thread; must not block
   Proposal(LogEntryCodec.Entry entry, Consumer<Result> decided) {
     this.entry = entry;
     this.decided = decided;
   }
 
-  /// What was encoded: callers need not wait while the leader decodes it again.
+  /// Returns the original entry, which saves the leader from decoding it when applying.
   LogEntryCodec.Entry entry() {
     return entry;
   }
 
-  /// @param index of the entry; meaningful only if the status is OK
+  /// @param index the log index; meaningful only if the status is OK
   record Result(Status status, long index) {}
 
   /// Called by the state machine before the proposal is run with OK.
@@ -49,7 +49,7 @@ final class Proposal implements Closure {
     return done.await(micros, TimeUnit.MICROSECONDS);
   }
 
-  /// Once it is decided: whether the entry is applied here.
+  /// Returns whether the entry was applied locally. Valid after completion.
   boolean applied() {
     return applied;
   }

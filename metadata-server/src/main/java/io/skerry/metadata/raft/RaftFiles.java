@@ -9,26 +9,25 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// What must lie beside the state of a group before its Raft node may start.
+/// Checks a replica's Raft log and vote files before its Raft node starts.
 final class RaftFiles {
-  /// The Raft library's name for the file with the term and the vote in it.
+  /// The file in which JRaft persists the term and vote.
   private static final String VOTE_FILE = "raft_meta";
 
   private static final String REMEDY =
-      "; move the whole directory of this group away and start again: the server then takes the"
-          + " state from its peers";
+      "; move this group's whole directory aside and restart the server to fetch the state from its peers";
 
   private RaftFiles() {}
 
-  /// Refuses a replica that has applied entries but lost its log or its vote: without them it would
-  /// take part as if it were new.
+  /// Rejects a replica that has applied entries but has lost its log or vote. It would otherwise
+  /// participate in Raft as if it were new.
   ///
-  /// @throws StoreRefusedException if something is missing or cannot be read; nothing was touched
+  /// @throws StoreRefusedException if a file is missing or unreadable; nothing is modified
   static void require(Path directory, MetadataStore store) {
     boolean fresh = store.appliedIndex() == 0;
     if (!fresh && !Files.isDirectory(directory.resolve(NodeTuning.LOG))) {
       throw new StoreRefusedException(
-          "metadata state in " + directory + " has lost its Raft log" + REMEDY);
+          "metadata state in " + directory + " is missing its Raft log" + REMEDY);
     }
     requireVote(directory, fresh);
   }
@@ -39,12 +38,12 @@ final class RaftFiles {
       requireReadable(vote);
     } else if (!fresh) {
       throw new StoreRefusedException(
-          "metadata state in " + directory + " has lost its vote, " + vote + REMEDY);
+          "metadata state in " + directory + " is missing its Raft vote file " + vote + REMEDY);
     }
   }
 
-  /// Writes down that nobody has been voted for, as the Raft library does at its first election: a
-  /// replica that is killed before that must not look like one that has lost its vote.
+  /// Writes an empty vote, which JRaft would not do until the first election. A replica that is
+  /// killed before then must not appear to have lost its vote.
   static void writeFirstVote(Path directory, long term) throws IOException {
     Path dir = directory.resolve(NodeTuning.VOTE);
     Files.createDirectories(dir);
@@ -64,7 +63,7 @@ final class RaftFiles {
       new ProtoBufFile(vote.toString()).load();
     } catch (IOException | RuntimeException e) {
       throw new StoreRefusedException(
-          "vote of this metadata server, " + vote + ", is damaged" + REMEDY, e);
+          "Raft vote file " + vote + " is corrupt" + REMEDY, e);
     }
   }
 }

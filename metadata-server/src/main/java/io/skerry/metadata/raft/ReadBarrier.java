@@ -12,13 +12,14 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 
-/// How a read makes sure that it shows everything that was committed before it began. Under a
-/// leader's lease what is applied here shows it, since every change is answered only when it is
-/// applied here; without one a majority is asked.
+/// Ensures that a read observes everything committed before it started. Under a leader lease the
+/// local state suffices, because writes are acknowledged only after they are applied on the leader.
+/// Otherwise a ReadIndex request is confirmed by a quorum.
 final class ReadBarrier {
   private static final byte[] NO_CONTEXT = new byte[0];
 
-  /// The caller has a deadline; JRaft's for these calls wakes up a thousand times a second.
+  /// Disables JRaft's timeout, whose timer fires every millisecond. Callers have their own
+  /// deadline.
   private static final long OWN_DEADLINE = -1;
 
   private final Node node;
@@ -35,14 +36,14 @@ final class ReadBarrier {
     this.lease = lease;
   }
 
-  /// Where this replica stands.
+  /// The replica's state at the start of a read.
   ///
-  /// @param term in which it leads and takes commands; 0 if it does not
-  /// @param others the other voters
-  /// @param appliedIndex of the store
+  /// @param term the term in which it accepts commands as leader, or 0
+  /// @param otherVoters addresses of the other voters
+  /// @param appliedIndex the store's applied index
   record Standing(long term, List<String> others, long appliedIndex) {}
 
-  /// Whether what is applied here may be read without waiting for anybody.
+  /// Returns whether the local state can serve a linearizable read immediately.
   boolean passed(Standing standing) {
     boolean passed =
         leased(standing) && Math.max(standing.appliedIndex(), reached.get()) >= lease.published();
@@ -52,7 +53,7 @@ final class ReadBarrier {
     return passed;
   }
 
-  /// Waits until what is applied here may be read, or says why that does not come to be.
+  /// Invokes the callback once the local state can serve a linearizable read, or with an error.
   void pass(Standing standing, Consumer<Status> then) {
     boolean leased = leased(standing);
     (leased ? waited : asked).increment();
@@ -64,7 +65,7 @@ final class ReadBarrier {
           @Override
           public void run(Status status, long index, byte[] context) {
             if (status.isOk()) {
-              // Entries without rows, such as a change of voters, do not show in the store.
+              // Entries without rows, such as membership changes, do not advance the store's index.
               reached.accumulateAndGet(index, Math::max);
               freshness.confirmed(before);
             }
@@ -73,10 +74,10 @@ final class ReadBarrier {
         });
   }
 
-  /// Whether what is applied here has everything that was committed so long ago. While that is
-  /// asked the leader is asked again in time, so that nobody waits for it.
+  /// Returns whether the local state is at most `maxStaleness` old. Refreshes the read index in the
+  /// background before the bound is reached, so that continuous readers never wait.
   ///
-  /// @param timeout after which the leader has not answered
+  /// @param timeout time after which a refresh is considered lost
   boolean passed(Standing standing, Duration age, Duration timeout) {
     boolean passed = freshness.within(age);
     if (passed) {
@@ -92,14 +93,13 @@ final class ReadBarrier {
     return new ReadCounts(atOnce.sum(), waited.sum(), asked.sum(), recent.sum());
   }
 
-  /// Whether this replica leads and no other can do so yet.
   private boolean leased(Standing standing) {
     return standing.term() != 0
         && lease.holds(standing.term(), standing.others())
         && node.isLeader(false);
   }
 
-  /// The same for who gives clients delegations because of it.
+  /// Returns whether this replica holds the leader lease and may grant delegations under it.
   boolean vouches(Standing standing) {
     return leased(standing) && lease.vouches(standing.term(), standing.others());
   }

@@ -1,9 +1,9 @@
 package io.skerry.metadata.raft;
 
-/// How many reads a replica has answered, by what they cost.
+/// The number of reads that a replica has served, by read mode.
 ///
-/// @param atOnce under the leader's lease, without waiting
-/// @param waited under the lease, after entries that were committed already were applied here
-/// @param asked after a majority had confirmed who leads
-/// @param recent at once, from rows as old as the caller allowed
+/// @param lease served immediately under the leader lease
+/// @param leaseWait served under the lease after waiting for committed entries to be applied
+/// @param readIndex served after a quorum confirmed the leader
+/// @param stale served immediately within the caller's staleness bound
 public record ReadCounts(long atOnce, long waited, long asked, long recent) {}

@@ -30,11 +30,12 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// All that a stopped replica has of its group: its state, and every entry of its log, committed or
-/// not. Those may have been acknowledged, and each was decided on the ones before it. Works on a
-/// copy, so that the replica can still take part if its group comes back (ADR 0077).
+/// The state of a stopped replica, rebuilt for quorum-loss recovery from its store and its entire
+/// log. Uncommitted entries are included, because they may have been acknowledged and each is
+/// consistent with its predecessors. Works on a copy, so that the replica can still rejoin if its
+/// group regains a quorum (ADR 0077).
 public final class RecoveredReplica implements AutoCloseable {
-  /// The last one has what was acknowledged, if any has: as in Raft's elections.
+  /// Orders by last term, then last index, as Raft's election restriction does.
   private static final Comparator<RecoveredReplica> NEWEST_LAST =
       Comparator.<RecoveredReplica>comparingLong(replica -> replica.term)
           .thenComparingLong(replica -> replica.index);
@@ -46,7 +47,7 @@ public final class RecoveredReplica implements AutoCloseable {
   private long term;
   private long index;
 
-  /// Up to here its entries are known to be committed.
+  /// The highest index known to be committed.
   private long committed;
 
   private RecoveredReplica(Path source, GroupIdentity identity, MetadataStore state) {
@@ -55,8 +56,8 @@ public final class RecoveredReplica implements AutoCloseable {
     this.state = state;
   }
 
-  /// The one that has most of its group. One with a damaged log does not know its term; but none is
-  /// taken instead that ends before what it has applied.
+  /// Returns the most up-to-date replica. The last term of a replica with a corrupt log is unknown,
+  /// but a replica that ends before its applied index is never chosen over it.
   public static RecoveredReplica newest(List<RecoveredReplica> all) {
     long committed = all.stream().mapToLong(replica -> replica.committed).max().orElseThrow();
     return all.stream()
@@ -65,14 +66,14 @@ public final class RecoveredReplica implements AutoCloseable {
         .orElseThrow();
   }
 
-  /// A group of which nothing has arrived.
+  /// Creates an empty replica for a group that has no surviving data.
   public static RecoveredReplica empty(Path scratch, GroupIdentity identity) {
     return new RecoveredReplica(scratch, identity, MetadataStore.open(scratch, identity));
   }
 
-  /// @param source directory of the group on one server
-  /// @param scratch a copy of it, which is changed
-  /// @throws IOException if its state is missing or damaged
+  /// @param source the group's directory on one server
+  /// @param scratch a copy of `source`, which will be modified
+  /// @throws IOException if the store is missing or corrupt
   public static RecoveredReplica read(Path source, Path scratch) throws IOException {
     ProtobufMsgFactory.load();
     try {
@@ -93,7 +94,7 @@ public final class RecoveredReplica implements AutoCloseable {
         }
       }
     } catch (StoreRefusedException | CodecException e) {
-      // What such a message advises is for a server that has peers.
+      // Drop the advice after the semicolon, which assumes that the server still has peers.
       throw new IOException(String.valueOf(e.getMessage()).split(";", 2)[0], e);
     }
   }
@@ -102,7 +103,7 @@ public final class RecoveredReplica implements AutoCloseable {
     LocalSnapshotStorage storage =
         new LocalSnapshotStorage(directory.toString(), "", new RaftOptions());
     if (!storage.init(null)) {
-      throw new IOException("its snapshots cannot be read");
+      throw new IOException("cannot read the Raft snapshots");
     }
     try (SnapshotReader newest = storage.open()) {
       if (newest != null) {
@@ -120,11 +121,11 @@ public final class RecoveredReplica implements AutoCloseable {
     RaftLogStorage log = new RaftLogStorage(directory, _ -> {});
     try {
       if (!Files.isDirectory(directory) || !log.init(options)) {
-        throw new IOException("its Raft log is missing or damaged");
+        throw new IOException("the Raft log is missing or corrupt");
       }
       LogEntry joint = log.getEntry(index);
       if (joint != null && joint.getId().getTerm() != term) {
-        return; // a snapshot of the leader's was about to replace it
+        return; // the log was superseded by a snapshot from the leader
       }
       while (index < log.getLastLogIndex()) {
         take(log.getEntry(index + 1));
@@ -139,7 +140,7 @@ public final class RecoveredReplica implements AutoCloseable {
 
   private void take(@Nullable LogEntry entry) throws IOException {
     if (entry == null) {
-      throw new IOException("its Raft log is damaged behind entry " + index);
+      throw new IOException("the Raft log is corrupt after entry " + index);
     }
     index++;
     term = entry.getId().getTerm();
@@ -148,7 +149,7 @@ public final class RecoveredReplica implements AutoCloseable {
     }
   }
 
-  /// Why the end of its log is not in the rows, if so.
+  /// Returns the error that prevented replay of the whole log, if any.
   public Optional<String> damage() {
     return damage;
   }
@@ -157,24 +158,24 @@ public final class RecoveredReplica implements AutoCloseable {
     return identity;
   }
 
-  /// The rows; the caller closes the view.
+  /// Returns a view of the recovered rows. The caller closes it.
   public View rows() {
     return new AppliedView(state.view());
   }
 
-  /// Changes rows of the copy.
+  /// Applies changes to the working copy.
   public void change(List<Change> changes) {
     ByteBuffer entry = ByteBuffer.wrap(LogEntryCodec.encode(identity, changes));
     state.commit(state.appliedIndex() + 1, LogEntryCodec.decode(entry).changes());
   }
 
-  /// Where it is from and how far it goes, for a person.
+  /// Describes the replica's origin and log position for the operator.
   public String describe() throws IOException {
     Instant written = Instant.EPOCH;
     for (Path file : Directories.list(source.resolve(NodeTuning.LOG))) {
       written = Collections.max(List.of(written, Files.getLastModifiedTime(file).toInstant()));
     }
-    return "%s, up to entry %d of term %d, file time %s"
+    return "%s, up to entry %d of term %d, last modified %s"
         .formatted(source, index, term, written.truncatedTo(ChronoUnit.SECONDS));
   }
 

@@ -2,15 +2,16 @@ package io.skerry.metadata.raft;
 
 import io.skerry.proto.types.ErrorCode;
 
-/// A command or read that this replica does not answer. Unless the code is INTERNAL the caller may
-/// come again: RETRY says that the outcome is not known, the others that nothing was executed.
+/// Thrown when a replica cannot serve a command or read. The caller may retry unless the code is
+/// INTERNAL. RETRY means that the outcome is unknown; the other codes mean that nothing was
+/// executed.
 public final class RefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final ErrorCode code;
   private final String leaderAddress;
 
-  /// @param leaderAddress where to go instead; empty if unknown
+  /// @param leaderAddress the server to redirect to, or empty if unknown
   public RefusedException(ErrorCode code, String message, String leaderAddress) {
     super(message, null, false, false);
     this.code = code;
@@ -25,7 +26,7 @@ public final class RefusedException extends RuntimeException {
     return code;
   }
 
-  /// host:port of the group's leader as known here; empty if unknown.
+  /// Returns the leader's host:port, or an empty string if unknown.
   public String leaderAddress() {
     return leaderAddress;
   }

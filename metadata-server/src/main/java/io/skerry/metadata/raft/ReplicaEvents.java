@@ -25,14 +25,14 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Opens and shuts the commit loop as leadership comes and goes, tells the rest of the server on a
-/// thread of its own, and asks for a snapshot when the log has grown.
+/// Handles state machine events: starts and stops command processing as leadership changes,
+/// notifies listeners on a dedicated event thread, and triggers snapshots as the log grows.
 final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaEvents.class);
   private static final long SNAPSHOT_LOG_BYTES = 64L << 20;
 
-  /// A snapshot is due when the log has grown by this part of the state: who fetches the last one
-  /// must find the log behind it still there when he is done.
+  /// A snapshot is due when the log has grown by the store size divided by this value. A follower
+  /// that downloads a snapshot must still find the subsequent log entries when it finishes.
   private static final int STATE_SHARE = 4;
 
   private static final int REPLY_THREADS = 2;
@@ -59,7 +59,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   private volatile long term;
   private volatile String leader = "";
 
-  /// The term that listeners know this replica to lead in, 0 if none. Of the listeners' thread.
+  /// The leader term last reported to listeners, or 0 if not leader. Confined to the event thread.
   private long leadingTold;
 
   ReplicaEvents(GroupSettings settings, Node node) {
@@ -73,14 +73,14 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     this.replies = Executors.newFixedThreadPool(REPLY_THREADS, threads(name + "-replies-"));
   }
 
-  /// Before the node starts.
+  /// Must be called before the Raft node starts.
   void attach(CommitLoop commitLoop, LeaderLeaseTracker book) {
     lease = Optional.of(book);
     loop = Optional.of(commitLoop);
   }
 
-  /// Where answers are completed. Goes on in the caller's thread once the replica is closed, so
-  /// that nobody waits for ever.
+  /// Returns the executor that completes responses. After close it runs tasks on the calling
+  /// thread, so that no caller waits forever.
   Executor replies() {
     return task -> {
       try {
@@ -91,7 +91,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     };
   }
 
-  /// Told at once if this replica leads already.
+  /// Registers a listener, which is also called immediately if this replica is already the leader.
   void onLeading(LongConsumer action) {
     tell(
         () -> {
@@ -106,7 +106,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     onFollowing.add(action);
   }
 
-  /// Told at once if something is applied already.
+  /// Registers a listener, which is also called immediately with the current applied index.
   void onApplied(LongConsumer action) {
     onApplied.add(action);
     tell(() -> action.accept(applied.get()));
@@ -124,7 +124,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     return term;
   }
 
-  /// Address of the last leader that was known here, which may be this replica; empty if none.
+  /// Returns the address of the last known leader, possibly this replica, or an empty string.
   String leader() {
     return leader;
   }
@@ -133,7 +133,6 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     return members;
   }
 
-  /// Every voter but this one.
   List<String> others() {
     return others;
   }
@@ -148,7 +147,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     return done;
   }
 
-  /// The last snapshot is of no use. Raft makes another only if something has changed since.
+  /// Replaces an unreadable snapshot. JRaft takes a new one only if the log has advanced since.
   void renewSnapshot() {
     tell(() -> startSnapshot(made -> {}));
   }
@@ -189,7 +188,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     try (Stream<Path> files = Files.walk(settings.directory().resolve(GroupStateMachine.STATE))) {
       return files.mapToLong(file -> file.toFile().length()).sum();
     } catch (IOException | UncheckedIOException e) {
-      return 0; // files come and go
+      return 0; // a file was deleted during the walk
     }
   }
 
@@ -197,9 +196,10 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   public void leading(long newTerm) {
     term = newTerm;
     leader = settings.self();
-    members(voters()); // Raft tells of changes only; the lease must count the voters that there are
+    // JRaft reports only configuration changes, but the lease needs the current voters.
+    members(voters()); 
     loop.ifPresent(it -> it.open(newTerm, lease.orElseThrow().elected(newTerm, others)));
-    LOG.info("group {}: leading in term {}", settings.group(), newTerm);
+    LOG.info("group {}: became leader in term {}", settings.group(), newTerm);
     tell(
         () -> {
           leadingTold = newTerm;
@@ -211,14 +211,14 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     try {
       return node.listPeers().stream().map(peer -> peer.getEndpoint().toString()).toList();
     } catch (IllegalStateException e) {
-      return members; // it has ceased to lead meanwhile
+      return members; // leadership was lost concurrently
     }
   }
 
   @Override
   public void notLeading() {
     loop.ifPresent(CommitLoop::shut);
-    LOG.info("group {}: leads no longer", settings.group());
+    LOG.info("group {}: lost leadership", settings.group());
     tell(
         () -> {
           leadingTold = 0;
@@ -242,7 +242,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   public void fatal(Throwable cause) {
     loop.ifPresent(CommitLoop::shut);
     if (fatalTold.compareAndSet(false, true)) {
-      LOG.error("group {}: this replica cannot go on", settings.group(), cause);
+      LOG.error("group {}: fatal replica error", settings.group(), cause);
       Thread.ofPlatform()
           .name("group-" + settings.group() + "-fatal")
           .start(() -> settings.fatal().accept(cause));
@@ -256,7 +256,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     try {
       if (!listeners.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)
           || !replies.awaitTermination(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-        LOG.warn("group {}: a callback does not end", settings.group());
+        LOG.warn("group {}: timed out waiting for callbacks to finish", settings.group());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -264,7 +264,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   }
 
   private void tellApplied() {
-    appliedTold.set(true); // before reading, so that an index that comes now is told once more
+    appliedTold.set(true); // set first, so that a concurrent apply notifies again
     long index = applied.get();
     onApplied.forEach(action -> action.accept(index));
   }
@@ -280,7 +280,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
             }
           });
     } catch (RejectedExecutionException e) {
-      LOG.debug("group {}: closed before a callback", settings.group(), e);
+      LOG.debug("group {}: callback skipped because the replica is closed", settings.group(), e);
     }
   }
 

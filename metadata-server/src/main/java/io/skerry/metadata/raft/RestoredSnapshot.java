@@ -10,17 +10,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/// Lays a state down as the Raft snapshot that a new group begins with. Its log then begins behind
-/// it, so that servers which join later fetch the state, too.
+/// Writes a restored store as the initial Raft snapshot of a new group. The log starts after the
+/// snapshot, so servers that join later also receive the restored state.
 public final class RestoredSnapshot {
   private static final int FIRST_TERM = 1;
 
   private RestoredSnapshot() {}
 
-  /// Writes the snapshot; it is on the disk when this returns.
+  /// Writes the snapshot durably.
   ///
-  /// @param directory of the group on one server; its replica has never run
-  /// @param voters host:port of the group's first voters
+  /// @param directory the group's directory on a server whose replica has never run
+  /// @param voters the host:port of each initial voter
   public static void write(Path directory, List<String> voters, MetadataStore state)
       throws IOException {
     Path snapshots = directory.resolve(NodeTuning.SNAPSHOT);
@@ -29,15 +29,15 @@ public final class RestoredSnapshot {
     durable.setSyncMeta(true);
     LocalSnapshotStorage storage = new LocalSnapshotStorage(snapshots.toString(), "", durable);
     if (!storage.init(null)) {
-      throw new IOException("no snapshot can be written to " + snapshots);
+      throw new IOException("cannot write a snapshot to " + snapshots);
     }
     try (SnapshotWriter writer = storage.create()) {
       if (writer == null) {
-        throw new IOException("no snapshot can be written to " + snapshots);
+        throw new IOException("cannot write a snapshot to " + snapshots);
       }
       for (String file : state.checkpoint(Path.of(writer.getPath(), GroupStateMachine.STATE))) {
         if (!writer.addFile(GroupStateMachine.STATE + '/' + file)) {
-          throw new IOException("the snapshot does not take " + file);
+          throw new IOException("cannot add file to snapshot: " + file);
         }
       }
       RaftOutter.SnapshotMeta meta =
@@ -47,7 +47,7 @@ public final class RestoredSnapshot {
               .addAllPeers(voters)
               .build();
       if (!writer.saveMeta(meta)) {
-        throw new IOException("the snapshot takes no description");
+        throw new IOException("cannot save the snapshot metadata");
       }
     }
     storage.shutdown();

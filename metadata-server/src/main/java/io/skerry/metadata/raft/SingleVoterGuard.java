@@ -14,11 +14,12 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Whether a replica may elect itself as the only voter (ADR 0108). One that has lost its data and
-/// gets the log again passes through entries of a time when it was; Raft would believe them.
+/// Prevents a replica from electing itself under an obsolete single-voter configuration (ADR 0108).
+/// A replica that lost its data and is catching up may receive old entries in which it was the only
+/// voter, and Raft would act on them.
 ///
-/// A replica is rightly alone only if it has founded its group so, or has taken the others out. All
-/// others keep a file that says that they have done neither.
+/// A replica is legitimately the only voter only if it bootstrapped the group alone or removed the
+/// other voters. Every other replica has a marker file that blocks self-election.
 final class SingleVoterGuard {
   private static final Logger LOG = LoggerFactory.getLogger(SingleVoterGuard.class);
 
@@ -30,9 +31,10 @@ final class SingleVoterGuard {
     this.node = node;
   }
 
-  /// Writes the file if the replica begins with nothing, and not alone; before Raft starts.
+  /// Writes the marker if the replica is empty and not the only initial voter. Must be called
+  /// before Raft starts.
   ///
-  /// @throws StoreRefusedException if it cannot be written
+  /// @throws StoreRefusedException if the marker cannot be written
   static void barIfNew(GroupSettings settings) {
     Path directory = settings.directory();
     if (alone(settings, settings.voters())
@@ -48,7 +50,7 @@ final class SingleVoterGuard {
     }
   }
 
-  /// As leader that is about to take a voter out; answers whether it may.
+  /// Deletes the marker before this leader removes a voter. Returns whether it succeeded.
   boolean allow() {
     try {
       Files.deleteIfExists(file(settings));
@@ -60,24 +62,24 @@ final class SingleVoterGuard {
     }
   }
 
-  /// Whether the log names this replica as the only voter, and that is over.
+  /// Returns whether the log lists this replica as the only voter in an obsolete configuration.
   boolean barred() {
     return alone(settings, VoterChange.voters(node)) && !Files.notExists(file(settings));
   }
 
-  /// Where Raft keeps term and vote. At its start a lone voter stands without asking any timer; it
-  /// steps down if it is told that its vote was not written.
+  /// Returns term and vote storage that enforces the guard. At startup a single voter campaigns
+  /// without using the election timer, but steps down if persisting its vote is reported as failed.
   RaftMetaStorage storage(String uri, RaftOptions options) {
     return new LocalRaftMetaStorage(uri, options) {
       @Override
       public boolean setTermAndVotedFor(long term, PeerId candidate) {
-        // In any case: Raft goes on in that term.
+        // Always persist, because JRaft continues in this term either way.
         boolean written = super.setTermAndVotedFor(term, candidate);
         if (candidate.isEmpty() || !barred()) {
           return written;
         }
         LOG.warn(
-            "group {}: has only a part of the log, says {}; waits for another metadata server",
+            "group {}: log is incomplete (marker {} exists); waiting for another metadata server",
             settings.group(),
             file(settings));
         return false;

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// How new the rows of a replica are at least: when it last asked for the leader's commit index and
-/// had everything up to there. What it has applied since makes them only newer.
+/// Bounds a replica's staleness by the start time of its last successful read index request.
+/// Everything committed before that time has been applied locally. Thread-safe.
 final class StalenessTracker {
   private final Supplier<ClockReading> clock;
   private Optional<ClockReading> confirmed = Optional.empty();
@@ -16,34 +16,34 @@ final class StalenessTracker {
     this.clock = clock;
   }
 
-  /// Before the leader is asked.
+  /// Returns the timestamp to take before sending a read index request.
   ClockReading asking() {
     return clock.get();
   }
 
-  /// Everything that was committed at that moment is applied here.
+  /// Records that everything committed before `requestedAt` has been applied locally.
   synchronized void confirmed(ClockReading asked) {
     if (confirmed.isEmpty() || asked.isAfter(confirmed.get())) {
       confirmed = Optional.of(asked);
     }
   }
 
-  /// Whether everything that was committed so long ago is applied here.
   synchronized boolean within(Duration age) {
     return confirmed.isPresent() && clock.get().isWithin(age, confirmed.get());
   }
 
-  /// Whether it is time to ask again so that `within` stays true; one caller in a while gets true.
+  /// Returns whether the caller should send a read index request to keep [#isWithin] true. Returns
+  /// true to only one caller per refresh.
   ///
-  /// @param timeout after which an unanswered question is given up
+  /// @param timeout time after which an outstanding request is considered lost
   synchronized boolean due(Duration age, Duration timeout) {
     ClockReading now = clock.get();
     boolean young = confirmed.isPresent() && now.isWithin(age.dividedBy(2), confirmed.get());
-    boolean asked =
+    boolean inFlight =
         renewing.isPresent()
             && now.isWithin(timeout, renewing.get())
             && (confirmed.isEmpty() || renewing.get().isAfter(confirmed.get()));
-    if (young || asked) {
+    if (young || inFlight) {
       return false;
     }
     renewing = Optional.of(now);

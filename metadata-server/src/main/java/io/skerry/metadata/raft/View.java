@@ -5,12 +5,13 @@ import io.skerry.metadata.model.RowKey;
 import io.skerry.metadata.state.StateReader;
 import java.util.Optional;
 
-/// The rows of one group at one moment. Holds resources of the database: close it, soon.
+/// A consistent point-in-time view of one metadata group. Pins database resources, so close it
+/// promptly.
 public interface View extends StateReader, AutoCloseable {
-  /// Raft index of the last entry that is applied here.
+  /// Returns the Raft index of the last entry included in this view.
   long index();
 
-  /// What {@link #get} would answer, if that is known without the disk.
+  /// Returns the result of {@link #get} if it is available without disk I/O, otherwise empty.
   default <R extends Row> Optional<Optional<R>> fromMemory(RowKey<R> key) {
     return Optional.empty();
   }

@@ -17,10 +17,10 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// How the members of a group change, by one server at a time. Raft lets one change run at a time
-/// and ends it when this replica ceases to lead, or when a new voter does not catch up.
+/// A Raft membership change that affects a single server. JRaft runs one change at a time and
+/// aborts it if leadership is lost or a new voter fails to catch up.
 public enum VoterChange {
-  /// Raft first copies everything to the new voter and then counts its vote.
+  /// The new voter catches up before it counts toward the quorum.
   ADD_VOTER {
     @Override
     void ask(Node node, PeerId server, Closure done) {
@@ -33,7 +33,7 @@ public enum VoterChange {
       node.removePeer(server, done);
     }
   },
-  /// It gets everything, and nobody waits for it. It must be no voter.
+  /// A learner receives the log but does not count toward the quorum. It must not be a voter.
   ADD_LEARNER {
     @Override
     void ask(Node node, PeerId server, Closure done) {
@@ -47,7 +47,6 @@ public enum VoterChange {
     }
   };
 
-  /// An entry that changes no row.
   private static final Submission NOTHING =
       new Submission(Caller.SERVICE, Optional.empty(), state -> Outcome.done());
 
@@ -56,13 +55,13 @@ public enum VoterChange {
 
   abstract void ask(Node node, PeerId server, Closure done);
 
-  /// @param commit takes commands for the group of this node, without waiting
+  /// @param commit submits a command to this node's group without blocking
   CompletableFuture<Void> make(
       Node node, String address, Function<Submission, CompletableFuture<Committed>> commit) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     try {
       ask(node, NodeTuning.peer(address), told(done));
-    } catch (IllegalArgumentException e) { // it is as wanted already, or was undone meanwhile
+    } catch (IllegalArgumentException e) { // already done, or undone concurrently
       done.completeExceptionally(refused(String.valueOf(e.getMessage())));
     }
     if (this == ADD_VOTER) {
@@ -71,25 +70,26 @@ public enum VoterChange {
     return done;
   }
 
-  /// JRaft sees that a new voter has caught up only when that one answers to entries. If the last
-  /// answer has come before it began to wait, in a group at rest it would wait for ever.
+  /// Commits a no-op every second until the change completes. JRaft notices that a new voter has
+  /// caught up only when the voter acknowledges entries. If the last acknowledgement arrives before
+  /// JRaft starts waiting, an idle group would wait forever.
   private static void stirUntil(
       CompletableFuture<Void> done, Function<Submission, CompletableFuture<Committed>> commit) {
     IN_A_SECOND.execute(
         () -> {
           if (!done.isDone()) {
-            var _ = commit.apply(NOTHING); // if it is refused, another one follows
+            var _ = commit.apply(NOTHING); // a rejection is harmless: this repeats
             stirUntil(done, commit);
           }
         });
   }
 
-  /// Raft tells the state machine of voters only.
+  /// Reads the learners from the node, because JRaft reports only voters to the state machine.
   static List<String> learners(Node node) {
     return inLog(node, Configuration::getLearners);
   }
 
-  /// Nor does it tell of the first ones.
+  /// Reads the voters from the node, because JRaft does not report the initial configuration.
   static List<String> voters(Node node) {
     return inLog(node, Configuration::getPeers);
   }

@@ -1,7 +1,7 @@
-/// One replicated group: the commit loop that executes commands on the leader, the Raft log
-/// between, and the state machine that hands rows to the store on every replica. The only package
-/// that knows JRaft, with its `transport`. Knows nothing of what commands mean. Start with {@link
-/// io.skerry.metadata.raft.GroupReplica}.
+/// Replication of one metadata group: the commit loop that executes commands on the leader, the
+/// state machine that applies the resulting row changes on every replica, read barriers and
+/// membership changes. Only this package and its subpackages depend on JRaft. Commands are opaque
+/// here. Start with {@link io.skerry.metadata.raft.GroupReplica}.
 @NullMarked
 package io.skerry.metadata.raft;
 

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The metadata servers as callers are told of them.
+/// The list of metadata servers that is advertised to clients and joining nodes.
 ///
-/// @param authorityFingerprint SHA-256 of the authority's certificate, for tokens
-/// @param settings what all of them must be configured with alike, by the keys of the configuration
+/// @param caFingerprint SHA-256 of the CA certificate, embedded in join tokens
+/// @param settings values that must be identical on all metadata servers, by configuration key
 public record AdvertisedServers(
     String cluster, String authorityFingerprint, Peers peers, Map<String, String> settings) {
   public AdvertisedServers {
@@ -33,7 +33,7 @@ public record AdvertisedServers(
     return find(address).map(Peer::joinAddress);
   }
 
-  /// The name of the server at this address, or the address itself.
+  /// Returns the name of the server at this address, or the address if the server is unknown.
   public String nodeOf(String address) {
     return find(address).map(Peer::name).orElse(address);
   }

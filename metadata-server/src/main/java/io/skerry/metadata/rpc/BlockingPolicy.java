@@ -1,8 +1,8 @@
 package io.skerry.metadata.rpc;
 
-/// Where a call may wait. It begins on a platform thread of a small pool, which touches the
-/// database but waits for nobody, since a few calls that wait would hold up all others. A call that
-/// cannot go on there begins again on a virtual thread of its own, which may wait.
+/// Defines which threads may block. A call starts on a small pool of platform threads, which may
+/// read the database but must not wait for anything else: a few blocked calls would stall all
+/// others. A call that needs to block is restarted on its own virtual thread.
 public final class BlockingPolicy {
   private BlockingPolicy() {}
 
@@ -10,19 +10,21 @@ public final class BlockingPolicy {
     return Thread.currentThread().isVirtual();
   }
 
-  /// @throws Elsewhere if this thread must not wait; nothing may have been done so far
+  /// Ensures that the current thread may block. Must be called before the call has any side effect.
+  ///
+  /// @throws RestartException if the current thread must not block
   public static void here() {
     if (!allowed()) {
       throw new Elsewhere();
     }
   }
 
-  /// The call has to begin again where it may wait. Control flow, not a failure.
+  /// Signals that the call must be restarted on a virtual thread. Control flow, not a failure.
   public static final class Elsewhere extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     Elsewhere() {
-      super("begin again on a thread that may wait", null, false, false);
+      super("restart the call on a thread that may block", null, false, false);
     }
   }
 }

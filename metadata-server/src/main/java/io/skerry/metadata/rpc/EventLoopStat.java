@@ -12,24 +12,25 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Answers a few stats of one stream on its connection's own thread: to wake another one and be
-/// woken by it takes longer than they do (ADR 0111). That thread serves other connections, Raft's
-/// among them, so it reads few rows, and only from memory; a call that needs more begins again
-/// elsewhere. Used by that thread alone.
+/// Serves small batches of `Stat` calls directly on the connection's event loop, because a thread
+/// handoff costs more than the calls (ADR 0111). The event loop also serves other connections,
+/// including Raft's, so only a few rows are read, and only from memory. A call that needs more is
+/// restarted on a virtual thread. One instance per stream, confined to its event loop.
 public final class EventLoopStat {
-  /// Of a message.
+  /// Maximum number of calls per batch. The byte and row limits also apply per batch.
   static final int MAX_CALLS = 16;
 
   static final int MAX_BYTES = 8 << 10;
   static final int MAX_ROWS = 512;
 
-  /// Messages that go to the pool at once after a call has had to move, which costs more.
+  /// Number of batches sent straight to the pool after a call had to leave the event loop, which
+  /// costs more than starting on the pool.
   static final int REST = 64;
 
-  /// For so much time in glances a thread owes a third as much to its other work.
+  /// For every three units of time spent on stats, the event loop reserves one for its other work.
   private static final int TIME_PER_OWED = 3;
 
-  /// Reached after 30 ms without a break; a pause of the collector is shorter.
+  /// Reached after 30 ms of continuous stats, which is longer than a JVM garbage collection pause.
   private static final long MAX_OWED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final String STAT = NamespaceServiceGrpc.getStatMethod().getFullMethodName();
@@ -40,7 +41,8 @@ public final class EventLoopStat {
   private int rowsLeft;
   private int resting;
 
-  /// What one thread owes, for all its streams: who sends without end must not keep it from Raft.
+  /// Time that an event loop has reserved for other work, across all its streams. Prevents a client
+  /// that sends continuously from starving Raft.
   private static final class Owed {
     private long nanos;
     private long sinceNanos;
@@ -59,13 +61,13 @@ public final class EventLoopStat {
     this.nanoClock = nanoClock;
   }
 
-  /// Whether a message is worth a try.
+  /// Returns whether the batch should be attempted on the event loop.
   boolean takes(CallBatch batch) {
     if (resting > 0) {
       resting--;
       return false;
     }
-    // A stream's first message may come on a virtual thread, where each call would wait in turn.
+    // A stream's first batch may arrive on a virtual thread, where its calls would block serially.
     if (batch.getCallsCount() > MAX_CALLS || BlockingPolicy.allowed()) {
       return false;
     }
@@ -79,7 +81,7 @@ public final class EventLoopStat {
     return bytes <= MAX_BYTES && OWED.get().at(nanoClock.getAsLong()) < MAX_OWED_NANOS;
   }
 
-  /// Begins the calls of such a message.
+  /// Starts the calls of an accepted batch under the event loop's limits.
   public void run(Runnable calls) {
     rowsLeft = MAX_ROWS;
     long began = nanoClock.getAsLong();
@@ -87,26 +89,28 @@ public final class EventLoopStat {
     OWED.get().add(began, nanoClock.getAsLong());
   }
 
-  /// Before work that takes more than a glance.
+  /// Guards work that is too slow for the event loop. Must be called before the call has any side
+  /// effect.
   ///
-  /// @throws BlockingPolicy.Elsewhere on a connection's thread; nothing may have been done so far
+  /// @throws BlockingPolicy.RestartException if called on the event loop
   public static void notHere() {
     if (CURRENT.isBound()) {
       throw new BlockingPolicy.Elsewhere();
     }
   }
 
-  /// The same for the end of a call, which cannot begin again: it goes on elsewhere.
+  /// Runs the completion of a call, which can no longer be restarted. On the event loop, hands it
+  /// to a virtual thread.
   public static void aside(Runnable end) {
     if (CURRENT.isBound()) {
       CURRENT.get().resting = REST;
-      Thread.ofVirtual().name("aside").start(end);
+      Thread.ofVirtual().name("call-completion").start(end);
     } else {
       end.run();
     }
   }
 
-  /// The view as this thread may read it.
+  /// Returns the view, restricted to a few in-memory point reads if called on the event loop.
   static View of(View view) {
     return CURRENT.isBound() ? new Limited(view, CURRENT.get()) : view;
   }

@@ -22,54 +22,56 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Asks groups on behalf of a call and, on a thread that may wait, waits within the call's
-/// deadline. What is not done turns into a {@link Failure}. Reads run on a bounded pool, since the
-/// database blocks the thread that asks it.
+/// Submits commands and reads to metadata groups on behalf of a call. Blocking waits are bounded by
+/// the call's deadline, and failures are thrown as [RpcException]. Reads run on bounded pools
+/// because database access blocks the calling thread.
 public final class GroupCalls {
-  /// No call waits longer, whatever deadline its caller set.
+  /// Upper bound on any wait, regardless of the caller's deadline.
   private static final long TIMEOUT_MILLIS = 10_000;
 
   private final Executor readers;
   private final Executor walkers;
 
-  /// @param readers platform threads that may touch the database
-  /// @param walkers the same, few, for what takes long, so that nobody else waits for it
+  /// @param readers platform threads for short database reads
+  /// @param scanners a few separate platform threads for long reads, so that these do not delay
+  ///   short ones
   public GroupCalls(Executor readers, Executor walkers) {
     this.readers = readers;
     this.walkers = walkers;
   }
 
-  /// A command that was done, and the index at which it shows.
+  /// The outcome of a successful command and the Raft index at which it is visible.
   public record Applied(Outcome.Done outcome, long index) {
-    /// The first id of the outcome.
+    /// Returns the first ID of the outcome.
     public long id() {
       return outcome.ids().get(0);
     }
   }
 
-  /// A question about one group's rows.
+  /// A read-only query on the rows of one metadata group.
   @FunctionalInterface
   public interface Query<R> {
     R answer(View view) throws RejectedException;
   }
 
-  /// Submits a command and waits until it is applied. Only on a thread that may wait.
+  /// Submits a command and blocks until it is applied. Requires a thread that may block.
   ///
-  /// @throws Failure if it was rejected or refused, or its outcome is not known in time
+  /// @throws RpcException if the command is rejected, or its outcome is still unknown at the
+  ///   deadline
   public Applied submit(GroupReplica replica, Submission submission) {
     BlockingPolicy.here();
     Committed committed = await(replica.submit(submission), replica);
     return applied(committed);
   }
 
-  /// A reply made from what a command has changed.
+  /// Builds a response from the state after a command was applied.
   @FunctionalInterface
   public interface Reply<R> {
     R make(Applied applied, View view);
   }
 
-  /// Submits a command and answers the call once it is applied, without a thread that waits. All
-  /// commands of a batch are answered from one view.
+  /// Submits a command without blocking and responds once it is applied. The responses to all
+  /// commands of a batch are built from one view.
   public <R> void submit(
       GroupReplica replica, Submission submission, Responses.Open<R> call, Reply<R> reply) {
     replica.submit(
@@ -99,16 +101,16 @@ public final class GroupCalls {
     };
   }
 
-  /// Reads the group as of now: at once where this server leads under a lease, else on a thread
-  /// that may wait.
+  /// Performs a linearizable read: immediately if this server holds the leader lease, otherwise on
+  /// a thread that may block.
   public <R> R read(GroupReplica replica, Query<R> query) {
     return read(replica, Optional.empty(), query);
   }
 
-  /// The same, if the caller takes older rows, without asking the leader where they are known to be
-  /// new enough.
+  /// Performs a read with optional bounded staleness. The leader is not contacted if the local
+  /// state is known to be recent enough.
   ///
-  /// @param staleness how old they may be
+  /// @param staleness maximum age of the state; empty for a linearizable read
   public <R> R read(GroupReplica replica, Optional<Duration> staleness, Query<R> query) {
     if (!BlockingPolicy.allowed()) {
       Optional<View> now =
@@ -118,14 +120,14 @@ public final class GroupCalls {
     return await(later(replica, query, readers), replica);
   }
 
-  /// Reads as of now what takes milliseconds, as walking through a tree does. Only on a thread that
-  /// may wait.
+  /// Performs a linearizable read that takes milliseconds, such as a tree traversal. Requires a
+  /// thread that may block.
   public <R> R walk(GroupReplica replica, Query<R> query) {
     BlockingPolicy.here();
     return await(later(replica, query, walkers), replica);
   }
 
-  /// How far the group is, as a majority confirms. Only on a thread that may wait.
+  /// Returns the group's current index, confirmed by a quorum. Requires a thread that may block.
   public long confirmedIndex(GroupReplica replica) {
     BlockingPolicy.here();
     return await(replica.confirmedView().thenApply(view -> answer(view, View::index)), replica);
@@ -136,7 +138,8 @@ public final class GroupCalls {
     return replica.linearizableView().thenApplyAsync(view -> answer(view, query), threads);
   }
 
-  /// Reads the group as applied here: what a command of this call has changed is visible.
+  /// Reads the locally applied state, which includes the changes of commands that this call
+  /// submitted.
   public <R> R readApplied(GroupReplica replica, Query<R> query) {
     if (!BlockingPolicy.allowed()) {
       return answer(replica.appliedView(), query);
@@ -146,7 +149,7 @@ public final class GroupCalls {
     return await(response, replica);
   }
 
-  /// Does something else that reads the database for long, on a thread for that.
+  /// Runs a long database operation on the scan pool and waits for its result.
   public <R> R work(GroupReplica replica, Supplier<R> body) {
     return await(CompletableFuture.supplyAsync(body, walkers), replica);
   }
@@ -159,7 +162,7 @@ public final class GroupCalls {
     }
   }
 
-  /// Milliseconds that the current call may still wait.
+  /// Returns how many milliseconds the current call may still block.
   public static long timeoutMillis() {
     @Nullable Deadline own = MultiplexedCall.DEADLINE.get();
     @Nullable Deadline deadline = own == null ? Context.current().getDeadline() : own;
@@ -173,7 +176,7 @@ public final class GroupCalls {
       return response.get(timeoutMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new RpcException(
-          ErrorCode.RETRY, "group " + replica.group() + " has not answered in time");
+          ErrorCode.RETRY, "metadata group " + replica.group() + " did not respond in time");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");
@@ -182,7 +185,7 @@ public final class GroupCalls {
     }
   }
 
-  /// The failure inside what a future answers with.
+  /// Unwraps the cause of a failed future, converting a [RefusedException] to an [RpcException].
   public static RuntimeException failure(Throwable thrown) {
     @Nullable Throwable cause = thrown.getCause();
     if (cause != null

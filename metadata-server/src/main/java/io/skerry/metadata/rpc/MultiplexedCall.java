@@ -24,10 +24,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One call of a stream of calls, as handlers and gates know calls. It is made by whoever made the
-/// stream.
+/// Presents one call of a [MultiplexedStream] as a [ServerCall] to interceptors and handlers. The
+/// call inherits the peer identity of its stream.
 public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
-  /// Until when the caller waits. Not a deadline of the context, which would cost a timer.
+  /// The caller's deadline. Stored as a plain value because a context deadline would schedule a
+  /// timer.
   static final Context.Key<Deadline> DEADLINE = Context.key("skerry-call-deadline");
 
   private static final Logger LOG = LoggerFactory.getLogger(MultiplexedCall.class);
@@ -47,12 +48,13 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
     this.method = method;
   }
 
-  /// Whether this thread is beginning such a call. Gates see it wrapped by those before them.
+  /// Returns whether this thread is starting a multiplexed call. Interceptors cannot use
+  /// `instanceof`, because earlier interceptors wrap the call.
   public static boolean begins() {
     return DEADLINE.get() != null;
   }
 
-  /// Begins a call; it is answered now or later.
+  /// Starts a call, which may complete synchronously or asynchronously.
   static <Q, R> void run(
       MultiplexedStream line,
       MultiplexedStream.Arrived arrived,
@@ -65,7 +67,7 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
     } catch (InvalidProtocolBufferException e) {
       StatusRuntimeException refusal =
           ErrorTrailer.exception(
-              ErrorCode.INVALID_ARGUMENT, "the request cannot be read: " + e.getMessage());
+              ErrorCode.INVALID_ARGUMENT, "cannot parse the request: " + e.getMessage());
       running.close(refusal.getStatus(), Optional.ofNullable(refusal.getTrailers()).orElseThrow());
       return;
     }
@@ -122,7 +124,7 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
     line.answer(response.build());
   }
 
-  /// The one message of the request is there already.
+  /// Does nothing: the only request message has already arrived.
   @Override
   public void request(int messages) {}
 

@@ -22,16 +22,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client's stream of calls. Calls of a message begin one after the other on one thread, and
-/// what is answered at once goes back as one message. The next message is taken only while the
-/// client reads its answers.
+/// Server side of one client's multiplexed stream. The calls of a batch start sequentially on one
+/// thread, and those that complete synchronously share one response message. For backpressure, the
+/// next batch is requested only while the client is reading responses.
 final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
-  /// Calls of a stream that are not answered.
+  /// Maximum number of outstanding calls per stream.
   static final int MAX_CALLS = 4_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(MultiplexedStream.class);
 
-  /// Of a message of answers; one answer alone may have more.
+  /// Size at which a response batch is sent. A single response may be larger.
   private static final int BATCH_BYTES = 256 << 10;
 
   private final ServerCall<CallBatch, AnswerBatch> stream;
@@ -40,7 +40,7 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
   private final Queue<CallAnswer> responses = new ConcurrentLinkedQueue<>();
   private final Queue<Arrived> waiting = new ConcurrentLinkedQueue<>();
 
-  /// Of the answers that are not sent.
+  /// Total size of the responses that have not been sent yet.
   private final AtomicLong heldBytes = new AtomicLong();
 
   private final AtomicInteger open = new AtomicInteger();
@@ -48,12 +48,11 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
   private final Runnable sent = MessageMemoryLimiter.countReplies();
   private volatile boolean gone;
 
-  /// No more calls come.
   private volatile boolean complete;
 
   private boolean closed;
 
-  /// @param answered to be run once, when it is
+  /// @param onCompleted must run exactly once, when the call completes or is discarded
   record Arrived(Call call, Runnable answered) {}
 
   MultiplexedStream(ServerCall<CallBatch, AnswerBatch> stream, RpcDemultiplexer lines) {
@@ -74,7 +73,7 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
     if (open.addAndGet(batch.getCallsCount()) > MAX_CALLS) {
       close(
           ErrorTrailer.exception(
-              ErrorCode.BUSY, "more than " + MAX_CALLS + " calls of a stream are unanswered"));
+              ErrorCode.BUSY, "more than " + MAX_CALLS + " outstanding calls on one stream"));
       return;
     }
     Runnable giveBack = MessageMemoryLimiter.keep();
@@ -87,7 +86,7 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
         };
     boolean alone = waiting.isEmpty();
     batch.getCallsList().forEach(call -> waiting.add(new Arrived(call, answered)));
-    answered.run(); // there may be none
+    answered.run(); // the batch may be empty
     if (alone && glance.takes(batch)) {
       glance.run(this::begin);
     } else {
@@ -120,8 +119,8 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
     }
   }
 
-  /// Begins calls while their answers go away: those of a caller who does not read would fill the
-  /// memory.
+  /// Starts queued calls while the stream is writable. Otherwise, responses to a client that does
+  /// not read would exhaust memory.
   private void begin() {
     ResponseBatcher.hold(
         () -> {
@@ -147,12 +146,12 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
           CallAnswer.newBuilder()
               .setNumber(call.getNumber())
               .setStatus(Status.Code.UNIMPLEMENTED.value())
-              .setDescription("no method " + call.getMethod() + " on a stream of calls")
+              .setDescription("method " + call.getMethod() + " is not available on a multiplexed stream")
               .build());
     }
   }
 
-  /// Answers one call; each is answered once.
+  /// Queues or sends a response. Called exactly once per call.
   void answer(CallAnswer response) {
     responses.add(response);
     boolean many = heldBytes.addAndGet(response.getSerializedSize()) >= BATCH_BYTES;
@@ -161,7 +160,7 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
     }
   }
 
-  /// Sends all answers that there are.
+  /// Sends all queued responses.
   synchronized void send() {
     AnswerBatch.Builder batch = AnswerBatch.newBuilder();
     int bytes = 0;
@@ -184,7 +183,7 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
   private void send(AnswerBatch batch) {
     int left = open.addAndGet(-batch.getAnswersCount());
     if (gone || closed) {
-      LOG.debug("the caller has gone before {} answers; {} to come", batch.getAnswersCount(), left);
+      LOG.debug("stream closed: dropped {} responses, {} calls outstanding", batch.getAnswersCount(), left);
       return;
     }
     stream.sendMessage(batch);
@@ -193,7 +192,7 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
     }
   }
 
-  /// Ends the stream when the last call is answered and no more come.
+  /// Closes the stream once the client has half-closed it and all calls have completed.
   private synchronized void end() {
     if (complete && !closed && !gone && open.get() == 0) {
       closed = true;
@@ -226,7 +225,7 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
     drop();
   }
 
-  /// What has not begun when the stream ends never does.
+  /// Discards the calls that had not started when the stream ended.
   private void drop() {
     for (Arrived next = waiting.poll(); next != null; next = waiting.poll()) {
       next.answered().run();

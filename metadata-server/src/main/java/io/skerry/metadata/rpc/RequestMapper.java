@@ -20,20 +20,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// From the wire to the core's values, checked: what comes out is right by type.
+/// Validates protobuf request fields and converts them to domain types. Invalid input throws
+/// [RpcException].
 public final class RequestMapper {
-  /// Bytes of a path from the start inode, separators included.
+  /// Maximum length of a path relative to its base inode, including separators.
   static final int PATH_BYTES_MAX = 4_096;
 
-  /// Longer ones cannot be read through a mount.
+  /// Longer targets cannot be read through a FUSE mount.
   private static final int MAX_LINK_TARGET_BYTES = 4_095;
 
-  /// Chunks that one call may allocate; a writer asks again for more.
+  /// Maximum number of chunks allocated per call.
   static final int MAX_CHUNKS = 256;
 
   private static final int MAX_MODE = 07777;
 
-  /// A third of what a removed right may live on.
+  /// One third of the time within which a revoked permission must take effect (P5).
   public static final int MAX_STALENESS_MILLIS = 20_000;
 
   private RequestMapper() {}
@@ -48,7 +49,7 @@ public final class RequestMapper {
       bytes += name.bytes() + 1L;
       if (bytes > PATH_BYTES_MAX) {
         throw new RpcException(
-            ErrorCode.NAME_TOO_LONG, "path of more than " + PATH_BYTES_MAX + " bytes");
+            ErrorCode.NAME_TOO_LONG, "path is longer than " + PATH_BYTES_MAX + " bytes");
       }
     }
     FileTarget target = new FileTarget(namespace.id(), base, names, file.getFollow());
@@ -56,7 +57,7 @@ public final class RequestMapper {
       return target;
     }
     if (names.isEmpty()) {
-      throw invalid("an inode can be expected of a name only");
+      throw invalid("an expected inode requires a non-empty path");
     }
     return target.expecting(expected(file.getExpected()), expected(file.getExpectedDirectory()));
   }
@@ -67,7 +68,7 @@ public final class RequestMapper {
 
   public static InodeId inode(long id) {
     if (id <= 0) {
-      throw invalid("no inode " + Long.toUnsignedString(id));
+      throw invalid("invalid inode ID " + Long.toUnsignedString(id));
     }
     return new InodeId(id);
   }
@@ -76,26 +77,27 @@ public final class RequestMapper {
     try {
       return new Name(text);
     } catch (IllegalArgumentException e) {
-      throw new RpcException(Name.problem(text).orElseThrow(), '"' + shown(text) + "\" is no name");
+      throw new RpcException(Name.problem(text).orElseThrow(), '"' + shown(text) + "\" is not a valid name");
     }
   }
 
+  /// Makes untrusted text safe for messages by replacing control characters and truncating it.
   public static String shown(String text) {
     String printable = text.replaceAll("\\p{Cntrl}", "?");
     return printable.length() <= 64 ? printable : printable.substring(0, 64) + "...";
   }
 
-  /// How old an answer may be, if the caller says so.
+  /// Returns the staleness bound that the caller requested, or empty for a linearizable read.
   public static Optional<Duration> staleness(boolean allowed, int millis) {
     if (allowed && (millis < 0 || millis > MAX_STALENESS_MILLIS)) {
-      throw invalid("an answer may be " + MAX_STALENESS_MILLIS + " ms old at most");
+      throw invalid("staleness must be between 0 and " + MAX_STALENESS_MILLIS + " ms");
     }
     return allowed ? Optional.of(Duration.ofMillis(millis)) : Optional.empty();
   }
 
   public static RequestKey request(RequestId id) {
     if (id.getSession() <= 0 || id.getNumber() <= 0 || id.getAnsweredBelow() < 0) {
-      throw invalid("a mutation needs a session and a request number");
+      throw invalid("a mutation requires a session and a request number");
     }
     return new RequestKey(id.getSession(), id.getNumber(), id.getAnsweredBelow(), id.getHolding());
   }
@@ -105,10 +107,10 @@ public final class RequestMapper {
         switch (lock.getKind()) {
           case LOCK_RANGE -> Lock.Kind.RANGE;
           case LOCK_FILE -> Lock.Kind.FILE;
-          default -> throw invalid("a lock needs a kind");
+          default -> throw invalid("missing lock kind");
         };
     if (session <= 0 || lock.getStart() < 0 || lock.getEnd() < lock.getStart()) {
-      throw invalid("a lock needs a session and a range of bytes");
+      throw invalid("a lock requires a session and a valid byte range");
     }
     Lock.Range range =
         kind == Lock.Kind.FILE ? Lock.Range.ALL : new Lock.Range(lock.getStart(), lock.getEnd());
@@ -129,7 +131,7 @@ public final class RequestMapper {
 
   public static int mode(int mode) {
     if (mode < 0 || mode > MAX_MODE) {
-      throw invalid("mode " + Integer.toOctalString(mode) + " has more than permission bits");
+      throw invalid("mode " + Integer.toOctalString(mode) + " contains bits other than permission bits");
     }
     return mode;
   }
@@ -138,20 +140,19 @@ public final class RequestMapper {
     return new Mode(mode(bits), mode(umask));
   }
 
-  /// The kind of a special file.
   public static FileType special(io.skerry.proto.rpc.FileType type) {
     return switch (type) {
       case FIFO -> FileType.FIFO;
       case SOCKET -> FileType.SOCKET;
       case CHARACTER_DEVICE -> FileType.CHARACTER_DEVICE;
       case BLOCK_DEVICE -> FileType.BLOCK_DEVICE;
-      default -> throw invalid(type + " is no fifo, socket or device");
+      default -> throw invalid(type + " is not a FIFO, socket or device");
     };
   }
 
   public static int chunks(int count) {
     if (count < 0 || count > MAX_CHUNKS) {
-      throw invalid("a call allocates at most " + MAX_CHUNKS + " chunks");
+      throw invalid("a request can allocate at most " + MAX_CHUNKS + " chunks");
     }
     return count;
   }
@@ -159,18 +160,18 @@ public final class RequestMapper {
   public static String linkTarget(String target) {
     int length = target.getBytes(StandardCharsets.UTF_8).length;
     if (length == 0 || target.indexOf('\0') >= 0) {
-      throw invalid("target of a symbolic link is empty or has a NUL");
+      throw invalid("symbolic link target is empty or contains a NUL character");
     }
     if (length > MAX_LINK_TARGET_BYTES) {
       throw new RpcException(
-          ErrorCode.NAME_TOO_LONG, "target of more than " + MAX_LINK_TARGET_BYTES + " bytes");
+          ErrorCode.NAME_TOO_LONG, "symbolic link target is longer than " + MAX_LINK_TARGET_BYTES + " bytes");
     }
     return target;
   }
 
   public static long size(long size) {
     if (size < 0) {
-      throw new RpcException(ErrorCode.FILE_TOO_LARGE, "size " + Long.toUnsignedString(size));
+      throw new RpcException(ErrorCode.FILE_TOO_LARGE, "file size out of range: " + Long.toUnsignedString(size));
     }
     return size;
   }

@@ -4,14 +4,14 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Holds answers back while a thread makes several, so that those to one client go out as one
-/// message.
+/// Buffers the responses that one thread produces in a row, so that those for the same client are
+/// sent as one message.
 final class ResponseBatcher {
   private static final ThreadLocal<Set<MultiplexedStream>> HELD = new ThreadLocal<>();
 
   private ResponseBatcher() {}
 
-  /// What is answered meanwhile is held back until this thread releases it.
+  /// Runs the action, buffering this thread's responses until it calls [#flush].
   static void hold(Runnable answering) {
     if (HELD.get() == null) {
       HELD.set(new LinkedHashSet<>());
@@ -19,7 +19,7 @@ final class ResponseBatcher {
     answering.run();
   }
 
-  /// Sends what this thread holds back.
+  /// Sends the responses that this thread has buffered and stops buffering.
   static void release() {
     @Nullable Set<MultiplexedStream> held = HELD.get();
     if (held != null) {
@@ -28,7 +28,7 @@ final class ResponseBatcher {
     }
   }
 
-  /// Whether this thread holds answers back; then it sends those of the line, too.
+  /// Registers the stream for the next [#flush]. Returns false if this thread is not buffering.
   static boolean holds(MultiplexedStream line) {
     @Nullable Set<MultiplexedStream> held = HELD.get();
     if (held == null) {

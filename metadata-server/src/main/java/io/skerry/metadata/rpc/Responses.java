@@ -13,21 +13,22 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Runs the body of a call and sends what came of it; the one place where failures become error
-/// codes.
+/// Runs call handlers and sends their results. This is the only place where exceptions are mapped
+/// to error codes.
 public final class Responses {
   private static final Logger LOG = LoggerFactory.getLogger(Responses.class);
 
   private Responses() {}
 
-  /// Sends the reply, or the error that the body threw. What is no refusal is a defect: it is
-  /// logged, and the caller learns no more than that. A body that has to wait begins again on a
-  /// thread of its own.
+  /// Sends the body's result, or the error that it throws. An unexpected exception is logged and
+  /// reported as `INTERNAL` without details. A body that needs to block is restarted on a virtual
+  /// thread.
   public static <R> void send(StreamObserver<R> observer, String method, Supplier<R> body) {
     begin(observer, method, call -> call.send(body));
   }
 
-  /// Begins a call whose body answers it, perhaps later; what the body throws is its answer.
+  /// Starts a call whose body sends the response itself, possibly asynchronously. An exception from
+  /// the body fails the call.
   public static <R> void begin(StreamObserver<R> observer, String method, Consumer<Open<R>> body) {
     Open<R> call = new Open<>(observer, method);
     try {
@@ -40,9 +41,9 @@ public final class Responses {
     }
   }
 
-  /// A call that waits for its answer.
+  /// A call whose response has not been sent yet.
   public record Open<R>(StreamObserver<R> observer, String method) {
-    /// @throws BlockingPolicy.Elsewhere if the reply cannot be made on this thread
+    /// @throws BlockingPolicy.RestartException if the response cannot be built on this thread
     public void send(Supplier<R> body) {
       R reply;
       try {
@@ -57,7 +58,7 @@ public final class Responses {
         observer.onNext(reply);
         observer.onCompleted();
       } catch (StatusRuntimeException e) {
-        LOG.debug("{}: the caller has gone before its answer", method, e);
+        LOG.debug("{}: call was cancelled before the response was sent", method, e);
       }
     }
 
@@ -65,12 +66,12 @@ public final class Responses {
       try {
         observer.onError(translate(thrown, method));
       } catch (StatusRuntimeException e) {
-        LOG.debug("{}: the caller has gone before its answer", method, e);
+        LOG.debug("{}: call was cancelled before the error was sent", method, e);
       }
     }
   }
 
-  /// The error as the caller gets it.
+  /// Converts an exception to the gRPC error that the caller receives.
   public static StatusRuntimeException translate(RuntimeException thrown, String method) {
     if (thrown instanceof RpcException failure) {
       return failure.sent();
@@ -85,7 +86,7 @@ public final class Responses {
     }
     if (thrown instanceof KeyServiceException silent) {
       return ErrorTrailer.exception(
-          ErrorCode.UNAVAILABLE, "the key service is needed for this: " + silent.getMessage());
+          ErrorCode.UNAVAILABLE, "the key service is unavailable: " + silent.getMessage());
     }
     LOG.atError().addKeyValue("method", method).setCause(thrown).log("call failed");
     return ErrorTrailer.exception(ErrorCode.INTERNAL, "internal error, see the server's log");

@@ -18,23 +18,22 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Many calls of one client on one stream (ADR 0034). Each goes through the same gates to the same
-/// handler as one that comes alone.
+/// Serves many calls of one client over a single stream (ADR 0034). Each call passes through the
+/// same interceptors and handler as a unary call.
 public final class RpcDemultiplexer {
   private final HandlerRegistry services;
   private final List<ServerInterceptor> gates;
   private final Executor quick;
 
-  /// @param services where the methods are found
-  /// @param gates outermost first
-  /// @param quick runs calls; they wait nowhere but for the database
+  /// @param interceptors outermost first
+  /// @param callExecutor runs the calls, which must not block except for database reads
   public RpcDemultiplexer(HandlerRegistry services, List<ServerInterceptor> gates, Executor quick) {
     this.services = services;
     this.gates = List.copyOf(gates);
     this.quick = quick;
   }
 
-  /// The service; its own calls run at once, on the connection's thread.
+  /// Returns the service definition. Its listener runs directly on the connection's event loop.
   public ServerServiceDefinition service() {
     return MalformedRequests.refused(
         ServerServiceDefinition.builder(CallServiceGrpc.getServiceDescriptor())
@@ -53,7 +52,7 @@ public final class RpcDemultiplexer {
     return quick;
   }
 
-  /// A method that may be called on a line, or empty.
+  /// Looks up a method. Returns empty if it is unknown or cannot be multiplexed.
   Optional<Method<?, ?>> method(String name) {
     if (!NamespaceServiceGrpc.SERVICE_NAME.equals(MethodDescriptor.extractFullServiceName(name))) {
       return Optional.empty();
@@ -71,6 +70,6 @@ public final class RpcDemultiplexer {
     return new Method<>(found.getMethodDescriptor(), handler);
   }
 
-  /// @param handler behind all gates
+  /// @param handler the method's handler, wrapped in all interceptors
   record Method<Q, R>(MethodDescriptor<Q, R> descriptor, ServerCallHandler<Q, R> handler) {}
 }

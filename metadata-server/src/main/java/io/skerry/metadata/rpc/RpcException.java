@@ -4,7 +4,7 @@ import io.grpc.StatusRuntimeException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 
-/// A call that is answered with an error code; how every refusal of this package leaves a handler.
+/// Thrown by a handler to fail its call with an error code.
 public final class RpcException extends RuntimeException {
   private static final long serialVersionUID = 1;
 
@@ -12,9 +12,9 @@ public final class RpcException extends RuntimeException {
   private final String leaderAddress;
   private final boolean unexamined;
 
-  /// @param leaderAddress with NOT_LEADER, where to go instead; otherwise empty
+  /// @param leaderAddress the server to retry at for `NOT_LEADER`; otherwise empty
   public RpcException(ErrorCode code, String message, String leaderAddress) {
-    this(code, message, leaderAddress, /* unexamined= */ false);
+    this(code, message, leaderAddress, /* beforeDeduplication= */ false);
   }
 
   private RpcException(ErrorCode code, String message, String leaderAddress, boolean unexamined) {
@@ -28,12 +28,12 @@ public final class RpcException extends RuntimeException {
     this(code, message, "");
   }
 
-  /// One that says nothing about earlier attempts of the same request.
+  /// Creates an error raised before deduplication: an earlier attempt of the same request may still
+  /// have been applied.
   public static RpcException unexamined(ErrorCode code, String message) {
-    return new RpcException(code, message, "", /* unexamined= */ true);
+    return new RpcException(code, message, "", /* beforeDeduplication= */ true);
   }
 
-  /// As the caller gets it.
   StatusRuntimeException sent() {
     String message = String.valueOf(getMessage());
     return unexamined

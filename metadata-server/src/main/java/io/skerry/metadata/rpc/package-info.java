@@ -1,7 +1,9 @@
-/// The services as callers see them: each call is one translation from proto to a command or query
-/// and back. Resolves who asks, finds the group, makes capabilities, maps every failure to an error
-/// code in one place. Knows gRPC and generated code; decides nothing about metadata itself. Start
-/// with {@link io.skerry.metadata.rpc.fs.NamespaceHandlers}.
+/// The metadata server's gRPC layer. Each handler resolves the caller and the metadata group,
+/// converts the request to a command or query, and converts the result back; file system rules live
+/// elsewhere.
+///
+/// This package holds the shared threading, multiplexing and error mapping. The handlers are in the
+/// subpackages; start with {@link io.skerry.metadata.rpc.fs.NamespaceHandlers}.
 @NullMarked
 package io.skerry.metadata.rpc;
 

@@ -2,13 +2,13 @@ package io.skerry.metadata.security;
 
 import java.util.List;
 
-/// What a metadata server says of the master keys that it can use.
+/// A metadata server's report of the master keys available to it.
 ///
-/// @param masters names, as its key store has them, the newest last
-/// @param version of the master key that it has heard of, and will know after a restart
-/// @param problem why it could not use one of them lately; empty: it could
+/// @param keyNames the names of the keys in its key store, newest last
+/// @param version the latest master key version that the server has durably recorded
+/// @param problem the most recent error in using a key, or empty if there was none
 public record AvailableMasterKeys(List<String> masters, int version, String problem) {
-  /// Of a server that has said nothing.
+  /// Placeholder for a server that has not reported yet.
   public static final AvailableMasterKeys UNKNOWN = new AvailableMasterKeys(List.of(), 0, "");
 
   public AvailableMasterKeys {

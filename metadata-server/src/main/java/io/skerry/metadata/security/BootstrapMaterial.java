@@ -12,10 +12,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// What the first leader of group 0 writes into an empty cluster. The same file lies on every
-/// initial metadata server; secrets in it are wrapped by the master key.
+/// The initial state that the first leader of the root group writes to an empty cluster. Every
+/// initial metadata server has the same file. Its secrets are wrapped by the master key.
 ///
-/// @param secrets the authority and the first MAC secret
+/// @param secrets the CA and the first MAC secret
 /// @param admin name of the first administrator
 public record BootstrapMaterial(
     String cluster, long incarnation, int dataGroups, List<Secret> secrets, String admin) {
@@ -27,7 +27,7 @@ public record BootstrapMaterial(
     secrets = List.copyOf(secrets);
   }
 
-  /// The bytes of the file: magic, fields, CRC-32C of all before.
+  /// Returns the file contents: a magic number, the fields, and a CRC-32C of both.
   public byte[] encoded() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
@@ -50,31 +50,31 @@ public record BootstrapMaterial(
     return bytes.toByteArray();
   }
 
-  /// Reads the file.
+  /// Reads a bootstrap file.
   ///
-  /// @throws IOException if it is missing or damaged, with a message for a person
+  /// @throws IOException with a user-facing message, if the file is missing or corrupt
   public static BootstrapMaterial read(Path file) throws IOException {
     if (!Files.isRegularFile(file)) {
       throw new IOException("bootstrap file " + file + " is missing");
     }
     if (Files.size(file) > MAX_BYTES) {
-      throw new IOException("file " + file + " is no bootstrap file: it is too large");
+      throw new IOException("file " + file + " is too large to be a bootstrap file");
     }
     byte[] bytes = Files.readAllBytes(file);
     try (DataInputStream in = new DataInputStream(new ByteArrayInputStream(bytes))) {
       if (in.readInt() != MAGIC) {
-        throw new IOException("no bootstrap file");
+        throw new IOException("wrong magic number");
       }
       BootstrapMaterial material =
           new BootstrapMaterial(
               in.readUTF(), in.readLong(), in.readInt(), secrets(in), in.readUTF());
       int length = bytes.length - in.available();
       if (in.readInt() != checksum(bytes, length) || in.available() != 0) {
-        throw new IOException("its checksum is wrong");
+        throw new IOException("checksum mismatch");
       }
       return material;
     } catch (IOException | IllegalArgumentException e) {
-      throw new IOException("bootstrap file " + file + " is damaged: " + e.getMessage(), e);
+      throw new IOException("bootstrap file " + file + " is corrupt: " + e.getMessage(), e);
     }
   }
 
@@ -86,7 +86,7 @@ public record BootstrapMaterial(
       int version = in.readInt();
       int length = in.readInt();
       if (length < 0 || length > MAX_BYTES) {
-        throw new IOException("a secret has " + length + " bytes");
+        throw new IOException("invalid secret length: " + length + " bytes");
       }
       byte[] wrapped = new byte[length];
       in.readFully(wrapped);

@@ -43,24 +43,24 @@ import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.bouncycastle.util.IPAddress;
 
-/// The cluster's own authority: signs the certificate of every server, person and application. A
-/// certificate carries the holder's identity as a URI; a server's also the DNS names that callers
-/// verify.
+/// The cluster's built-in CA, which signs the certificates of all servers, users and applications.
+/// A certificate carries the subject's identity as a URI. Server certificates also carry the DNS
+/// names that clients verify.
 public final class CertificateAuthority {
-  /// How long the authority itself is valid: longer than any cluster should go without a new one.
+  /// Lifetime of the CA certificate, chosen to outlast the cluster.
   static final Duration AUTHORITY_VALIDITY = Duration.ofDays(20 * 365L);
 
-  /// A server's certificate is renewed by joining again or by its own renewal.
+  /// Server certificates are renewed automatically or by joining again.
   static final Duration SERVER_VALIDITY = Duration.ofDays(365);
 
-  /// People change more often than servers.
+  /// Shorter than for servers, because users change more often.
   static final Duration PERSON_VALIDITY = Duration.ofDays(90);
 
-  /// Every short-lived program checks a peer's certificate in code that Java has not compiled yet:
-  /// there an RSA signature costs a few milliseconds, one of P-256 some hundred (ADR 0019).
+  /// The CA uses RSA because short-lived clients verify certificates before the JIT has warmed up.
+  /// An RSA signature then takes a few milliseconds, and P-256 several hundred (ADR 0019).
   private static final int AUTHORITY_BITS = 3072;
 
-  /// DNS names and addresses among a certificate's alternative names.
+  /// The subject alternative name types that denote hosts.
   private static final Set<Integer> HOST_KINDS = Set.of(GeneralName.dNSName, GeneralName.iPAddress);
 
   private static final Pattern NUMBERS = Pattern.compile("[\\d.]+");
@@ -79,11 +79,11 @@ public final class CertificateAuthority {
     this.certificate = certificate;
   }
 
-  /// Number and time of one certificate.
+  /// The serial number and issue time of one certificate.
   ///
-  /// @param pass of one that an access token is exchanged for
+  /// @param tokenGrant present if the certificate is issued in exchange for an access token
   public record Issue(BigInteger serial, Instant at, Optional<Pass> pass) {
-    /// @param digest at least 16 bytes that are as good as random
+    /// @param digest at least 16 pseudorandom bytes, from which the serial number is derived
     public Issue(byte[] digest, Instant at) {
       this(
           new BigInteger(1, Arrays.copyOf(digest, 16)).clearBit(127).add(BigInteger.ONE),
@@ -91,7 +91,7 @@ public final class CertificateAuthority {
           Optional.empty());
     }
 
-    /// Of a certificate that an access token is exchanged for.
+    /// Creates the parameters of a certificate issued in exchange for an access token.
     public static Issue passing(Instant at, Pass pass) {
       return new Issue(CertificateAuthority.serial(), at, Optional.of(pass));
     }
@@ -101,10 +101,10 @@ public final class CertificateAuthority {
     }
   }
 
-  /// The access token, by its id, what it permits, and when the certificate ends.
+  /// The ID and scope of an access token, and the expiry of the certificate issued for it.
   public record Pass(String token, TokenScope scope, Instant until) {}
 
-  /// A new authority of RSA that signed itself.
+  /// Creates a self-signed RSA CA.
   public static CertificateAuthority create(String cluster, Instant now)
       throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
@@ -128,12 +128,12 @@ public final class CertificateAuthority {
           false,
           new JcaX509ExtensionUtils().createSubjectKeyIdentifier(pair.getPublic()));
     } catch (IOException e) {
-      throw new GeneralSecurityException("cannot encode the authority's extensions", e);
+      throw new GeneralSecurityException("cannot encode the CA certificate's extensions", e);
     }
     return new CertificateAuthority(pair.getPrivate(), sign(builder, pair.getPrivate()));
   }
 
-  /// A new key pair on the curve P-256, the kind that everybody but the authority has.
+  /// Generates a P-256 key pair, the type used for all certificates except the CA's.
   public static KeyPair newKeyPair() throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
     generator.initialize(new ECGenParameterSpec("secp256r1"));
@@ -144,14 +144,14 @@ public final class CertificateAuthority {
     return certificate;
   }
 
-  /// The private key, PKCS #8, for wrapping only.
+  /// Returns the private key in PKCS #8 format. Use only for wrapping.
   public byte[] encodedKey() {
     return key.getEncoded();
   }
 
-  /// Signs a certificate.
+  /// Issues a certificate with a random serial number.
   ///
-  /// @param hosts names and addresses under which a server will be reached; ignored for people
+  /// @param hosts the DNS names and IP addresses of a server; ignored for users
   /// @throws IllegalArgumentException if a host is neither a DNS name nor an IP address
   public X509Certificate issue(
       PeerIdentity identity, PublicKey holder, List<String> hosts, Instant now)
@@ -159,9 +159,9 @@ public final class CertificateAuthority {
     return issue(identity, holder, hosts, new Issue(serial(), now, Optional.empty()));
   }
 
-  /// Signs a certificate of a given number.
+  /// Issues a certificate with the given serial number and issue time.
   ///
-  /// @param hosts as above
+  /// @param hosts the DNS names and IP addresses of a server; ignored for users
   /// @throws IllegalArgumentException if a host is neither a DNS name nor an IP address
   public X509Certificate issue(
       PeerIdentity identity, PublicKey holder, List<String> hosts, Issue issue)
@@ -194,16 +194,16 @@ public final class CertificateAuthority {
     return sign(builder, key);
   }
 
-  /// The next certificate of a server: the same identity, key and hosts, a new life.
+  /// Reissues a server certificate with the same identity, key and hosts and a new validity period.
   ///
-  /// @throws GeneralSecurityException if the present one is not of this authority, or of no server
+  /// @throws GeneralSecurityException if it is not a server certificate issued by this CA
   public X509Certificate renew(X509Certificate present, Instant now)
       throws GeneralSecurityException {
     present.verify(certificate.getPublicKey());
     PeerIdentity identity =
         PeerIdentity.of(present)
             .filter(it -> it.role().server())
-            .orElseThrow(() -> new GeneralSecurityException("the certificate is of no server"));
+            .orElseThrow(() -> new GeneralSecurityException("not a server certificate"));
     Collection<List<?>> names = present.getSubjectAlternativeNames();
     List<String> hosts =
         (names == null ? List.<List<?>>of() : names)
@@ -211,13 +211,13 @@ public final class CertificateAuthority {
                 .filter(name -> name.get(1) instanceof String)
                 .filter(name -> HOST_KINDS.contains(name.get(0)))
                 .map(name -> String.valueOf(name.get(1)))
-                .filter(CertificateAuthority::host) // not those that follow from the identity
+                .filter(CertificateAuthority::host) // skips the reserved names
                 .toList();
     return issue(identity, present.getPublicKey(), hosts, now);
   }
 
-  /// Whether a certificate may carry this host. Names that TLS verifies as a role or node are never
-  /// taken from an applicant: with one of them a storage node could pose as a metadata server.
+  /// Returns whether a requester may have this host in its certificate. Names that identify a role
+  /// or node are reserved, because they would let a storage node impersonate a metadata server.
   public static boolean host(String text) {
     return address(text)
         || (DNS.matcher(text).matches()
@@ -225,7 +225,7 @@ public final class CertificateAuthority {
             && !RESERVED.matcher(text).matches());
   }
 
-  /// Whether this may name a cluster or a server: it becomes part of DNS names.
+  /// Returns whether the text is valid as a cluster or server name, which is used as a DNS label.
   public static boolean label(String text) {
     return LABEL.matcher(text).matches();
   }
@@ -256,7 +256,7 @@ public final class CertificateAuthority {
               GeneralName.dNSName, ServerNames.ofNode(identity.role(), identity.name())));
       for (String host : hosts) {
         if (!host(host)) {
-          throw new IllegalArgumentException("\"" + host + "\" is no host name or IP address");
+          throw new IllegalArgumentException("\"" + host + "\" is not a valid host name or IP address");
         }
         names.add(
             new GeneralName(address(host) ? GeneralName.iPAddress : GeneralName.dNSName, host));

@@ -25,12 +25,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The cluster's keys in clear, in memory only: unwrapped on first use with the master key and
-/// kept.
+/// An in-memory cache of the cluster's plaintext keys, which are unwrapped with the master key on
+/// first use. Thread-safe.
 public final class KeyRing {
-  private static final String WRONG_MASTER = "the master key does not fit this cluster's keys";
+  private static final String WRONG_MASTER = "the master key cannot unwrap this cluster's keys";
 
-  /// How often a key service is asked whether it would do its work.
+  /// Interval between health probes of a key service.
   private static final Duration PROBE_PAUSE = Duration.ofSeconds(15);
 
   private final KeyStore masters;
@@ -47,12 +47,12 @@ public final class KeyRing {
 
   private final Map<NamespaceKey, Held> namespaceKeys = new ConcurrentHashMap<>();
 
-  /// @param version of the MAC secret
+  /// @param version the version of the MAC secret
   private record NodeKey(int version, String purpose, int node) {}
 
   private record NamespaceKey(int namespace, int version) {}
 
-  /// @param key empty: it was destroyed
+  /// @param key empty if the key was destroyed
   private record Held(Optional<KeyWrap> key) {}
 
   public KeyRing(KeyStore masters) {
@@ -60,9 +60,9 @@ public final class KeyRing {
     this.names = masters.names();
   }
 
-  /// The authority as group 0 keeps it.
+  /// Returns the CA, given its key and certificate as stored in the root group.
   ///
-  /// @throws GeneralSecurityException if the master key is another one
+  /// @throws GeneralSecurityException if no available master key unwraps the CA key
   public CertificateAuthority authority(Secret key, Secret certificate)
       throws GeneralSecurityException {
     Optional<Opened> known = authority.filter(last -> Arrays.equals(last.wrapped(), key.wrapped()));
@@ -82,16 +82,16 @@ public final class KeyRing {
     return opened;
   }
 
-  /// The authority, and its key as it is stored.
-  @SuppressWarnings("ArrayRecordComponent") // handed over
+  /// The CA and the wrapped key from which it was loaded.
+  @SuppressWarnings("ArrayRecordComponent") // the array is never modified
   private record Opened(byte[] wrapped, CertificateAuthority authority) {}
 
-  /// The key with which a node checks capabilities.
+  /// Returns the key with which a storage node verifies capabilities.
   public byte[] capabilityKey(Secret mac, int node) {
     return nodeKey(mac, "capability", node);
   }
 
-  /// The key with which a node signs receipts.
+  /// Returns the key with which a storage node signs receipts.
   public byte[] receiptKey(Secret mac, int node) {
     return nodeKey(mac, "receipt", node);
   }
@@ -102,43 +102,43 @@ public final class KeyRing {
         missing -> Macs.deriveNodeKey(macSecret(mac), purpose, node));
   }
 
-  /// The key with which a group signs how far it has come; no node gets it.
+  /// Returns the key that signs a metadata group's progress tokens. Never sent to storage nodes.
   public byte[] markKey(Secret mac, int group) {
     return nodeKey(mac, "mark", group);
   }
 
-  /// The key with which metadata servers sign and check read handles; no node gets it.
+  /// Returns the key that signs read handles. Never sent to storage nodes.
   public byte[] readHandleKey(Secret mac) {
     byte[] purpose = "skerry-read-handle-key-v1".getBytes(StandardCharsets.UTF_8);
     return Macs.sign(macSecret(mac), purpose);
   }
 
-  /// The newest of several MAC secrets, oldest first as they are stored.
+  /// Returns the newest MAC secret from a list in storage order (oldest first).
   ///
-  /// @throws IllegalStateException before the cluster is bootstrapped
+  /// @throws IllegalStateException if the cluster has not been bootstrapped
   public static Secret newest(List<Secret> macs) {
     if (macs.isEmpty()) {
-      throw new IllegalStateException("group 0 holds no MAC secret");
+      throw new IllegalStateException("the root group has no MAC secret");
     }
     return macs.get(macs.size() - 1);
   }
 
-  /// The secret of a join token: the same for the same request, so that a repeated request answers
-  /// the token that its first run has registered.
+  /// Derives a join token's secret from the request, so that a retry returns the token that the
+  /// first attempt registered.
   public byte[] tokenSecret(List<Secret> macs, String request) {
     byte[] name = ("skerry-join-token-v1|" + request).getBytes(StandardCharsets.UTF_8);
     return Macs.sign(macSecret(macs.get(0)), name);
   }
 
-  /// The master key that wraps everything now.
+  /// Returns the active master key.
   ///
-  /// @param macs of group 0, oldest first
-  /// @throws IllegalStateException if the key store does not have it
+  /// @param macs the root group's MAC secrets, oldest first
+  /// @throws IllegalStateException if the key is not in the key store
   public MasterKey master(List<Secret> macs) {
     byte[] wrapped = newest(macs).wrapped();
     Optional<InUse> known = inUse.filter(last -> Arrays.equals(last.wrapped(), wrapped));
     if (known.isPresent()) {
-      return known.get().key(); // a key service need not answer for that
+      return known.get().key(); // works during a key service outage
     }
     try {
       InUse found = new InUse(wrapped, masters.keyOf(wrapped));
@@ -149,46 +149,45 @@ public final class KeyRing {
     }
   }
 
-  /// The master key that has wrapped the newest MAC secret.
-  @SuppressWarnings("ArrayRecordComponent") // handed over
+  /// The newest MAC secret and the master key that wraps it.
+  @SuppressWarnings("ArrayRecordComponent") // the array is never modified
   private record InUse(byte[] wrapped, MasterKey key) {}
 
-  /// The master key that was added last.
+  /// Returns the master key most recently added to the key store.
   public MasterKey newestMaster() {
     return masters.newest();
   }
 
-  /// A secret that one master key has wrapped, wrapped by another, or the newest version of the
-  /// same.
+  /// Rewraps a secret with another master key, or with the latest version of the same key.
   public byte[] rewrap(byte[] wrapped, MasterKey present, MasterKey anew) {
     try {
       return present.name().equals(anew.name())
           ? anew.rewrap(wrapped)
-          : anew.wrap(masters.unwrap(wrapped)); // after a salvage it may be under another one
+          // After quorum-loss recovery, the secret may be wrapped by a key other than `current`.
+          : anew.wrap(masters.unwrap(wrapped)); 
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(WRONG_MASTER, e);
     }
   }
 
-  /// A new namespace key, wrapped by the master key.
+  /// Generates a namespace key, wrapped by the active master key.
   ///
-  /// @param macs of group 0, oldest first
-  /// @param version of the master key at that time
+  /// @param macs the root group's MAC secrets, oldest first
+  /// @param version the version of the active master key
   public WrappedKey newNamespaceKey(List<Secret> macs, int version) {
     return new WrappedKey(version, master(macs).wrap(KeyWrap.newKey(random)));
   }
 
-  /// A new file key, wrapped by its namespace's present key.
+  /// Generates a file key, wrapped by the namespace's current key.
   ///
-  /// @throws KeyUnavailableException if that was destroyed
+  /// @throws KeyUnavailableException if the namespace key was destroyed or is not loaded yet
   public WrappedKey newFileKey(Namespace namespace) {
     return wrapped(namespace, KeyWrap.newKey(random));
   }
 
-  /// A file key in clear.
+  /// Returns the plaintext of a file key.
   ///
-  /// @throws KeyUnavailableException if the version of the namespace's key that wraps it is not
-  ///   there
+  /// @throws KeyUnavailableException if the namespace key version that wraps it is unavailable
   public byte[] open(FileKey key, Namespace namespace) {
     if (namespace.erased()) {
       throw KeyUnavailableException.destroyed(namespace.name());
@@ -199,13 +198,14 @@ public final class KeyRing {
     try {
       return wrap.unwrap(key.wrapped().bytes());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("key " + key.id() + " of " + namespace + " is damaged", e);
+      throw new IllegalStateException("key " + key.id() + " of " + namespace + " is corrupt", e);
     }
   }
 
-  /// A file key, wrapped by its namespace's present key; empty if it can never be opened again.
+  /// Rewraps a file key with the namespace's current key. Returns empty if the version that wraps
+  /// it was destroyed.
   ///
-  /// @throws KeyUnavailableException if one of the two is not there yet
+  /// @throws KeyUnavailableException if either key version is not loaded yet
   public Optional<byte[]> rewrap(FileKey key, Namespace namespace) {
     try {
       return Optional.of(wrapped(namespace, open(key, namespace)).bytes());
@@ -227,10 +227,11 @@ public final class KeyRing {
     }
     NamespaceKey wanted = new NamespaceKey(namespace.id(), namespace.keyVersion());
     if (masters.remote() && !namespaceKeys.containsKey(wanted)) {
-      throw KeyUnavailableException.unknown(namespace.name()); // no call waits for a key service
+      // Requests never block on a key service; the key is loaded in the background.
+      throw KeyUnavailableException.unknown(namespace.name()); 
     }
     return namespaceKeys
-        .computeIfAbsent(wanted, missing -> held(namespace.wrappedKey()))
+        .computeIfAbsent(wanted, missing -> unwrapNamespaceKey(namespace.wrappedKey()))
         .key()
         .orElseThrow(() -> KeyUnavailableException.destroyed(namespace.name()));
   }
@@ -242,11 +243,11 @@ public final class KeyRing {
         .orElseThrow(() -> KeyUnavailableException.destroyed(namespace.name()));
   }
 
-  private Held held(byte[] wrapped) {
+  private Held unwrapNamespaceKey(byte[] wrapped) {
     return new Held(Optional.of(new KeyWrap(unwrap(wrapped))));
   }
 
-  /// Reads the key store again: master keys come and go while servers run.
+  /// Reloads the key store, which may change while the server runs, and probes key services.
   public void refresh() {
     try {
       boolean changed = masters.refresh();
@@ -261,18 +262,18 @@ public final class KeyRing {
     } catch (IOException | KeyServiceException e) {
       problem = String.valueOf(e.getMessage());
     }
-    names = masters.names(); // told only when it is known whether they can be used
+    names = masters.names(); // publish new keys only after probing them
   }
 
-  /// What this server says of its master keys.
   public AvailableMasterKeys held() {
     return new AvailableMasterKeys(names, version, problem);
   }
 
-  /// Has in memory just those keys of namespaces that group 0 has now, and lets go of all others.
+  /// Loads the namespace keys that the root group currently has and evicts all others.
   ///
-  /// @param macs are opened, too: the key service may be away when this server comes to lead
-  /// @param masterVersion of the master key that wraps them
+  /// @param macs also unwrapped now, because the key service may be down when this server becomes
+  ///   leader
+  /// @param masterVersion the version of the master key that wraps these keys
   public void follow(
       List<Namespace> namespaces, List<RetiredKey> former, List<Secret> macs, int masterVersion) {
     Set<NamespaceKey> wanted = new HashSet<>();
@@ -291,12 +292,12 @@ public final class KeyRing {
     if (wrapped.length == 0) {
       namespaceKeys.put(key, new Held(Optional.empty()));
     } else {
-      namespaceKeys.computeIfAbsent(key, missing -> held(wrapped));
+      namespaceKeys.computeIfAbsent(key, missing -> unwrapNamespaceKey(wrapped));
     }
     return key;
   }
 
-  /// Whether a MAC secret was wrapped by a master key of this server.
+  /// Returns whether one of this server's master keys unwraps the given MAC secret.
   public boolean unwraps(byte[] wrapped) {
     try {
       return masters.unwrap(wrapped).length == KeyWrap.KEY_BYTES;
@@ -305,7 +306,7 @@ public final class KeyRing {
     }
   }
 
-  /// Whether a MAC secret is in memory, so that no key service is asked for it.
+  /// Returns whether a MAC secret is cached and therefore usable without calling a key service.
   public boolean holds(Secret mac) {
     return macSecrets.containsKey(mac.version());
   }

@@ -1,10 +1,11 @@
 package io.skerry.metadata.security;
 
-/// A key service does not answer, or does not do what it was asked for. What is in memory goes on.
+/// Thrown when an external key service is unreachable or rejects a request. Cached keys remain
+/// usable.
 public final class KeyServiceException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  /// @param message for a person: which service, and what came of it
+  /// @param message a user-facing message that names the service and the error
   public KeyServiceException(String message, Throwable cause) {
     super(message, cause);
   }

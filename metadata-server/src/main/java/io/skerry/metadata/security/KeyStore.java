@@ -11,8 +11,9 @@ import java.security.SecureRandom;
 import java.util.List;
 import java.util.Optional;
 
-/// The master keys that this server may use, from a file outside all data directories, mode 0600.
-/// One of them wraps everything in the cluster; while that is changed, both are here.
+/// The master keys available to this server, loaded from a file with mode 0600 outside all data
+/// directories. One key wraps all of the cluster's secrets. During a rotation, both the old and the
+/// new key are present. Thread-safe.
 public final class KeyStore {
   private final Optional<Path> file;
   private volatile Loaded loaded;
@@ -24,22 +25,22 @@ public final class KeyStore {
     this.loaded = load(text);
   }
 
-  /// One that lies in no file.
+  /// Creates an in-memory key store.
   public KeyStore(KeyStoreText text) {
     this(Optional.empty(), text);
   }
 
-  /// Draws a key and writes a file with it.
+  /// Creates a key store file with one random key.
   public static KeyStore create(Path file, SecureRandom random) throws IOException {
     KeyStoreText text = new KeyStoreText(List.of(new KeyStoreText.Local(KeyWrap.newKey(random))));
     SecretFiles.create(file, text.text().getBytes(StandardCharsets.US_ASCII));
     return new KeyStore(Optional.of(file), text);
   }
 
-  /// Reads the file.
+  /// Reads a key store file.
   ///
-  /// @throws IOException if it is missing, open to others, or no key store, with a message for a
-  ///   person
+  /// @throws IOException with a user-facing message, if the file is missing, accessible to other
+  ///   users or malformed
   public static KeyStore open(Path file) throws IOException {
     return new KeyStore(Optional.of(file), read(file));
   }
@@ -50,7 +51,7 @@ public final class KeyStore {
     }
     if (SecretFilePermissions.openToOthers(file)) {
       throw new IOException(
-          "master key file " + file + " may be read by others; run: chmod 600 " + file);
+          "master key file " + file + " is accessible to other users; run: chmod 600 " + file);
     }
     try {
       return KeyStoreText.parse(Files.readString(file, StandardCharsets.ISO_8859_1));
@@ -70,10 +71,10 @@ public final class KeyStore {
     };
   }
 
-  /// Reads the file again: keys are added and taken out while servers run.
+  /// Reloads the file, so that keys can be added and removed without a restart.
   ///
-  /// @return whether it has changed
-  /// @throws IOException as above; what was there before stays in use
+  /// @return whether the file has changed
+  /// @throws IOException as for [#open]; the previously loaded keys remain in use
   public boolean refresh() throws IOException {
     if (file.isEmpty()) {
       return false;
@@ -86,14 +87,14 @@ public final class KeyStore {
     return true;
   }
 
-  /// Whether no key stands in the file itself: each is kept by a service.
+  /// Returns whether all keys are stored in an external key service.
   public boolean remote() {
     return loaded.keys().stream().allMatch(MasterKey::renewable);
   }
 
-  /// Has every key service wrap and unwrap something, to see whether it would.
+  /// Checks each key service with a wrap and unwrap round trip.
   ///
-  /// @throws KeyServiceException if one does not
+  /// @throws KeyServiceException if a check fails
   public void probe() {
     for (MasterKey key : loaded.keys()) {
       try {
@@ -101,35 +102,35 @@ public final class KeyStore {
           var _ = key.unwrap(key.wrap(new byte[KeyWrap.KEY_BYTES]));
         }
       } catch (GeneralSecurityException e) {
-        throw new KeyServiceException(key.name() + " does not open what it has wrapped", e);
+        throw new KeyServiceException(key.name() + " cannot decrypt its own ciphertext", e);
       }
     }
   }
 
-  /// Of all keys, the newest last.
+  /// Returns the names of all keys, newest last.
   public List<String> names() {
     return loaded.keys().stream().map(MasterKey::name).toList();
   }
 
-  /// The one that was added last.
+  /// Returns the most recently added key.
   public MasterKey newest() {
     List<MasterKey> keys = loaded.keys();
     return keys.get(keys.size() - 1);
   }
 
-  /// The one that has wrapped this.
+  /// Returns the key that wrapped a secret.
   ///
-  /// @throws GeneralSecurityException if none has
+  /// @throws GeneralSecurityException if no key in this store unwraps it
   public MasterKey keyOf(byte[] wrapped) throws GeneralSecurityException {
     return opened(wrapped).by();
   }
 
-  /// @throws GeneralSecurityException if it was wrapped by none of these keys
+  /// @throws GeneralSecurityException if no key in this store unwraps the secret
   public byte[] unwrap(byte[] wrapped) throws GeneralSecurityException {
     return opened(wrapped).secret();
   }
 
-  @SuppressWarnings("ArrayRecordComponent") // handed over
+  @SuppressWarnings("ArrayRecordComponent") // the array is never modified
   private record Opened(MasterKey by, byte[] secret) {}
 
   private Opened opened(byte[] wrapped) throws GeneralSecurityException {
@@ -141,7 +142,7 @@ public final class KeyStore {
       } catch (GeneralSecurityException e) {
         last = e;
       } catch (KeyServiceException e) {
-        silent = Optional.of(e); // it may be on its way out, and another one in use
+        silent = Optional.of(e); // this may be a retired key, so try the others
       }
     }
     if (silent.isPresent()) {

@@ -1,7 +1,7 @@
 package io.skerry.metadata.security;
 
-/// A version of a namespace's key is not in memory: it was destroyed for good, or this server has
-/// not heard of it yet, or not heard that nothing is wrapped by it any more.
+/// Thrown when a namespace key version is not in memory. Either it was permanently destroyed, or
+/// this server has not yet caught up with a key rotation.
 public final class KeyUnavailableException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -14,14 +14,14 @@ public final class KeyUnavailableException extends RuntimeException {
 
   static KeyUnavailableException destroyed(String namespace) {
     return new KeyUnavailableException(
-        "the key of /" + namespace + " was destroyed: what was written under it is gone", true);
+        "the key of /" + namespace + " was destroyed; data encrypted with it is unrecoverable", true);
   }
 
   static KeyUnavailableException unknown(String namespace) {
-    return new KeyUnavailableException("the key of /" + namespace + " is being changed", false);
+    return new KeyUnavailableException("the key of /" + namespace + " is being loaded or rotated", false);
   }
 
-  /// Whether it never comes back.
+  /// Returns whether the key is permanently unavailable.
   public boolean destroyed() {
     return destroyed;
   }

@@ -7,10 +7,10 @@ import java.util.Map;
 import javax.crypto.Cipher;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Wraps keys under one 256-bit key: AES-KW (RFC 3394) for keys of a multiple of 8 bytes, AES-KWP
-/// (RFC 5649) for secrets of any length. Both detect a wrong key and a changed byte.
+/// Wraps secrets with one 256-bit key, using AES-KW (RFC 3394) for multiples of 8 bytes and AES-KWP
+/// (RFC 5649) for arbitrary lengths. Both detect a wrong key or modified input. Thread-safe.
 public final class KeyWrap {
-  /// Bytes of every key that Skerry makes.
+  /// The length of every symmetric key that Skerry generates.
   public static final int KEY_BYTES = 32;
 
   private static final String EXACT = "AES/KW/NoPadding";
@@ -18,31 +18,32 @@ public final class KeyWrap {
 
   private final SecretKeySpec key;
 
-  /// Each new file needs two, and making one takes longer than using it.
+  /// Cached because each file creation needs two ciphers, and creating one costs more than using
+  /// it.
   private final Map<Use, Cipher> ciphers = new HashMap<>();
 
   private record Use(String transformation, int mode) {}
 
   public KeyWrap(byte[] key) {
     if (key.length != KEY_BYTES) {
-      throw new IllegalArgumentException("a wrapping key has " + KEY_BYTES + " bytes");
+      throw new IllegalArgumentException("a wrapping key must have " + KEY_BYTES + " bytes");
     }
     this.key = new SecretKeySpec(key, "AES");
   }
 
-  /// A new random key.
+  /// Generates a random key.
   public static byte[] newKey(SecureRandom random) {
     byte[] fresh = new byte[KEY_BYTES];
     random.nextBytes(fresh);
     return fresh;
   }
 
-  /// Wraps a key.
+  /// Wraps a key whose length is a multiple of 8 bytes.
   public byte[] wrap(byte[] secret) {
     return mustRun(EXACT, secret);
   }
 
-  /// @throws GeneralSecurityException if it was wrapped by another key or is damaged
+  /// @throws GeneralSecurityException if the input is corrupt or was wrapped by another key
   public byte[] unwrap(byte[] wrapped) throws GeneralSecurityException {
     return run(EXACT, Cipher.DECRYPT_MODE, wrapped);
   }
@@ -52,7 +53,7 @@ public final class KeyWrap {
     return mustRun(PADDED, secret);
   }
 
-  /// @throws GeneralSecurityException if it was wrapped by another key or is damaged
+  /// @throws GeneralSecurityException if the input is corrupt or was wrapped by another key
   public byte[] unwrapPadded(byte[] wrapped) throws GeneralSecurityException {
     return run(PADDED, Cipher.DECRYPT_MODE, wrapped);
   }
@@ -61,14 +62,14 @@ public final class KeyWrap {
     try {
       return run(transformation, Cipher.ENCRYPT_MODE, secret);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java cannot wrap with " + transformation, e);
+      throw new IllegalStateException("this JVM does not support " + transformation, e);
     }
   }
 
   private synchronized byte[] run(String transformation, int mode, byte[] input)
       throws GeneralSecurityException {
     Use use = new Use(transformation, mode);
-    Cipher cipher = ciphers.remove(use); // one that has failed is in no defined state
+    Cipher cipher = ciphers.remove(use); // a cipher that throws must not be reused
     if (cipher == null) {
       cipher = Cipher.getInstance(transformation);
       cipher.init(mode, key);

@@ -3,8 +3,8 @@ package io.skerry.metadata.security;
 import io.skerry.transport.security.KeyStoreText;
 import java.security.GeneralSecurityException;
 
-/// A master key that stands in the key store itself. Other keys are wrapped by AES-KW, everything
-/// else by AES-KWP; the length tells which it was.
+/// A master key stored in the key store file. Wraps 256-bit keys with AES-KW and other secrets with
+/// AES-KWP, and distinguishes the two by ciphertext length.
 final class LocalKey implements MasterKey {
   private static final int WRAPPED_KEY_BYTES = KeyWrap.KEY_BYTES + 8;
 

@@ -2,29 +2,29 @@ package io.skerry.metadata.security;
 
 import java.security.GeneralSecurityException;
 
-/// A key that wraps the keys of namespaces and the cluster's other secrets: one of a file, or one
-/// that a key service keeps.
+/// A key that wraps the namespace keys and the cluster's other secrets. It is stored either in a
+/// local file or in an external key service.
 public interface MasterKey {
-  /// By which people and servers tell it from others.
+  /// Returns the name that identifies this key to operators and servers.
   String name();
 
   /// Wraps a secret of any length.
   ///
-  /// @throws KeyServiceException if a key service does not answer, or refuses
+  /// @throws KeyServiceException if the key service is unreachable or rejects the request
   byte[] wrap(byte[] secret);
 
-  /// @throws GeneralSecurityException if it was wrapped by another key, or is damaged
-  /// @throws KeyServiceException if a key service does not answer, or refuses
+  /// @throws GeneralSecurityException if the input is corrupt or was wrapped by another key
+  /// @throws KeyServiceException if the key service is unreachable or rejects the request
   byte[] unwrap(byte[] wrapped) throws GeneralSecurityException;
 
-  /// Whether it has versions of its own, so that wrapping anew makes sense without another key.
+  /// Returns whether the key has internal versions, so that it can be rotated in place.
   default boolean renewable() {
     return false;
   }
 
-  /// What this key has wrapped, under its newest version.
+  /// Rewraps a secret with the latest version of this key.
   ///
-  /// @throws GeneralSecurityException as above
+  /// @throws GeneralSecurityException if the input is corrupt or was wrapped by another key
   default byte[] rewrap(byte[] wrapped) throws GeneralSecurityException {
     return wrap(unwrap(wrapped));
   }

@@ -10,16 +10,17 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/// Creates files that only their owner may read. Never overwrites: a key that is gone is gone.
+/// Creates files that only their owner can read. Never overwrites a file, because a lost key cannot
+/// be recovered.
 public final class SecretFiles {
   private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rw-------");
 
   private SecretFiles() {}
 
-  /// Writes a new file of mode 0600; its folder is made if need be.
+  /// Writes a new file with mode 0600, creating parent directories as needed.
   ///
-  /// @throws java.nio.file.FileAlreadyExistsException if there is one
+  /// @throws java.nio.file.FileAlreadyExistsException if the file exists
   public static void create(Path file, byte[] content) throws IOException {
     Path dir = file.toAbsolutePath().getParent();
     if (dir != null) {

@@ -29,16 +29,16 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/// A master key that never leaves a Transit engine, as HashiCorp Vault and OpenBao have it: secrets
-/// are sent there over TLS to be wrapped and unwrapped. What it has wrapped is text that begins
-/// with `vault:` and the version of the key.
+/// A master key in the Transit secrets engine of HashiCorp Vault or OpenBao. The key never leaves
+/// the engine; secrets are sent there over TLS to be wrapped and unwrapped. A ciphertext is text
+/// that starts with `vault:` and the key version.
 final class TransitKey implements MasterKey {
   private static final String WRAPPED = "vault:";
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final Pattern LIST_MARKS = Pattern.compile("[\\s*]+");
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
-  /// A server's start, and whoever makes a namespace, wait for this.
+  /// Short, because server startup and namespace creation block on these requests.
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private static final int TRIES = 3;
@@ -71,7 +71,7 @@ final class TransitKey implements MasterKey {
     try {
       return ascii(ask("encrypt", "plaintext", plaintext, "ciphertext"));
     } catch (GeneralSecurityException e) {
-      throw new KeyServiceException(name() + " does not encrypt: " + e.getMessage(), e);
+      throw new KeyServiceException(name() + " failed to encrypt: " + e.getMessage(), e);
     }
   }
 
@@ -80,7 +80,7 @@ final class TransitKey implements MasterKey {
     return Base64.getDecoder().decode(ask("decrypt", "ciphertext", own(wrapped), "plaintext"));
   }
 
-  /// Under the newest version of the key, without the secret being told.
+  /// Rewraps inside the engine, without exposing the plaintext.
   @Override
   public byte[] rewrap(byte[] wrapped) throws GeneralSecurityException {
     return ascii(ask("rewrap", "ciphertext", own(wrapped), "ciphertext"));
@@ -89,7 +89,7 @@ final class TransitKey implements MasterKey {
   private static String own(byte[] wrapped) throws GeneralSecurityException {
     String text = new String(wrapped, StandardCharsets.ISO_8859_1);
     if (!text.startsWith(WRAPPED)) {
-      throw new GeneralSecurityException("no Transit engine has wrapped this");
+      throw new GeneralSecurityException("not a Transit ciphertext");
     }
     return text;
   }
@@ -98,7 +98,7 @@ final class TransitKey implements MasterKey {
     return text.getBytes(StandardCharsets.US_ASCII);
   }
 
-  /// @throws GeneralSecurityException if the engine cannot open what it was sent
+  /// @throws GeneralSecurityException if the engine rejects the input as invalid
   private String ask(String operation, String field, String value, String wanted)
       throws GeneralSecurityException {
     HttpResponse<String> response = send(request(operation, field, value));
@@ -112,14 +112,14 @@ final class TransitKey implements MasterKey {
         return answer.textValue();
       }
     } catch (JsonProcessingException e) {
-      throw new KeyServiceException(name() + " answers what is no JSON", e);
+      throw new KeyServiceException(name() + " returned invalid JSON", e);
     }
     throw new KeyServiceException(
-        "%s refuses to %s: %d %s".formatted(name(), operation, status, errors(response.body())),
+        "%s rejected the %s request: %d %s".formatted(name(), operation, status, errors(response.body())),
         new IOException("status " + status));
   }
 
-  /// Vault puts several reasons into one text, as a list over many lines.
+  /// Flattens Vault's errors, which may be multi-line bulleted lists, into one line.
   private static String errors(String body) {
     try {
       StringBuilder line = new StringBuilder();
@@ -147,16 +147,16 @@ final class TransitKey implements MasterKey {
       }
       return request.build();
     } catch (JsonProcessingException e) {
-      throw new IllegalStateException("a map of words is no JSON", e);
+      throw new IllegalStateException("cannot serialize the request", e);
     }
   }
 
-  /// Read each time: agents renew it.
+  /// Rereads the token on every request, because a Vault agent may renew it.
   private String token() {
     Path file = Path.of(entry.tokenFile());
     try {
       if (SecretFilePermissions.openToOthers(file)) {
-        throw new IOException("may be read by others; run: chmod 600 " + file);
+        throw new IOException("accessible to other users; run: chmod 600 " + file);
       }
       return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
     } catch (IOException e) {
@@ -164,7 +164,7 @@ final class TransitKey implements MasterKey {
     }
   }
 
-  /// The request's own timeout ends with the head of the answer.
+  /// Applies an overall timeout, because the request timeout covers only the response headers.
   private HttpResponse<String> exchange(HttpRequest request)
       throws IOException, InterruptedException {
     CompletableFuture<HttpResponse<String>> response =
@@ -175,12 +175,12 @@ final class TransitKey implements MasterKey {
       throw new IOException(e.getCause());
     } catch (TimeoutException e) {
       response.cancel(true);
-      throw new IOException("the answer does not end", e);
+      throw new IOException("timed out reading the response", e);
     }
   }
 
   private HttpResponse<String> send(HttpRequest request) {
-    IOException last = new IOException("no answer");
+    IOException last = new IOException("no response");
     try {
       for (int attempt = 0; attempt < TRIES; attempt++) {
         LockSupport.parkNanos(PAUSE.toNanos() * attempt);
@@ -193,14 +193,14 @@ final class TransitKey implements MasterKey {
           last = new IOException("status " + status + ' ' + errors(response.body()));
         } catch (IOException e) {
           last = e;
-          kept = Optional.empty(); // the authority may be another one by now
+          kept = Optional.empty(); // the CA file may have changed
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new KeyServiceException("interrupted while asking " + name(), e);
+      throw new KeyServiceException("interrupted while calling " + name(), e);
     }
-    throw new KeyServiceException(name() + " does not answer: " + last, last);
+    throw new KeyServiceException(name() + " is unavailable: " + last, last);
   }
 
   private HttpClient client() {
@@ -238,7 +238,7 @@ final class TransitKey implements MasterKey {
       context.init(null, trust.getTrustManagers(), null);
       return context;
     } catch (IOException | GeneralSecurityException e) {
-      throw new KeyServiceException("authority file " + file + " of " + name() + ": " + e, e);
+      throw new KeyServiceException("CA file " + file + " of " + name() + ": " + e, e);
     }
   }
 }

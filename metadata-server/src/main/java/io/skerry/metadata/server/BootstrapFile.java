@@ -11,16 +11,16 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The file that a founding server begins the cluster with. It has the cluster's first secrets,
-/// which the first master key opens for ever: once the cluster is there, it goes.
+/// The file from which an initial server bootstraps the cluster. It is deleted after bootstrap,
+/// because the original master key could unwrap its secrets even after a rotation.
 final class BootstrapFile {
   private static final Logger LOG = LoggerFactory.getLogger(BootstrapFile.class);
 
   private BootstrapFile() {}
 
-  /// What the configuration names, if it is still there.
+  /// Reads the configured bootstrap file if it still exists.
   ///
-  /// @throws StartRefusedException if it is of another cluster, or sealed with another master key
+  /// @throws StartRefusedException if it belongs to another cluster or needs another master key
   static Optional<BootstrapMaterial> read(MetadataConfig config, KeyRing keys)
       throws StartRefusedException {
     if (config.bootstrap().isEmpty() || !Files.exists(config.bootstrap().get())) {
@@ -32,7 +32,7 @@ final class BootstrapFile {
           || material.incarnation() != config.incarnation()
           || material.dataGroups() != config.dataGroups()) {
         throw new StartRefusedException(
-            "bootstrap file %s is of cluster %s, incarnation %d, with %d data groups"
+            "bootstrap file %s does not match the configuration: it is for cluster %s, incarnation %d, with %d data groups"
                 .formatted(
                     config.bootstrap().get(),
                     material.cluster(),
@@ -40,7 +40,8 @@ final class BootstrapFile {
                     material.dataGroups()));
       }
       if (!Files.exists(config.dataDir())) {
-        KeyCheck.refuseWrongMasterKey(material, keys); // later the state's own secrets are tried
+        // First start only. Later starts check the key against the secrets in the store.
+        KeyCheck.refuseWrongMasterKey(material, keys); 
       }
       return Optional.of(material);
     } catch (IOException e) {
@@ -48,7 +49,7 @@ final class BootstrapFile {
     }
   }
 
-  /// Removes the file, as far as this server may.
+  /// Deletes the file, logging a warning on failure.
   static void remove(Path file) {
     try {
       if (Files.deleteIfExists(file)) {
@@ -57,8 +58,8 @@ final class BootstrapFile {
     } catch (IOException e) {
       LOG.atWarn()
           .addKeyValue("file", file)
-          .addKeyValue("why", e.toString())
-          .log("bootstrap file not removed; remove it: it has the cluster's first secrets");
+          .addKeyValue("error", e.toString())
+          .log("cannot delete the bootstrap file; delete it manually, as it contains cluster secrets");
     }
   }
 }

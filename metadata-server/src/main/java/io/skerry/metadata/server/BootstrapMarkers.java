@@ -12,9 +12,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Remembers which groups this server has founded all by itself. Without its data it would elect
-/// itself and found them a second time, beside the servers that have joined since. So the notes lie
-/// with its identity, which outlives the data, as does one that it has ever had any.
+/// Marker files that record that this server has run before, and which groups it bootstrapped as
+/// the only voter. After losing its data, the server would otherwise bootstrap those groups again
+/// and cause a split brain with servers that joined later. The markers are stored next to the
+/// certificate so that they survive the loss of the data directory.
 final class BootstrapMarkers {
   private static final Logger LOG = LoggerFactory.getLogger(BootstrapMarkers.class);
 
@@ -29,19 +30,17 @@ final class BootstrapMarkers {
     if (founded && !Files.exists(data(group))) {
       LOG.atWarn()
           .addKeyValue("group", group)
-          .log("its data is gone; waits for another metadata server, else restore a backup");
+          .log("group data is missing; waiting for another metadata server (if none is left, restore a backup)");
     }
     return founded;
   }
 
-  /// @throws StartRefusedException if the server has run before and finds nothing of that: it would
-  ///   vote as if it had promised nothing
+  /// @throws StartRefusedException if the server has run before but its data directory is empty. It
+  ///   would vote without knowing its earlier votes and acknowledgements.
   void requireData() throws StartRefusedException {
     if (Files.exists(started()) && empty(config.dataDir())) {
       throw new StartRefusedException(
-          ("data directory %s is empty, though this server has run before (%s): mount its volume."
-                  + " If that is lost: skerry node remove %s --lost and join under a new name, or"
-                  + " without a majority restore a backup")
+          ("data directory %s is empty, but this server has run before (%s); mount its volume. If the volume is lost, run skerry node remove %s --lost and join under a new name, or restore a backup if the cluster has no quorum")
               .formatted(config.dataDir(), started(), config.node()));
     }
   }
@@ -50,7 +49,7 @@ final class BootstrapMarkers {
     try {
       return Directories.list(directory).stream().allMatch(entry -> entry.endsWith("lost+found"));
     } catch (IOException e) {
-      return Files.notExists(directory); // else its lock says what is wrong
+      return Files.notExists(directory); // DataLock reports other errors
     }
   }
 
@@ -60,16 +59,17 @@ final class BootstrapMarkers {
     }
   }
 
-  /// @throws StartRefusedException if a group that is still to be founded could not be noted
+  /// @throws StartRefusedException if the group is not bootstrapped yet and its marker cannot be
+  ///   written
   void requireNotes(int group) throws StartRefusedException {
     Path dir = note(group).toAbsolutePath().resolveSibling("");
     if (!Files.exists(data(group)) && !Files.exists(note(group)) && !Files.isWritable(dir)) {
       throw new StartRefusedException(
-          dir + " must be writable: a sole server notes there what it has founded");
+          dir + " must be writable: a single initial server stores its bootstrap markers there");
     }
   }
 
-  /// Notes the group once its log has an entry, which says who votes.
+  /// Writes the group's marker after the first apply, when the log records the voters.
   void noteOnceBegun(GroupReplica replica) {
     AtomicBoolean noted = new AtomicBoolean();
     replica.onApplied(
@@ -77,7 +77,7 @@ final class BootstrapMarkers {
           if (index > 0 && !noted.getAndSet(true)) {
             write(
                 note(replica.group()),
-                "This server has founded that group and must not do so again.");
+                "This server bootstrapped this group and must not do so again.");
           }
         });
   }
@@ -91,7 +91,7 @@ final class BootstrapMarkers {
           StandardOpenOption.WRITE,
           StandardOpenOption.SYNC);
     } catch (IOException e) {
-      LOG.atWarn().addKeyValue("why", e.toString()).log("not noted until the next start");
+      LOG.atWarn().addKeyValue("error", e.toString()).log("cannot write marker file; will retry at next start");
     }
   }
 

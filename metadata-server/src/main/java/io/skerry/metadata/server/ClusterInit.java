@@ -22,8 +22,8 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/// Makes a new cluster out of nothing: the master key, the authority, the folder of every first
-/// metadata server and the administrator's certificate. Overwrites nothing.
+/// Creates a new cluster: the master key, the CA, a directory for each initial metadata server and
+/// the administrator's certificate. Never overwrites existing files.
 final class ClusterInit {
   private static final String BOOTSTRAP = "conf/bootstrap.bin";
 
@@ -36,10 +36,10 @@ final class ClusterInit {
     this.dirs = new ServerDirectories(random, clock);
   }
 
-  /// What was made.
+  /// Identifies the created cluster.
   record Made(String cluster, long incarnation) {}
 
-  /// @throws StartRefusedException if the specification cannot be met or something is there already
+  /// @throws StartRefusedException if the specification is invalid or a target file already exists
   Made run(InitSpec spec) throws StartRefusedException {
     String cluster = spec.cluster().orElseGet(this::newCluster);
     long incarnation = dirs.newIncarnation();
@@ -68,14 +68,14 @@ final class ClusterInit {
     }
   }
 
-  /// A new key, unless the key store is there and says that a service keeps it.
+  /// Generates a master key, unless an existing key store refers to an external key service.
   private MasterKey masterKey(Path file) throws IOException, StartRefusedException {
     if (!Files.exists(file)) {
       return KeyStore.create(file, random).newest();
     }
     KeyStore store = KeyStore.open(file);
     if (!store.remote()) {
-      throw new StartRefusedException(file + " exists already; init overwrites nothing");
+      throw new StartRefusedException(file + " already exists; refusing to overwrite it");
     }
     return store.newest();
   }

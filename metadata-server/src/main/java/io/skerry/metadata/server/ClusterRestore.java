@@ -23,9 +23,9 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/// Makes the first metadata servers of a cluster out of a backup of another, lost life of it:
-/// folders as {@link ClusterInit} makes them, with the state of every group as the snapshot that
-/// its log begins with. Overwrites nothing, and takes back what it has made when it fails.
+/// Creates the initial metadata servers of a new cluster incarnation from a backup. Writes the same
+/// directories as {@link ClusterInit}, plus each group's restored state as its initial Raft
+/// snapshot. Never overwrites existing files, and cleans up on failure.
 final class ClusterRestore {
   private final SecureRandom random = new SecureRandom();
   private final ServerDirectories dirs;
@@ -38,8 +38,8 @@ final class ClusterRestore {
     this.spec = spec;
   }
 
-  /// @throws StartRefusedException if the specification cannot be met, or the backup is damaged or
-  ///   of another master key; nothing is left then
+  /// @throws StartRefusedException if the specification is invalid, or the backup is corrupt or
+  ///   needs another master key; partial output is removed
   ClusterInit.Made run(Path file) throws StartRefusedException {
     ServerDirectories.refuseExisting(spec, List.of());
     Path scratch = spec.metadata().get(0).directory().resolve("data").resolve("restoring");
@@ -55,7 +55,7 @@ final class ClusterRestore {
       throw new StartRefusedException(String.valueOf(e.getMessage()), e);
     } catch (GeneralSecurityException e) {
       throw new StartRefusedException(
-          "the authority in the backup cannot be used: " + e.getMessage(), e);
+          "cannot load the CA from the backup: " + e.getMessage(), e);
     } finally {
       delete(scratch);
       if (!done) {
@@ -70,7 +70,7 @@ final class ClusterRestore {
   private ClusterInit.Made restore(BackupFile backup, KeyRing keys, Path scratch)
       throws IOException, GeneralSecurityException, StartRefusedException {
     BackupHeader head = backup.head();
-    // A clock that is behind must not make the new life look like an older one.
+    // The new incarnation must exceed the old one even if the clock is behind.
     long incarnation = Math.max(dirs.newIncarnation(), head.incarnation() + (1L << 16));
     ServerDirectories.Cluster cluster =
         new ServerDirectories.Cluster(
@@ -106,7 +106,7 @@ final class ClusterRestore {
       Directories.delete(tree);
     } catch (IOException e) {
       throw new StartRefusedException(
-          tree + " is left behind and cannot be removed: " + e.getMessage(), e);
+          tree + " could not be cleaned up: " + e.getMessage(), e);
     }
   }
 }

@@ -12,12 +12,12 @@ import java.nio.file.StandardOpenOption;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// Keeps a second process out of a data directory. The system gives the lock back when the process
-/// ends, however it ends.
+/// An exclusive lock on a data directory. The operating system releases it when the process exits,
+/// even after a crash.
 final class DataLock implements AutoCloseable {
   private static final String FILE = "server.lock";
 
-  /// All that a metadata server keeps here; file systems of their own have lost+found.
+  /// The entries allowed in a data directory. `lost+found` appears on a dedicated file system.
   private static final Pattern OWN =
       Pattern.compile("server\\.lock|removed|set-back|group-\\d+|lost\\+found");
 
@@ -27,12 +27,12 @@ final class DataLock implements AutoCloseable {
     this.channel = channel;
   }
 
-  /// Whether a server has ever run in a directory.
+  /// Returns whether a server has ever run in the directory.
   static boolean known(Path directory) {
     return Files.exists(directory.resolve(FILE));
   }
 
-  /// @throws StartRefusedException if another process has the directory, or it cannot be used
+  /// @throws StartRefusedException if the directory is locked by another process or is unusable
   static DataLock take(Path directory) throws StartRefusedException {
     FileChannel channel;
     try {
@@ -58,7 +58,7 @@ final class DataLock implements AutoCloseable {
       for (Path entry : entries) {
         if (!OWN.matcher(entry.getFileName().toString()).matches()) {
           throw new StartRefusedException(
-              "data directory %s holds %s and is no metadata server's: nothing was changed; use an"
+              "data directory %s contains %s, which is not metadata server data; nothing was changed; use an"
                       .formatted(directory, entry.getFileName())
                   + " empty directory");
         }
@@ -79,7 +79,7 @@ final class DataLock implements AutoCloseable {
     try {
       channel.close();
     } catch (IOException e) {
-      throw new StartRefusedException("the data directory's lock cannot be closed", e);
+      throw new StartRefusedException("cannot close the data directory's lock file", e);
     }
   }
 

@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/// The services of a port that listens before they can work: until they are there, and again once
-/// they are closed, every call is told to ask another server. So peers reach a server's Raft
-/// service while its state is still being opened.
+/// A registry for services that become available after their port has started listening. Until they
+/// are opened, and after they are closed, calls fail with NOT_LEADER so that clients try another
+/// server. This lets peers reach the Raft service while the stores are still opening.
 final class DeferredServices extends HandlerRegistry implements AutoCloseable {
   private static final MethodDescriptor.Marshaller<InputStream> UNREAD =
       new MethodDescriptor.Marshaller<>() {
@@ -34,7 +34,7 @@ final class DeferredServices extends HandlerRegistry implements AutoCloseable {
 
   private volatile Optional<Map<String, Method>> methods = Optional.empty();
 
-  /// @param atPort the same as a port needs it, where anything may come in
+  /// @param guarded the same method, wrapped to reject malformed requests from the network
   private record Method(ServerMethodDefinition<?, ?> plain, ServerMethodDefinition<?, ?> atPort) {}
 
   void open(List<ServerServiceDefinition> definitions) {
@@ -55,7 +55,7 @@ final class DeferredServices extends HandlerRegistry implements AutoCloseable {
     return find(method, Method::plain);
   }
 
-  /// The same methods for a port.
+  /// Returns a registry of the guarded methods, for use on a network port.
   HandlerRegistry atPort() {
     return new HandlerRegistry() {
       @Override

@@ -8,10 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// How much of its disk a metadata server leaves alone, and how little ends it. It stops before a
-/// write fails, so that what is left is enough to start again and to close in order.
+/// The free-space thresholds at which a metadata server rejects writes and at which it stops. It
+/// stops before a write can fail, leaving enough space for a clean shutdown and a restart.
 final class DiskSpaceThresholds {
-  /// What the operating system calls it, in the messages of all libraries.
+  /// The ENOSPC text, which all libraries include in their error messages.
   private static final String NO_SPACE = "No space left on device";
 
   private static final int RESERVE_PARTS = 10;
@@ -47,22 +47,23 @@ final class DiskSpaceThresholds {
     }
   }
 
-  /// Below it only what frees room is taken: the smaller of what is configured and a tenth.
+  /// Returns the free space below which regular writes are rejected: the smaller of the configured
+  /// value and 10% of the disk.
   long reserveBytes() {
     return reserveBytes;
   }
 
-  /// Why the server must not run, if so.
+  /// Returns an error if free space is too low for the server to run.
   Optional<StartRefusedException> exhausted() {
     try {
       return usableBytes() >= lastBytes ? Optional.empty() : Optional.of(refusal());
     } catch (IOException e) {
-      return Optional.empty(); // what cannot be asked will fail by itself
+      return Optional.empty(); // an inaccessible disk fails elsewhere
     }
   }
 
-  /// A full disk shows itself in many ways, some of which look like damage; a person needs the one
-  /// reason that he can do something about. Any other failure stays what it is.
+  /// Replaces a failure caused by a full disk with an actionable error, because such failures can
+  /// look like corruption. Returns other failures unchanged.
   Throwable explained(Throwable failure) {
     Optional<StartRefusedException> full = exhausted();
     for (Throwable at = failure; at != null && full.isEmpty(); at = at.getCause()) {
@@ -84,10 +85,10 @@ final class DiskSpaceThresholds {
 
   private StartRefusedException refusal() throws IOException {
     return new StartRefusedException(
-        "the disk of %s is full: %d MiB of %d MiB are free, at least %d are needed;"
+        "the disk of %s is full: %d MiB of %d MiB free, at least %d MiB required;"
                 .formatted(
                     data, usableBytes() >> 20, diskBytes() >> 20, Math.max(1, lastBytes >> 20))
-            + " nothing was lost; free space there and start again");
+            + " no data was lost; free up space and restart the server");
   }
 
   private long usableBytes() throws IOException {

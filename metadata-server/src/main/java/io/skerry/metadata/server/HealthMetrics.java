@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 
-/// The health of the cluster as numbers. One look serves all of them.
+/// Derives the cluster health gauges from one briefly cached health report.
 final class HealthMetrics {
   private static final long FRESH_NANOS = Duration.ofSeconds(5).toNanos();
 
@@ -20,7 +20,7 @@ final class HealthMetrics {
     this.health = health;
   }
 
-  /// Not a number where another server leads, who knows.
+  /// Returns a value from the report, or NaN if this server is not the leader of the root group.
   synchronized double figure(ToDoubleFunction<HealthCheck.Report> figure) {
     if (!root.leading()) {
       last = Optional.empty();

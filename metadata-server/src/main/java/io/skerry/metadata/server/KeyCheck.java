@@ -11,15 +11,15 @@ import io.skerry.metadata.security.KeyServiceException;
 import java.util.List;
 import java.util.Optional;
 
-/// Tries the master key on what it shall unwrap, before anything is served.
+/// Verifies at startup that the master key unwraps the cluster's secrets.
 final class KeyCheck {
   private static final String WRONG =
-      "the master key does not unwrap this cluster's secrets; is it another cluster's?";
+      "the master key cannot unwrap this cluster's secrets; it may belong to another cluster";
 
   private KeyCheck() {}
 
-  /// @param material that the cluster may still have to begin with
-  /// @throws StartRefusedException if the replica here has secrets of another master key
+  /// @param material checked if the cluster has not been bootstrapped yet
+  /// @throws StartRefusedException if the local secrets were wrapped by another master key
   static void refuseWrongMasterKey(
       RootGroupCache directory, Optional<BootstrapMaterial> material, KeyRing keys)
       throws StartRefusedException {
@@ -57,7 +57,7 @@ final class KeyCheck {
       } catch (IllegalStateException e) {
         throw new StartRefusedException(WRONG, e);
       } catch (KeyServiceException e) {
-        throw new StartRefusedException("no start without the key service: " + e.getMessage(), e);
+        throw new StartRefusedException("cannot start without the key service: " + e.getMessage(), e);
       }
     }
   }

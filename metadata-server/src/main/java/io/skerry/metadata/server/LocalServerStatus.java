@@ -13,9 +13,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// This server as its reports need it.
+/// Supplies this server's identity and status to the peer heartbeat sender.
 ///
-/// @param fatal told why the process must end
+/// @param fatal called with the cause when the process must exit
 record LocalServerStatus(
     MetadataConfig config,
     KeyRing ring,
@@ -25,7 +25,7 @@ record LocalServerStatus(
     MetadataScrubber scrub,
     Consumer<Throwable> fatal)
     implements PeerHeartbeatSender.Self {
-  /// What every report says.
+  /// Returns the fields included in every heartbeat.
   LeaderHeartbeat.Self told() {
     return new LeaderHeartbeat.Self(
         config.cluster(),
@@ -80,7 +80,7 @@ record LocalServerStatus(
   @Override
   public void refused(String reason) {
     fatal.accept(
-        new StartRefusedException("the cluster does not take " + config.node() + " in: " + reason));
+        new StartRefusedException("the cluster rejected " + config.node() + ": " + reason));
   }
 
   @Override

@@ -22,20 +22,21 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The program: `--config FILE` runs a metadata server until SIGTERM, `init --spec FILE` makes a
-/// cluster, `simulate --spec FILE` plays a change of one through, `salvage` makes a backup out of
-/// what stopped servers have, `certify` a certificate. Exit codes: 0 done, 1 refused or failed, 2
-/// wrong usage; what went wrong is one line on standard error.
+/// Entry point of the metadata server. `--config FILE` runs a server until SIGTERM. The subcommands
+/// are offline tools that create or restore a cluster, simulate a topology change, build a backup
+/// from stopped servers after quorum loss, and issue a certificate.
+///
+/// Exits with 0 on success, 1 on failure and 2 on a usage error. Errors are printed as one line on
+/// standard error.
 public final class Main {
   private static final Logger LOG = LoggerFactory.getLogger(Main.class);
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
   private static final String USAGE =
-      "usage: --config FILE | init --spec FILE | simulate --spec FILE | salvage FILE KEY DATA..."
-          + " | certify ROLE NAME FOLDER KEY DATA";
+      "usage: --config FILE | init --spec FILE | simulate --spec FILE | recover FILE KEY DATA..."
+          + " | issue-cert ROLE NAME DIR KEY DATA";
 
   private Main() {}
 
-  /// Runs the program.
   public static void main(String[] args) {
     NodeTuning.prepareProcess();
     Daemon.prepareProcess();
@@ -55,7 +56,7 @@ public final class Main {
             FileDescriptor.out, String.join("\n", SimulationTool.lines(Path.of(args[2]))));
         return 0;
       }
-      if (args.length > 3 && args[0].equals("salvage")) {
+      if (args.length > 3 && args[0].equals("recover")) {
         List<Path> data = Stream.of(args).skip(3).map(Path::of).toList();
         List<String> report =
             QuorumLossRecovery.run(
@@ -63,7 +64,7 @@ public final class Main {
         Daemon.printAndClose(FileDescriptor.out, String.join("\n", report));
         return 0;
       }
-      if (args.length == 6 && args[0].equals("certify")) {
+      if (args.length == 6 && args[0].equals("issue-cert")) {
         new OfflineCertificateIssuer(args[1], args[2], Path.of(args[3]))
             .run(Path.of(args[4]), Path.of(args[5]), InstantSource.system());
         return 0;
@@ -71,7 +72,7 @@ public final class Main {
       Daemon.printAndClose(FileDescriptor.err, USAGE);
       return 2;
     } catch (StartRefusedException | ConfigException e) {
-      LOG.atDebug().setCause(e).log("refused");
+      LOG.atDebug().setCause(e).log("start refused");
       Daemon.printAndClose(FileDescriptor.err, "skerry metadata: " + e.getMessage());
       return 1;
     } catch (RuntimeException e) {
@@ -81,10 +82,10 @@ public final class Main {
     }
   }
 
-  /// Makes a cluster as `init --spec FILE` does, in this process.
+  /// Runs `init --spec FILE` in the current process.
   ///
   /// @return the name of the cluster
-  /// @throws IOException if that is refused, with one line for a person
+  /// @throws IOException with a one-line user-facing message, on failure
   public static String makeCluster(Path spec) throws IOException {
     try {
       return make(spec).cluster();
@@ -93,10 +94,10 @@ public final class Main {
     }
   }
 
-  /// Writes a backup as `salvage FILE KEY DATA...` does, in this process.
+  /// Runs [QuorumLossRecovery] in the current process and writes the resulting backup to `file`.
   ///
-  /// @return what was taken from where
-  /// @throws IOException if that is refused, with one line for a person
+  /// @return a report of the replica that each group was recovered from
+  /// @throws IOException with a one-line user-facing message, on failure
   public static List<String> salvage(Path file, Path masterKey, List<Path> data)
       throws IOException {
     try {
@@ -122,7 +123,7 @@ public final class Main {
     try {
       Daemon.printAndClose(FileDescriptor.out, new ObjectMapper().writeValueAsString(line));
     } catch (JsonProcessingException e) {
-      throw new StartRefusedException("the result cannot be written", e);
+      throw new StartRefusedException("cannot serialize the result", e);
     }
     return 0;
   }
@@ -137,7 +138,7 @@ public final class Main {
             config,
             InstantSource.system(),
             failure -> {
-              LOG.atError().setCause(failure).log("fatal");
+              LOG.atError().setCause(failure).log("fatal error");
               if (code.getAndSet(1) == 0) {
                 Daemon.printAndClose(FileDescriptor.err, "skerry metadata: " + line(failure));
                 haltIfStuck();
@@ -168,7 +169,7 @@ public final class Main {
     return String.valueOf(failure.getMessage()).lines().findFirst().orElse(failure.toString());
   }
 
-  /// A server that cannot go on must not stay half alive because something does not close.
+  /// Halts the JVM if shutdown hangs after a fatal error.
   private static void haltIfStuck() {
     Thread.ofPlatform()
         .daemon()

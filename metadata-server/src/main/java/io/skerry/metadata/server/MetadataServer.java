@@ -88,14 +88,14 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One metadata server, wired: replicas of all groups, the two gRPC ports, the status page and what
-/// runs by itself. The port for peers opens first, since groups that start together need each other
-/// to elect. Closing it undoes everything in reverse order.
+/// Assembles a metadata server: a replica of every metadata group, the two gRPC ports, the status
+/// page and the background tasks. The main port opens first, because servers that start together
+/// must reach each other to hold elections. Components are closed in reverse order.
 public final class MetadataServer implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataServer.class);
   private static final int MAX_CALLS = 4_096;
 
-  /// Threads that may be inside the database for calls.
+  /// Number of threads that read the database on behalf of requests.
   private static final int READERS = 16;
 
   private static final int WALKERS = 2;
@@ -116,10 +116,10 @@ public final class MetadataServer implements AutoCloseable {
     this.retirement = new RemovalMarker(config);
   }
 
-  /// Starts the server; it serves when this returns, though groups may still elect.
+  /// Starts a server. It accepts requests on return, although elections may still be in progress.
   ///
-  /// @param fatal told when the server can no longer go on; the process should end
-  /// @throws StartRefusedException if it must not start; nothing is left running
+  /// @param fatal called on an unrecoverable error; should terminate the process
+  /// @throws StartRefusedException if a startup check fails; nothing is left running
   public static MetadataServer start(
       MetadataConfig config, InstantSource clock, Consumer<Throwable> fatal)
       throws StartRefusedException {
@@ -202,7 +202,7 @@ public final class MetadataServer implements AutoCloseable {
         new RemoteAddressInterceptor());
   }
 
-  /// What the handlers of all services share.
+  /// Dependencies shared by all service handlers.
   private record Core(
       RequestResolver access,
       GroupCalls calls,
@@ -233,7 +233,7 @@ public final class MetadataServer implements AutoCloseable {
         new MembershipHandlers(access, calls, mutations, keys, grants, leader).bindService());
   }
 
-  /// Refuses before anything is opened when another process holds what this server needs.
+  /// Fails early if another process is using the ports or the data directory.
   private void reservePortsAndData() throws StartRefusedException {
     Ports.tryOut(config.listen());
     Ports.tryOut(config.joinListen());
@@ -277,7 +277,7 @@ public final class MetadataServer implements AutoCloseable {
         own);
   }
 
-  /// What duties look at.
+  /// The cluster state on which background tasks operate.
   private record Watch(
       LocalGroups groups,
       RootGroupCache directory,
@@ -370,7 +370,7 @@ public final class MetadataServer implements AutoCloseable {
           peers,
           config.clusterWideSettings());
     } catch (GeneralSecurityException e) {
-      throw new StartRefusedException("the authority's certificate cannot be encoded", e);
+      throw new StartRefusedException("cannot encode the CA certificate", e);
     }
   }
 
@@ -429,7 +429,7 @@ public final class MetadataServer implements AutoCloseable {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } catch (Exception e) {
-        LOG.atWarn().setCause(e).log("closing failed");
+        LOG.atWarn().setCause(e).log("failed to close a component");
       }
     }
   }

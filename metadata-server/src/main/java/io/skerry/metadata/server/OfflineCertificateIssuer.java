@@ -23,15 +23,16 @@ import java.security.SecureRandom;
 import java.time.InstantSource;
 import java.util.List;
 
-/// A certificate without a running cluster, for when those have ended that it takes to get one (ADR
-/// 0088). Who has a server's data and the master key has the authority anyway.
+/// Issues a certificate without a running cluster, for use when the certificates needed to request
+/// one have expired (ADR 0088). This grants no extra privilege: a server's data and the master key
+/// already give access to the CA key.
 ///
 /// @param role `admin` or `metadata`
-/// @param dir for the three files
+/// @param dir output directory for the key, the certificate and the CA certificate
 public record OfflineCertificateIssuer(String role, String name, Path dir) {
-  /// Writes it in this process.
+  /// Issues the certificate in the current process.
   ///
-  /// @throws IOException if that is refused, with one line for a person
+  /// @throws IOException with a one-line user-facing message, on failure
   public void write(Path masterKey, Path data) throws IOException {
     try {
       run(masterKey, data, InstantSource.system());
@@ -40,11 +41,11 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
     }
   }
 
-  /// @param data directory of a metadata server that does not run
-  /// @throws StartRefusedException if nothing was written
+  /// @param dataDir the data directory of a stopped metadata server
+  /// @throws StartRefusedException if the certificate could not be issued
   void run(Path masterKey, Path data, InstantSource clock) throws StartRefusedException {
     if (Files.exists(dir) || dir.startsWith(data)) {
-      throw new StartRefusedException(dir + ": name a new directory outside of " + data);
+      throw new StartRefusedException(dir + ": specify a new directory outside " + data);
     }
     try {
       KeyRing keys = new KeyRing(KeyStore.open(masterKey));
@@ -59,11 +60,11 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
     String cluster =
         root.get(ClusterIdentity.only())
             .orElseThrow(
-                () -> new StartRefusedException("this server has never had the rows of group 0"))
+                () -> new StartRefusedException("this server has no root group data"))
             .cluster();
     Secret key = newest(root, Secret.Kind.AUTHORITY_KEY);
     if (!keys.unwraps(newest(root, Secret.Kind.MAC).wrapped())) {
-      throw new StartRefusedException("the master key is not that of cluster " + cluster);
+      throw new StartRefusedException("the master key does not belong to cluster " + cluster);
     }
     boolean admin = role.equals(Role.ADMIN.word());
     List<String> hosts = admin ? administrator(root) : server(root);
@@ -75,7 +76,7 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
           .writeIdentity(dir, identity, authority, hosts);
     } catch (GeneralSecurityException e) {
       throw new StartRefusedException(
-          "the cluster's authority cannot be used: " + e.getMessage(), e);
+          "cannot load the cluster's CA: " + e.getMessage(), e);
     }
   }
 
@@ -83,7 +84,7 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
     return root.scan(Secret.of(kind), Integer.MAX_VALUE).getLast();
   }
 
-  /// @return the hosts that his certificate names
+  /// Checks that the user exists. Returns no hosts, because user certificates have none.
   private List<String> administrator(StateReader root) throws StartRefusedException {
     if (root.get(User.key(name)).isEmpty()) {
       throw new StartRefusedException("the cluster has no user \"" + name + '"');
@@ -91,7 +92,7 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
     return List.of();
   }
 
-  /// @return the hosts that its certificate names
+  /// Returns the hosts for the server's certificate.
   private List<String> server(StateReader root) throws StartRefusedException {
     return root.scan(Peer.all(), Integer.MAX_VALUE).stream()
         .filter(peer -> peer.name().equals(name) && peer.present())

@@ -32,9 +32,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import javax.net.ssl.SSLException;
 
-/// The two gRPC ports: the main one, for callers with a certificate, and the one for joining.
+/// Builds the two gRPC servers: the main port, which requires a client certificate, and the join
+/// port.
 final class Ports {
-  /// Raft sends whole batches and pieces of snapshots.
+  /// Large enough for Raft batches and snapshot blocks.
   private static final int MAX_MESSAGE_BYTES = 64 << 20;
 
   private static final int MAX_JOIN_MESSAGE_BYTES = 16 << 10;
@@ -45,37 +46,38 @@ final class Ports {
   private static final Duration KEEPALIVE = Duration.ofSeconds(20);
   private static final Duration KEEPALIVE_TIMEOUT = Duration.ofSeconds(10);
 
-  /// Clients may look whether the connection lives this often.
+  /// Minimum interval allowed between a client's keepalive pings.
   private static final Duration KEEPALIVE_PERMITTED = Duration.ofSeconds(5);
 
   private static final Duration HANDSHAKE = Duration.ofSeconds(10);
   private static final Duration JOIN_CONNECTION_AGE = Duration.ofSeconds(30);
 
-  /// Services whose calls begin on a thread that must not wait, and mostly end there.
+  /// Services whose calls start, and usually finish, on the reader pool, where they must not block.
   private static final Set<String> QUICK =
       Set.of(
           NamespaceServiceGrpc.SERVICE_NAME,
           SessionServiceGrpc.SERVICE_NAME,
           LockServiceGrpc.SERVICE_NAME);
 
-  /// Of the process, as gRPC's own would be.
+  /// Shared by the whole process, like gRPC's default event loops.
   private static final EventLoopGroup LOOPS =
       new MultiThreadIoEventLoopGroup(new DefaultThreadFactory("port", true), Sockets.loops());
 
   private final MutualTls tls;
   private final Executor handlers;
 
-  /// @param handlers runs the calls that people and nodes make and that may wait
+  /// @param handlers runs calls that may block
   Ports(MutualTls tls, Executor handlers) {
     this.tls = tls;
     this.handlers = handlers;
   }
 
-  /// What the main port serves.
+  /// The services of the main port.
   ///
-  /// @param quick runs calls that wait nowhere but for the database
-  /// @param gates outermost first
-  /// @param atOnce what waits for nothing, and hands on what takes long; served at once
+  /// @param readers runs calls that block only on the database
+  /// @param interceptors outermost first
+  /// @param directServices non-blocking services that run on the event loop and are available from
+  ///   the start
   record Offer(
       Executor quick,
       List<ServerInterceptor> gates,
@@ -108,7 +110,7 @@ final class Ports {
             return QUICK.contains(service) ? offer.quick() : handlers;
           }
         });
-    // gRPC runs the interceptor that was added last first.
+    // gRPC runs interceptors in reverse order of registration.
     offer.gates().reversed().forEach(builder::intercept);
     builder.addServices(offer.atOnce()).fallbackHandlerRegistry(offer.services().atPort());
     return start(builder.build(), listen);
@@ -143,7 +145,7 @@ final class Ports {
     try {
       return tls.serverContext();
     } catch (SSLException e) {
-      throw new StartRefusedException("TLS cannot be set up: " + e.getMessage(), e);
+      throw new StartRefusedException("cannot configure TLS: " + e.getMessage(), e);
     }
   }
 
@@ -151,7 +153,7 @@ final class Ports {
     try {
       return tls.joinContext();
     } catch (SSLException e) {
-      throw new StartRefusedException("TLS cannot be set up: " + e.getMessage(), e);
+      throw new StartRefusedException("cannot configure TLS: " + e.getMessage(), e);
     }
   }
 
@@ -163,9 +165,9 @@ final class Ports {
     }
   }
 
-  /// Tries a port, so that a taken one is known before any data is opened.
+  /// Binds a port briefly, to detect a conflict before any data is opened.
   ///
-  /// @throws StartRefusedException if it cannot be had
+  /// @throws StartRefusedException if the port cannot be bound
   static void tryOut(HostPort listen) throws StartRefusedException {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
@@ -175,7 +177,6 @@ final class Ports {
     }
   }
 
-  /// The line for a port that cannot be had.
   static StartRefusedException refusal(HostPort listen, IOException e) {
     Throwable cause = e;
     while (cause != null) {

@@ -33,8 +33,8 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Makes a backup out of the data of stopped metadata servers, when too few are left for a majority
-/// (ADR 0077). Changes nothing of theirs.
+/// Builds a backup from the data directories of stopped metadata servers after a permanent loss of
+/// quorum (ADR 0077). The source data is not modified.
 final class QuorumLossRecovery implements AutoCloseable {
   private final Path scratch;
   private final List<Path> servers;
@@ -48,18 +48,18 @@ final class QuorumLossRecovery implements AutoCloseable {
     this.servers = servers;
   }
 
-  /// @param servers data directories
-  /// @return lines for a person: what was taken from where
+  /// @param dataDirs the data directories of the surviving servers
+  /// @return a report for the operator of the replica that each group was recovered from
   /// @throws StartRefusedException if no backup was written
   static List<String> run(Path file, Path masterKey, List<Path> servers, InstantSource clock)
       throws StartRefusedException {
     Path dir = Directories.parent(file);
     if (Files.exists(file) || !Files.isDirectory(dir)) {
-      throw new StartRefusedException(file + ": name a new file in a directory that exists");
+      throw new StartRefusedException(file + ": specify a new file in an existing directory");
     }
     for (Path data : servers) {
       if (dir.startsWith(data.toAbsolutePath())) {
-        throw new StartRefusedException(file + ": name a file outside of " + data);
+        throw new StartRefusedException(file + ": specify a file outside " + data);
       }
     }
     try (QuorumLossRecovery salvage =
@@ -75,14 +75,14 @@ final class QuorumLossRecovery implements AutoCloseable {
     }
   }
 
-  /// What is done with the rows of group 0.
+  /// An action on the rows of the root group.
   interface RootUse {
     void with(StateReader root) throws IOException, StartRefusedException;
   }
 
-  /// Shows group 0 as a stopped server has it.
+  /// Runs an action on the root group of a stopped server.
   ///
-  /// @param dir where a copy of it lies meanwhile
+  /// @param dir the directory in which to create a temporary copy
   static void withRoot(Path data, Path dir, RootUse use) throws IOException, StartRefusedException {
     try (QuorumLossRecovery salvage =
         new QuorumLossRecovery(Files.createTempDirectory(dir, "reading-"), List.of(data))) {
@@ -95,7 +95,7 @@ final class QuorumLossRecovery implements AutoCloseable {
     for (Path data : servers) {
       if (!DataLock.known(data)) {
         throw new StartRefusedException(
-            data + " is not the data directory of a metadata server that has run");
+            data + " is not an initialized metadata server data directory");
       }
       locks.add(DataLock.take(data));
     }
@@ -109,15 +109,15 @@ final class QuorumLossRecovery implements AutoCloseable {
             .orElseThrow(
                 () ->
                     new StartRefusedException(
-                        "none of these servers has ever had the rows of group 0"));
+                        "none of these servers has root group data"));
     Replicas.requireFormat(cluster.formatLevel());
     List<Secret> macs = root.scan(Secret.of(Secret.Kind.MAC), Integer.MAX_VALUE);
     if (!keys.unwraps(KeyRing.newest(macs).wrapped())) {
-      throw new StartRefusedException("the master key is not that of cluster " + cluster.cluster());
+      throw new StartRefusedException("the master key does not belong to cluster " + cluster.cluster());
     }
     long id = root.next(Counter.Kind.BACKUP, 0);
-    report.add("last backup that it knows of: " + (id == 1 ? "none" : Long.toString(id - 1)));
-    root.put(new Backup(id, now, now, "salvage", false));
+    report.add("last known backup: " + (id == 1 ? "none" : Long.toString(id - 1)));
+    root.put(new Backup(id, now, now, "quorum-loss-recovery", false));
     BackupPins holds = new BackupPins(List.of(new BackupPins.Hold(id, BackupPins.ANY)));
 
     int last = MetadataGroup.last(cluster, root.scan(MetadataGroup.all(), Integer.MAX_VALUE));
@@ -148,9 +148,9 @@ final class QuorumLossRecovery implements AutoCloseable {
 
   private void examine(Namespace namespace, Overlay root, StateReader data) {
     if (data.get(namespace.key()).isEmpty()) {
-      report.add("warning: nothing of /" + namespace.name() + " has come here; it will be empty");
+      report.add("warning: no metadata found for /" + namespace.name() + "; the namespace will be empty");
     } else if (RecoveredRows.giveUpKeys(root, data, namespace)) {
-      report.add("warning: a key of /" + namespace.name() + " is gone; files may be unreadable");
+      report.add("warning: a key of /" + namespace.name() + " is missing; files may be unreadable");
     }
   }
 
@@ -167,7 +167,7 @@ final class QuorumLossRecovery implements AutoCloseable {
     return data.resolve("group-" + group);
   }
 
-  /// One that had just been made.
+  /// Creates a placeholder for a group so new that no surviving server has it.
   private RecoveredReplica empty(ClusterIdentity cluster, int group) {
     GroupIdentity identity = new GroupIdentity(cluster.cluster(), group, cluster.incarnation());
     opened.add(RecoveredReplica.empty(dir(scratch, group), identity));
@@ -180,7 +180,8 @@ final class QuorumLossRecovery implements AutoCloseable {
     for (int i = 0; i < servers.size(); i++) {
       Path source = dir(servers.get(i), group);
       Path copy = scratch.resolve(group + "-" + i);
-      Directories.copy(source, copy); // a lack of room or rights is no reason to take an older one
+      // Outside the try block: a space or permission error must not select an older replica.
+      Directories.copy(source, copy); 
       try {
         found.add(read(source, copy));
         found.getLast().damage().ifPresent(reason -> report.add("warning: " + reason));
@@ -193,20 +194,20 @@ final class QuorumLossRecovery implements AutoCloseable {
           "group " + group + " cannot be read: " + String.join("; ", unread));
     }
     RecoveredReplica newest = RecoveredReplica.newest(found);
-    unread.forEach(reason -> report.add("warning: passed over " + reason));
+    unread.forEach(reason -> report.add("warning: skipped " + reason));
     report.add("group " + group + " from " + newest.describe());
     return newest;
   }
 
   private RecoveredReplica read(Path source, Path copy) throws IOException, StartRefusedException {
     if (!Files.isDirectory(source)) {
-      throw new IOException("it is not there");
+      throw new IOException("directory not found");
     }
     opened.add(RecoveredReplica.read(source, copy));
     GroupIdentity first = opened.getFirst().identity();
     GroupIdentity found = opened.getLast().identity();
     if (!found.cluster().equals(first.cluster()) || found.incarnation() != first.incarnation()) {
-      throw new StartRefusedException(source + " is of " + found + ", others are of " + first);
+      throw new StartRefusedException(source + " belongs to " + found + ", but the other directories belong to " + first);
     }
     return opened.getLast();
   }

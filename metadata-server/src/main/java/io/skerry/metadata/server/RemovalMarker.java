@@ -7,8 +7,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The file `removed` among the data: this server was taken out of the cluster for good. It must
-/// not start again, since its groups go on without it. Nor must one with the file `set-back`.
+/// Marker files in the data directory that prevent a server from starting. `removed` means that the
+/// server was permanently removed from the cluster. `set-back` means that its metadata was found to
+/// have been rolled back.
 final class RemovalMarker {
   private static final String FILE = "removed";
 
@@ -22,7 +23,7 @@ final class RemovalMarker {
     this.setBack = config.dataDir().resolve("set-back");
   }
 
-  /// @throws StartRefusedException if the server was taken out, or found to be set back, before
+  /// @throws StartRefusedException if either marker exists
   void refuse() throws StartRefusedException {
     if (Files.exists(file)) {
       throw line();
@@ -32,8 +33,8 @@ final class RemovalMarker {
     }
   }
 
-  /// Writes down that the data is older than it once was. Else each start would add to the log,
-  /// until that no longer shows.
+  /// Records a rollback and returns the error to exit with. Without the marker, each restart would
+  /// extend the log until the rollback became undetectable.
   StartRefusedException setBack(String proof) {
     try {
       Files.writeString(setBack, proof + '\n');
@@ -45,13 +46,13 @@ final class RemovalMarker {
   }
 
   private static String setBackLine(String proof) {
-    return "the metadata was set back to an earlier time ("
+    return "the metadata was rolled back to an earlier state ("
         + proof
-        + "): stop all metadata servers and give each its newest data directory, or go on with"
-        + " skerry backup salvage and restore";
+        + "): stop all metadata servers and give each its most recent data directory, or run skerry backup recover --quorum-lost and restore the result";
   }
 
-  /// Writes it down. A failure is harmless: the next start hears it again from the others.
+  /// Records the removal and returns the error to exit with. A failed write is harmless, because
+  /// the peers report the removal again at the next start.
   StartRefusedException note() {
     try {
       Files.writeString(file, node + " was removed from the cluster\n");
@@ -63,7 +64,7 @@ final class RemovalMarker {
 
   private StartRefusedException line() {
     return new StartRefusedException(
-        "%s was removed from the cluster and does not run any more; its folder can be deleted"
+        "%s was removed from the cluster and can no longer run; its directory can be deleted"
             .formatted(node));
   }
 }

@@ -27,7 +27,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Starts this server's replica of every group, each in a folder of its own.
+/// Starts this server's replica of each metadata group, each in its own directory.
 final class Replicas {
   private static final Duration OPENING = Duration.ofSeconds(10);
 
@@ -36,7 +36,6 @@ final class Replicas {
   private final DiskSpaceThresholds disk;
   private final Consumer<Throwable> fatal;
 
-  /// @param disk on which the data is
   Replicas(
       MetadataConfig config,
       RaftTransport transport,
@@ -48,13 +47,13 @@ final class Replicas {
     this.fatal = fatal;
   }
 
-  /// The replicas, and what that of group 0 says.
+  /// The running replicas and the cached state of the root group.
   record Started(LocalGroups groups, RootGroupCache directory) {}
 
-  /// Starts the groups that there are, and from now on those that are made.
+  /// Starts the existing groups and arranges to start groups that are created later.
   ///
-  /// @param opened told of what is to be closed, as soon as anything runs
-  /// @throws StartRefusedException if the data of a group cannot be served
+  /// @param opened receives the groups as soon as one is running, so that the caller can close them
+  /// @throws StartRefusedException if a group's data cannot be opened
   Started start(InstantSource clock, Consumer<LocalGroups> opened) throws StartRefusedException {
     if (firstVoters(MetadataGroup.usual(0)).size() == 1) {
       new BootstrapMarkers(config).requireNotes(0);
@@ -75,8 +74,8 @@ final class Replicas {
     }
   }
 
-  /// Keeps this server from rows that it would misread, or write again without what it does not
-  /// know.
+  /// Rejects an unsupported format level, whose rows this server would misread or rewrite without
+  /// their unknown fields.
   static void requireFormat(int level) throws StartRefusedException {
     Optional<String> reason = FormatLevel.incompatibility(level, FormatLevel.supported());
     if (reason.isPresent()) {
@@ -109,7 +108,7 @@ final class Replicas {
     return replica;
   }
 
-  /// None where this server is none of them: it waits until a leader takes it in.
+  /// Returns the initial voters, or an empty list if this server must wait to be added by a leader.
   private List<String> firstVoters(MetadataGroup group) {
     if (config.isInitialPeer() && group.number() <= config.dataGroups()) {
       return config.initialPeers().stream().map(voter -> voter.address().toString()).toList();
@@ -131,8 +130,9 @@ final class Replicas {
         .withReserve(disk.reserveBytes(), submission -> takenWhenFull(group, submission));
   }
 
-  /// What frees space, the service's own commands, and administration: its rows are few, and rights
-  /// must be taken away on a full disk, too. But no new group: a server that cannot open one ends.
+  /// Allows commands that free space, internal commands, and administrative commands, which write
+  /// few rows and include revoking access. Creating a metadata group is not allowed, because a
+  /// server exits if it cannot open one.
   static boolean takenWhenFull(int group, Submission submission) {
     Command command = submission.command();
     if (command instanceof CreateNamespace create && create.founders().isPresent()) {

@@ -20,9 +20,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What group 0 of a restored cluster has besides the rows of its backup: other metadata servers,
-/// and a new secret, without which no capability, receipt or read handle of before counts. Learns
-/// from the backup's rows what it needs for that.
+/// Produces the rows that a restore adds to the root group: the new metadata servers, and a new MAC
+/// secret that invalidates all earlier capabilities, receipts and read handles.
 final class RestoredRoot {
   private final InitSpec spec;
   private final KeyRing keys;
@@ -38,11 +37,11 @@ final class RestoredRoot {
     this.random = random;
   }
 
-  /// Looks at a row of the backup.
+  /// Collects what is needed from one root group row of the backup.
   void see(Row row) throws StartRefusedException {
     switch (row) {
       case ClusterIdentity cluster -> Replicas.requireFormat(cluster.formatLevel());
-      case Secret secret -> newest.put(secret.kind(), secret); // versions come in their order
+      case Secret secret -> newest.put(secret.kind(), secret); // in ascending version order
       case Peer peer -> {
         if (!peer.present()) {
           removed.add(peer.name());
@@ -51,29 +50,28 @@ final class RestoredRoot {
       }
       case User user -> adminKnown |= user.name().equals(spec.admin().name());
       default -> {
-        // nothing to learn
+        // Other rows are irrelevant here.
       }
     }
   }
 
-  /// The rows that come behind those of the backup.
+  /// Returns the rows to write after those of the backup.
   ///
-  /// @throws StartRefusedException if the administrator who shall have a certificate is no user
+  /// @throws StartRefusedException if the requested administrator is not a user in the backup
   List<Row> rows() throws StartRefusedException {
     if (!adminKnown) {
       throw new StartRefusedException(
-          "the backup knows no user \""
+          "the backup has no user \""
               + spec.admin().name()
-              + "\", who could administer the cluster");
+              + "\"; specify an existing user as administrator");
     }
-    // The old servers may still run somewhere: their certificates count no more.
+    // The old servers may still be running. They remain REMOVED, which revokes their certificates.
     for (InitSpec.Server server : spec.metadata()) {
       if (removed.contains(server.node())) {
         throw new StartRefusedException(
-            "a metadata server \""
+            "metadata server \""
                 + server.node()
-                + "\" was removed from the cluster, and its certificate with it; choose another"
-                + " name");
+                + "\" was removed from the cluster and its certificate revoked; choose another name");
       }
       String address = new HostPort(server.host(), server.port()).toString();
       peers.put(
@@ -89,19 +87,19 @@ final class RestoredRoot {
     Secret former = newest.get(Secret.Kind.MAC);
     if (former == null) {
       throw new StartRefusedException(
-          "the backup has no secret for permissions; it is of no cluster that ran");
+          "the backup has no MAC secret; its cluster was never bootstrapped");
     }
     byte[] fresh = keys.master(List.of(former)).wrap(KeyWrap.newKey(random));
     rows.add(new Secret(Secret.Kind.MAC, former.version() + 1, fresh));
     return rows;
   }
 
-  /// The cluster's certificate authority, which is still the same.
+  /// Returns the cluster's CA, which a restore preserves.
   CertificateAuthority authority() throws GeneralSecurityException {
     Secret key = newest.get(Secret.Kind.AUTHORITY_KEY);
     Secret certificate = newest.get(Secret.Kind.AUTHORITY_CERTIFICATE);
     if (key == null || certificate == null) {
-      throw new GeneralSecurityException("it is not there");
+      throw new GeneralSecurityException("the CA key or certificate is missing");
     }
     return keys.authority(key, certificate);
   }

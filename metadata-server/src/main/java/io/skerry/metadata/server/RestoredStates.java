@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// The states of all groups while a cluster is being restored, in a folder that goes afterwards.
+/// The temporary stores into which the metadata groups are loaded during a restore.
 final class RestoredStates implements AutoCloseable {
   private final Path directory;
   private final ServerDirectories.Cluster cluster;
@@ -34,16 +34,16 @@ final class RestoredStates implements AutoCloseable {
     this.rule = rule;
   }
 
-  /// Reads the whole backup.
+  /// Loads the whole backup.
   ///
-  /// @throws IOException if it is not sound
+  /// @throws IOException if the backup is corrupt
   void take(BackupFile backup) throws IOException, StartRefusedException {
     for (Optional<LogEntryCodec.Entry> next = backup.next();
         next.isPresent();
         next = backup.next()) {
       int group = next.get().identity().group();
       if (group > cluster.dataGroups()) {
-        throw new IOException("the backup has rows of a group that its head does not know");
+        throw new IOException("the backup contains a group that is not in its header");
       }
       List<Row> rows = new ArrayList<>();
       for (EncodedChange change : next.get().changes()) {
@@ -57,7 +57,7 @@ final class RestoredStates implements AutoCloseable {
     }
     put(0, root.rows());
     for (int group = 1; group <= cluster.dataGroups(); group++) {
-      put(group, List.of()); // an empty state, too, needs an index
+      put(group, List.of()); // even an empty store needs an applied index
     }
   }
 
@@ -65,7 +65,7 @@ final class RestoredStates implements AutoCloseable {
     try {
       return RowCodec.decode(change.table(), change.body());
     } catch (CodecException e) {
-      throw new IOException("the backup has a row that cannot be read: " + e.getMessage(), e);
+      throw new IOException("cannot decode a row in the backup: " + e.getMessage(), e);
     }
   }
 
@@ -79,7 +79,7 @@ final class RestoredStates implements AutoCloseable {
     state.commit(state.appliedIndex() + 1, changes);
   }
 
-  /// The state of a group; one that had no rows is empty.
+  /// Returns the store of a group, creating it if necessary.
   MetadataStore of(int group) {
     return states.computeIfAbsent(
         group,

@@ -26,8 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Writes the folders of a cluster's first metadata servers and the administrator's identity.
-/// Overwrites nothing.
+/// Writes the directories of a cluster's initial metadata servers and the administrator's
+/// credentials. Never overwrites existing files.
 final class ServerDirectories {
   private static final String LISTEN_EVERYWHERE = "0.0.0.0";
   private static final String LOOPBACK = "127.0.0.1";
@@ -40,13 +40,12 @@ final class ServerDirectories {
     this.clock = clock;
   }
 
-  /// What all servers have in common.
+  /// Settings shared by all servers.
   ///
-  /// @param bootstrap file that the first leader begins an empty cluster with, below the folder of
-  ///   a server
+  /// @param bootstrap path of the bootstrap file, relative to a server's directory
   record Cluster(String name, long incarnation, int dataGroups, Optional<String> bootstrap) {}
 
-  /// 32 bits of time and 16 of chance.
+  /// Returns a 32-bit timestamp followed by 16 random bits.
   long newIncarnation() {
     return (clock.instant().getEpochSecond() & 0xffff_ffffL) << 16 | random.nextInt(1 << 16);
   }
@@ -54,7 +53,7 @@ final class ServerDirectories {
   static List<MetadataConfig> configs(InitSpec spec, Cluster cluster) throws StartRefusedException {
     try {
       if (!CertificateAuthority.label(spec.admin().name())) {
-        throw new IllegalArgumentException("admin name \"" + spec.admin().name() + "\" is no name");
+        throw new IllegalArgumentException("admin name \"" + spec.admin().name() + "\" is invalid");
       }
       List<InitialPeer> voters = new ArrayList<>();
       for (InitSpec.Server server : spec.metadata()) {
@@ -70,14 +69,14 @@ final class ServerDirectories {
       }
       return configs;
     } catch (IllegalArgumentException e) {
-      throw new StartRefusedException("specification: " + e.getMessage(), e);
+      throw new StartRefusedException("invalid cluster settings: " + e.getMessage(), e);
     }
   }
 
   private static MetadataConfig config(
       InitSpec spec, InitSpec.Server server, Cluster cluster, List<InitialPeer> voters) {
     if (!CertificateAuthority.host(server.host())) {
-      throw new IllegalArgumentException("host \"" + server.host() + "\" is no name or address");
+      throw new IllegalArgumentException("host \"" + server.host() + "\" is not a valid host name or IP address");
     }
     String bind = server.host().startsWith("127.") ? server.host() : LISTEN_EVERYWHERE;
     Map<String, Object> values = new HashMap<>();
@@ -99,7 +98,8 @@ final class ServerDirectories {
     return ConfigBinder.parse(MetadataConfig.class, server.node(), text, Path.of(""));
   }
 
-  /// Relative where the key lies beside the server's folder: both may then be copied to any place.
+  /// Returns a relative path if the key is next to the server's directory, so that both can be
+  /// moved together.
   private static Path masterKey(InitSpec spec, InitSpec.Server server) {
     Path beside = server.directory().getParent();
     return beside != null && spec.masterKey().startsWith(beside)
@@ -116,7 +116,7 @@ final class ServerDirectories {
     }
     for (Path place : places) {
       if (Files.exists(place)) {
-        throw new StartRefusedException(place + " exists already; init overwrites nothing");
+        throw new StartRefusedException(place + " already exists; refusing to overwrite it");
       }
     }
   }

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/// Says what would move if storage nodes came and went: `simulate --spec FILE`.
+/// Implements `simulate --spec FILE`, which estimates the data movement caused by adding or
+/// draining storage nodes.
 ///
 /// The file is JSON with the keys of {@link Spec}.
 final class SimulationTool {
@@ -30,7 +31,7 @@ final class SimulationTool {
 
   /// The cluster to simulate.
   ///
-  /// @param sites replicas per site, such as `berlin=2,paris=1`; overrides `copies`
+  /// @param sites replicas per site, such as `berlin=2,paris=1`; overrides `replicas`
   record Spec(
       @Key Optional<String> sites,
       @Key(defaultValue = "3") int replicas,
@@ -94,7 +95,7 @@ final class SimulationTool {
     }
   }
 
-  /// What is to be printed.
+  /// Runs the simulation and returns its output lines.
   static List<String> lines(Path spec) throws StartRefusedException {
     return new SimulationTool(ConfigBinder.read(Spec.class, spec)).lines();
   }
@@ -110,21 +111,20 @@ final class SimulationTool {
     PlacementSimulation.Result then = trial.change(added, drained);
     if (then.undrained() > 0) {
       throw new StartRefusedException(
-          ("%d of the nodes could not be drained: too few, or too full ones, would be left for %s"
-                  + "; add some")
+          ("cannot drain %d of the nodes: the remaining nodes are too few or too full for %s; add nodes")
               .formatted(
                   then.undrained(),
-                  rules.sites().anywhere() ? rules.replicas() + " copies" : rules.sites()));
+                  rules.sites().anywhere() ? rules.replicas() + " replicas" : rules.sites()));
     }
     if (json) {
-      return List.of("{\"now\":" + json(now) + ",\"then\":" + json(then) + "}");
+      return List.of("{\"before\":" + json(now) + ",\"after\":" + json(then) + "}");
     }
     List<String> lines = new ArrayList<>();
-    lines.add(ROW.formatted("", "nodes", "groups", "used %: min-max", "moved TiB", "to one node"));
-    lines.add(row("now", now));
-    lines.add(row("then", then));
+    lines.add(ROW.formatted("", "nodes", "PGs", "used %: min-max", "moved TiB", "max TiB/node"));
+    lines.add(row("before", now));
+    lines.add(row("after", then));
     if (then.highest() > 100) {
-      lines.add("The contents do not fit: a node would need more than its disk. Add nodes.");
+      lines.add("The data does not fit: at least one node would exceed its capacity. Add nodes.");
     }
     return lines;
   }

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// What `/health` of this server says: whether its groups have leaders, and on group 0's leader how
-/// the cluster is.
+/// Builds the `/health` response: whether each metadata group has a leader and, on the leader of
+/// the root group, the cluster's health.
 final class StatusPage {
   private final MetadataConfig config;
   private final LocalGroups groups;
@@ -30,7 +30,7 @@ final class StatusPage {
     for (GroupReplica replica : groups.all()) {
       Map<String, Object> row = new LinkedHashMap<>();
       row.put("group", replica.group());
-      row.put("leading", replica.leading());
+      row.put("isLeader", replica.leading());
       row.put("leader", replica.leaderAddress().orElse(""));
       row.put("appliedIndex", replica.appliedIndex());
       rows.add(row);

@@ -3,11 +3,11 @@ package io.skerry.metadata.state;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.RowKey;
 
-/// One row written or removed. The only way in which metadata changes.
+/// A row write or deletion. All metadata mutations are expressed as changes.
 public sealed interface Change {
   RowKey<?> key();
 
-  /// The row takes the place of whatever stood at its key.
+  /// Inserts or replaces a row.
   record Put(Row row) implements Change {
     @Override
     public RowKey<?> key() {
@@ -15,10 +15,10 @@ public sealed interface Change {
     }
   }
 
-  /// Whatever stands at the key goes.
+  /// Deletes a row if it exists.
   record Delete(RowKey<?> key) implements Change {}
 
-  /// Whatever stands at the key and behind it goes, up to another key of the same table, which
-  /// stays. Only of tables that are scanned and never asked for one row.
+  /// Deletes the rows of one table from `key` (inclusive) to `end` (exclusive). Valid only for
+  /// tables that are read by scans and never by point lookups.
   record DeleteRange(RowKey<?> key, RowKey<?> end) implements Change {}
 }

@@ -4,7 +4,7 @@ import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
 import java.util.List;
 
-/// The storage side of the cluster as a group knows it: nodes and placement groups.
+/// The nodes and placement groups known to a metadata group.
 public record ClusterMap(List<Node> nodes, List<PlacementGroup> groups) {
   public ClusterMap {
     nodes = List.copyOf(nodes);

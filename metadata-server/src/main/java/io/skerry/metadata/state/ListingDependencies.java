@@ -3,9 +3,9 @@ package io.skerry.metadata.state;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
 
-/// What a listing was made from: the names of a directory, and inodes that they lead to.
+/// The rows that a listing depends on: a directory's entries and their inodes.
 ///
-/// @param index of the last entry of the log that its view showed
+/// @param index the applied Raft index of the snapshot that was listed
 public record ListingDependencies(
     int namespace, InodeId directory, List<InodeId> children, long index) {
   public ListingDependencies {

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The first rows of a range with changes laid over them. It costs the rows that it gives and those
-/// that are hidden among them, however many changes lie further on.
+/// Merges pending changes into a range scan. The cost is proportional to the rows returned plus
+/// those shadowed among them, regardless of how many changes follow.
 final class MergedScan<R extends Row> {
-  /// Of pages, while rows turn out to be hidden.
+  /// Factor by which the page size grows while deletions leave the result short.
   private static final long GROWTH = 4;
 
   private final Iterator<Map.Entry<RowKey<?>, Optional<Row>>> changes;
@@ -22,7 +22,7 @@ final class MergedScan<R extends Row> {
   private final List<R> rows = new ArrayList<>();
   private Map.@Nullable Entry<RowKey<?>, Optional<Row>> change;
 
-  /// @param changes by key, from the beginning of the range on; without a row: it is deleted
+  /// @param changes in key order from the start of the range; an empty value is a deletion
   MergedScan(Iterator<Map.Entry<RowKey<?>, Optional<Row>>> changes, RowRange<R> range, int limit) {
     this.changes = changes;
     this.range = range;
@@ -30,7 +30,7 @@ final class MergedScan<R extends Row> {
     advance();
   }
 
-  @SuppressWarnings("unchecked") // the key of an R names an R
+  @SuppressWarnings("unchecked") // the key of an R is a RowKey<R>
   List<R> over(StateReader below) {
     if (change == null) {
       return below.scan(range, limit);
@@ -54,7 +54,7 @@ final class MergedScan<R extends Row> {
     return rows.size() < limit;
   }
 
-  /// The changes up to a row, and that unless the last of them hides it.
+  /// Emits the changes up to the row's key, then the row itself unless a change shadows it.
   private void take(R row) {
     RowKey<?> key = row.key();
     boolean hidden = false;
@@ -67,7 +67,7 @@ final class MergedScan<R extends Row> {
     }
   }
 
-  @SuppressWarnings("unchecked") // a range of R has rows of type R only
+  @SuppressWarnings("unchecked") // a RowRange<R> contains only rows of type R
   private void takeChange(Optional<Row> changed) {
     changed.ifPresent(row -> rows.add((R) row));
     advance();

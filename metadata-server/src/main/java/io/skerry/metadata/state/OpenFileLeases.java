@@ -2,10 +2,10 @@ package io.skerry.metadata.state;
 
 import io.skerry.proto.types.InodeId;
 
-/// Who has files open, as the memory of the leader has it. Asked only while a command is decided,
-/// which happens on the leader alone.
+/// The leader's in-memory record of open files. Consulted only during command execution, which
+/// happens only on the leader.
 public interface OpenFileLeases {
-  /// Nobody has anything open.
+  /// Reports no open files.
   OpenFileLeases NONE =
       new OpenFileLeases() {
         @Override
@@ -22,23 +22,23 @@ public interface OpenFileLeases {
         public void opened(int namespace, InodeId inode, long session) {}
       };
 
-  /// How long a hold lasts that is not stated again, and what is no longer referred to stays before
-  /// anybody asks whether it is held.
+  /// Returns how long a lease lasts without renewal. This is also the minimum time for which
+  /// unreferenced data is retained before leases are checked.
   long lifeMillis();
 
-  /// Whether somebody may go on using the file though no directory names it.
+  /// Returns whether a client may still be using the file, even if it is unlinked.
   boolean held(int namespace, InodeId inode);
 
-  /// A session has opened the file for writing.
+  /// Records that a session opened the file for writing.
   void opened(int namespace, InodeId inode, long session);
 
-  /// A session has made the file and has it open. Who held its number before did so by a command
-  /// that was not committed.
+  /// Records that a session created and opened the file. Any earlier lease on this inode ID came
+  /// from a command that was never committed.
   default void made(int namespace, InodeId inode, long session) {
     opened(namespace, inode, session);
   }
 
-  /// Whether the file is known to have been opened more than once, and may still be open so.
+  /// Returns whether the file is known to have been opened more than once and may still be shared.
   default boolean shared(int namespace, InodeId inode) {
     return false;
   }

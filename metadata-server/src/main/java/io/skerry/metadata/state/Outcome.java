@@ -4,13 +4,12 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
-/// What a command came to: done, with the ids that its reply is made from, or rejected, changing
-/// nothing.
+/// The result of a command: success, with the IDs needed to build the response, or rejection.
 public sealed interface Outcome {
-  /// It was done.
+  /// The command succeeded.
   ///
-  /// @param ids meaning by command (an inode id first, where there is one)
-  /// @param chunks ids of chunks that were allocated
+  /// @param ids command-specific values, starting with the inode ID if there is one
+  /// @param chunks IDs of newly allocated chunks
   record Done(List<Long> ids, List<ChunkId> chunks) implements Outcome {
     public Done {
       ids = List.copyOf(ids);
@@ -18,9 +17,9 @@ public sealed interface Outcome {
     }
   }
 
-  /// It was refused and changed nothing.
+  /// The command was rejected and changed nothing.
   ///
-  /// @param message for a person: what was asked, what was found
+  /// @param message a human-readable reason
   record Rejected(ErrorCode code, String message) implements Outcome {}
 
   static Outcome done(Long... ids) {

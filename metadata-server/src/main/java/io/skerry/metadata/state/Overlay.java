@@ -21,24 +21,24 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// The state below as it will be once the changes written here are committed. A batch is an overlay
-/// over the applied state, a command an overlay over its batch; either is thrown away if it fails.
+/// Buffers uncommitted changes on top of a base state and reads through to it. A batch is an
+/// overlay on the applied state, and a command is an overlay on its batch; either is discarded on
+/// failure. Not thread-safe.
 public final class Overlay implements StateReader {
   private static final byte[] FIRST = new byte[0];
 
-  /// In the order of keys.
+  /// In key order.
   private static final List<Table> TABLES = List.of(Table.values());
 
-  /// Rows beyond which what is read is not kept: commands that are refused read much and fill no
-  /// batch.
+  /// Bounds the read cache. Rejected commands can read many rows without filling the batch.
   private static final int MAX_KNOWN = 65_536;
 
   private final StateReader below;
   private final OpenFileLeases holds;
   private final TreeMap<RowKey<?>, Optional<Row>> changed = new TreeMap<>();
 
-  /// The changes again, and in the lowest overlay what was read below: each command walks through
-  /// the same directories, and finds them here by one look.
+  /// A hash index of the changes and, in the bottom overlay, of rows read from the base. Most
+  /// commands traverse the same directories and find them here in one lookup.
   private final Map<RowKey<?>, Optional<Row>> known = new LinkedHashMap<>();
 
   private final List<Change> ranges = new ArrayList<>();
@@ -46,10 +46,10 @@ public final class Overlay implements StateReader {
   private Optional<ClusterMap> map;
   private long inlineBytes;
 
-  /// Those that have changes: each command is asked about many that it has not touched.
+  /// The tables with changes, to make queries about untouched tables cheap.
   private final Set<Table> tables = EnumSet.noneOf(Table.class);
 
-  /// Over a state that nobody has files of open, or over another overlay, whose holds these are.
+  /// Creates an overlay that inherits the leases of a base overlay, or has none on any other base.
   public Overlay(StateReader below) {
     this(below, below instanceof Overlay overlay ? overlay.holds : OpenFileLeases.NONE);
   }
@@ -58,14 +58,13 @@ public final class Overlay implements StateReader {
     this(below, holds, Optional.empty());
   }
 
-  /// @param map the nodes and placement groups of the state below, if the caller knows them
+  /// @param map the cluster map of the base, if the caller already has it
   public Overlay(StateReader below, OpenFileLeases holds, Optional<ClusterMap> map) {
     this.below = below;
     this.holds = holds;
     this.map = map;
   }
 
-  /// Who has files open.
   public OpenFileLeases holds() {
     return holds;
   }
@@ -78,26 +77,27 @@ public final class Overlay implements StateReader {
     change(key, Optional.empty());
   }
 
-  /// Deletes every row between two keys of a table. It shows only when it is committed.
+  /// Deletes the rows from `from` (inclusive) to `end` (exclusive). The deletion is not visible
+  /// until it is committed.
   public void deleteRange(RowKey<?> from, RowKey<?> end) {
     ranges.add(new Change.DeleteRange(from, end));
   }
 
-  /// Takes the changes of an overlay above this one.
+  /// Applies the changes of a child overlay and runs its {@link #whenMerged} callbacks.
   public void merge(Overlay above) {
     ranges.addAll(above.ranges);
     above.changed.forEach(this::change);
     above.whenMerged.forEach(Runnable::run);
   }
 
-  /// For what a command does outside the rows: it may be executed and thrown away, and must not
-  /// find its own traces the next time.
+  /// Defers a side effect until this overlay is merged. A command may be executed and discarded,
+  /// and must not observe its own side effects when it runs again.
   public void whenMerged(Runnable effect) {
     whenMerged.add(effect);
   }
 
-  /// The same changes over a newer view of the state below, which may show them already; empty if
-  /// whole ranges are deleted, which shows only when it is committed.
+  /// Returns the same changes on a newer base, which may already include them. Returns empty if
+  /// there are range deletions, because an overlay cannot make those visible.
   public Optional<Overlay> over(StateReader newer) {
     if (!ranges.isEmpty()) {
       return Optional.empty();
@@ -109,8 +109,8 @@ public final class Overlay implements StateReader {
     return Optional.of(same);
   }
 
-  /// The nodes and placement groups. Read once for all commands of a batch, since a chunk's place
-  /// depends on all of them.
+  /// Returns the cluster map. It is read once per batch, because each chunk placement needs all of
+  /// it.
   public ClusterMap clusterMap() {
     if (map.isEmpty()) {
       boolean same = below instanceof Overlay && !mapChanged();
@@ -119,8 +119,7 @@ public final class Overlay implements StateReader {
     return map.get();
   }
 
-  /// The nodes and placement groups of the state below, if they were asked for and stay as they
-  /// are.
+  /// Returns the base's cluster map if it has been loaded and this overlay does not change it.
   public Optional<ClusterMap> unchangedMap() {
     return mapChanged() ? Optional.empty() : map;
   }
@@ -129,8 +128,7 @@ public final class Overlay implements StateReader {
     return tables.stream().anyMatch(Overlay::maps);
   }
 
-  /// Contents and values of extended attributes among the rows written so far; other rows are
-  /// small.
+  /// Returns the bytes of inline data and xattr values written so far. All other rows are small.
   public long inlineBytes() {
     return inlineBytes;
   }
@@ -157,29 +155,29 @@ public final class Overlay implements StateReader {
     return table == Table.NODE || table == Table.PLACEMENT_GROUP;
   }
 
-  /// The next id of a kind; never given out again once this overlay is committed.
+  /// Allocates the next ID, which is never reused once this overlay is committed.
   public long next(Counter.Kind kind, int scope) {
     return add(kind, scope, 1);
   }
 
-  /// Adds to a counter and answers its new value.
+  /// Adds to a counter and returns the new value.
   public long add(Counter.Kind kind, int scope, long delta) {
     long last = get(Counter.key(kind, scope)).map(Counter::last).orElse(0L) + delta;
     put(new Counter(kind, scope, last));
     return last;
   }
 
-  /// The keys of the rows changed so far.
+  /// Returns the keys of all changed rows.
   public Set<RowKey<?>> keys() {
     return Collections.unmodifiableSet(changed.keySet());
   }
 
-  /// Rows changed so far.
+  /// Returns the number of changed rows.
   public int size() {
     return changed.size();
   }
 
-  /// The changes of one table in key order; without a row where it was deleted.
+  /// Returns one table's changes in key order. An empty value is a deletion.
   public Map<RowKey<?>, Optional<Row>> changed(Table table) {
     if (!tables.contains(table)) {
       return Collections.emptySortedMap();
@@ -191,7 +189,7 @@ public final class Overlay implements StateReader {
         : tail.headMap(new RowKey<>(TABLES.get(next), FIRST), false);
   }
 
-  /// The keys of one table that have changed here or in an overlay below.
+  /// Returns the keys of one table that changed in this overlay or any underlying one.
   public Set<RowKey<?>> uncommitted(Table table) {
     Set<RowKey<?>> keys = new LinkedHashSet<>(changed(table).keySet());
     if (below instanceof Overlay overlay) {
@@ -200,18 +198,18 @@ public final class Overlay implements StateReader {
     return keys;
   }
 
-  /// A row without the changes that were made here.
+  /// Reads a row from the base, ignoring this overlay's changes.
   public <R extends Row> Optional<R> before(RowKey<R> key) {
     return below.get(key);
   }
 
-  /// Directories that were there and have changed in what {@link Inode#asWay()} keeps.
+  /// Returns the existing directories whose {@link Inode#forTraversal()} fields changed.
   public List<RowKey<Inode>> changedWays() {
     List<RowKey<Inode>> ways = new ArrayList<>();
     for (Map.Entry<RowKey<?>, Optional<Row>> entry : changed(Table.INODE).entrySet()) {
       Optional<Inode> now = entry.getValue().map(Inode.class::cast);
       if (now.isEmpty() || (now.get().directory() && !born(now.get()))) {
-        @SuppressWarnings("unchecked") // a key of the table of inodes
+        @SuppressWarnings("unchecked") // keys of the inode table are RowKey<Inode>
         RowKey<Inode> key = (RowKey<Inode>) entry.getKey();
         Optional<Inode> before = below.get(key).filter(Inode::directory).map(Inode::asWay);
         if (before.isPresent() && !before.equals(now.map(Inode::asWay))) {
@@ -222,7 +220,7 @@ public final class Overlay implements StateReader {
     return ways;
   }
 
-  /// Numbers of inodes grow, so the counter says it without a search for a row that is not there.
+  /// Inode IDs are sequential, so comparing with the counter avoids looking up a nonexistent row.
   private boolean born(Inode inode) {
     return below
         .get(Counter.key(Counter.Kind.INODE, inode.namespace()))
@@ -230,7 +228,7 @@ public final class Overlay implements StateReader {
         .isPresent();
   }
 
-  /// Every change: ranges first, then in key order, one for each key.
+  /// Returns all changes: range deletions first, then one change per key, in key order.
   public List<Change> changes() {
     List<Change> changes = new ArrayList<>(ranges.size() + changed.size());
     changes.addAll(ranges);
@@ -241,7 +239,8 @@ public final class Overlay implements StateReader {
     return changes;
   }
 
-  /// Reads rows that will be asked for one by one: a database finds neighbours faster together.
+  /// Loads rows into the cache in one batch, which is faster than individual lookups of adjacent
+  /// keys.
   public <R extends Row> void fetch(List<RowKey<R>> keys) {
     if (below instanceof Overlay overlay) {
       overlay.fetch(keys);
@@ -253,7 +252,7 @@ public final class Overlay implements StateReader {
   }
 
   @Override
-  @SuppressWarnings("unchecked") // a key of R names rows of type R only
+  @SuppressWarnings("unchecked") // a RowKey<R> maps to a row of type R
   public <R extends Row> Optional<R> get(RowKey<R> key) {
     Optional<Row> here = known.get(key);
     if (here != null) {

@@ -2,15 +2,15 @@ package io.skerry.metadata.state;
 
 import io.skerry.proto.types.ErrorCode;
 
-/// A rule says no. Checked and without a stack: an answer that ends a decision early, not a fault.
-/// `Command.apply` turns it into {@link Outcome.Rejected}; whoever calls a query maps it to the
-/// wire.
+/// Signals that a request violates a rule. This is an expected result, so the exception is checked
+/// and has no stack trace. `Command.apply` converts it to {@link Outcome.Rejected}; callers of
+/// queries convert it to an error response.
 public final class RejectedException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final ErrorCode code;
 
-  /// @param message for a person: what was asked, what was found
+  /// @param message a human-readable reason
   public RejectedException(ErrorCode code, String message) {
     super(message, null, false, false);
     this.code = code;
@@ -24,7 +24,7 @@ public final class RejectedException extends Exception {
     return code;
   }
 
-  /// The message for a person; never absent.
+  /// Returns the message, never null.
   public String text() {
     return String.valueOf(getMessage());
   }

@@ -1,6 +1,5 @@
-/// What it means to read and change the metadata: the reader, the overlay that commands write into,
-/// the changes that come out of it, and the outcome of a command. Pure: no I/O, no clock, no
-/// threads.
+/// Abstractions for reading and changing metadata: the state reader, the overlay that commands
+/// write to, the resulting changes, and command outcomes. Uses no I/O, clocks or threads.
 @NullMarked
 package io.skerry.metadata.state;
 

@@ -16,38 +16,38 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One open RocksDB of a group, shared by the store and the views over it: whoever lets go of it
-/// last closes it.
+/// The RocksDB instance of one metadata group. It is reference-counted by the store and its views,
+/// and closes on the last release.
 final class Database {
-  /// Key of the applied index; table numbers begin at 1, so it stands before every row.
+  /// Key of the applied index. It sorts before all rows, because table numbers start at 1.
   static final byte[] INDEX_KEY = {0};
 
   private static final Logger LOG = LoggerFactory.getLogger(Database.class);
   private static final long BLOCK_CACHE_BYTES = 32L << 20;
   private static final long WRITE_BUFFER_BYTES = 8L << 20;
 
-  /// Every flush has rows of all tables, so whatever lies in the first level is written again with
-  /// every four of them. It is kept about as small as those are; below it, where new rows mostly
-  /// meet the ends of their tables, only the files at those ends are.
+  /// Every flush spans all tables, so every four flushes rewrite the whole base level. That level
+  /// is therefore about the size of four flushes. In deeper levels, new rows mostly fall at the end
+  /// of their table and only the files there are rewritten.
   private static final long FIRST_LEVEL_BYTES = 16L << 20;
 
   private static final long FILE_BYTES = 4L << 20;
 
-  /// Files of deeper levels are larger, so that a large state has not too many.
+  /// Deeper levels use larger files to limit the file count of a large store.
   private static final int FILE_GROWTH = 4;
 
-  /// Contents of small files are written once, beside the rows that compaction writes again and
-  /// again.
+  /// Inline file data goes to blob files, so that compaction does not rewrite it repeatedly.
   private static final int MIN_BLOB_BYTES = 1 << 10;
 
   private static final int MAX_OPEN_FILES = 256;
   private static final int BLOOM_BITS = 10;
 
-  /// Of the write buffer, for a filter of its keys: a name is looked for before it is made.
+  /// Fraction of the write buffer used for a Bloom filter. Every create starts with a negative
+  /// lookup.
   private static final double MEMORY_FILTER_PART = 0.02;
 
-  /// Filters and indexes are kept in parts: whole ones of large tables do not fit into a shard of
-  /// the cache, and are then read for every row that is looked for.
+  /// Filters and indexes are partitioned. Those of a large SST file would otherwise exceed a cache
+  /// shard and be reread on every lookup.
   private static final int METADATA_BLOCK_BYTES = 8 << 10;
 
   /// Shards of 4 MiB.
@@ -114,7 +114,6 @@ final class Database {
     return rocks;
   }
 
-  /// Rows of it that were read lately.
   RowCache rows() {
     return rows;
   }
@@ -135,13 +134,13 @@ final class Database {
     return directory;
   }
 
-  /// The index of the last entry that is in this database; 0 when it is new.
+  /// Returns the index of the last entry written to this database, or 0 if it is new.
   long appliedIndex() throws RocksDBException {
     byte[] value = rocks.get(INDEX_KEY);
     return value == null ? 0 : ByteBuffer.wrap(value).getLong();
   }
 
-  /// Takes a reference; false if the database is closed already.
+  /// Acquires a reference. Returns false if the database is already closed.
   boolean retain() {
     int held;
     do {
@@ -165,7 +164,7 @@ final class Database {
     }
   }
 
-  /// From now on the files go when the last reader has gone.
+  /// Arranges for the files to be deleted when the last reference is released.
   void deleteWhenClosed() {
     deleteWhenClosed = true;
   }
@@ -174,11 +173,11 @@ final class Database {
     try {
       Directories.delete(directory);
     } catch (IOException e) {
-      LOG.warn("replaced state {} is left behind until the next start", directory, e);
+      LOG.warn("cannot delete obsolete database {}; will retry at next start", directory, e);
     }
   }
 
-  /// One cache for all groups of the process, so that memory does not grow with their number.
+  /// One block cache for all groups, so that memory use is independent of the number of groups.
   private static final class Shared {
     static final Cache BLOCK_CACHE = new LRUCache(BLOCK_CACHE_BYTES, CACHE_SHARD_BITS);
   }

@@ -12,11 +12,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// What the store does with files besides RocksDB: everything it says is done has reached the disk.
+/// File system helpers for syncing, replacing, copying and deleting the store's files.
 public final class Directories {
   private Directories() {}
 
-  /// Replaces a small file as a whole.
+  /// Replaces a small file atomically and durably.
   static void replace(Path file, byte[] content) throws IOException {
     Path fresh = file.resolveSibling(file.getFileName() + ".new");
     Files.write(fresh, content);
@@ -25,14 +25,14 @@ public final class Directories {
     force(parent(file));
   }
 
-  /// Flushes a file, or the entries of a directory, to the disk.
+  /// Syncs a file or a directory's entries to disk.
   public static void force(Path path) throws IOException {
     try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
       channel.force(true);
     }
   }
 
-  /// Flushes all files of a directory, then the directory.
+  /// Syncs all files in a directory, then the directory itself.
   static void forceAll(Path directory) throws IOException {
     for (Path file : list(directory)) {
       force(file);
@@ -40,7 +40,7 @@ public final class Directories {
     force(directory);
   }
 
-  /// The entries of a directory by name; none if it does not exist.
+  /// Returns a directory's entries sorted by name, or an empty list if it does not exist.
   public static List<Path> list(Path directory) throws IOException {
     try (Stream<Path> entries = Files.list(directory)) {
       return entries.sorted().toList();
@@ -49,7 +49,7 @@ public final class Directories {
     }
   }
 
-  /// Removes a tree, if it is there.
+  /// Deletes a directory tree if it exists.
   public static void delete(Path tree) throws IOException {
     if (!Files.exists(tree)) {
       return;
@@ -69,7 +69,7 @@ public final class Directories {
     return parent;
   }
 
-  /// Copies a tree. Tables are linked where they can be, since they never change.
+  /// Copies a directory tree. Immutable SST and blob files are hard-linked where possible.
   public static void copy(Path from, Path to) throws IOException {
     Files.createDirectory(to);
     for (Path file : list(from)) {
@@ -88,7 +88,7 @@ public final class Directories {
       Files.createLink(target, file);
       return true;
     } catch (UnsupportedOperationException | FileSystemException e) {
-      return false; // another file system: the copy is as good, only slower
+      return false; // probably another file system; fall back to copying
     }
   }
 }

@@ -8,13 +8,14 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Which entry of the log has last changed the names of a directory, or an inode (ADR 0114). Many
-/// share a slot, so it may name a later entry, never an earlier one. One thread adds, any may ask.
+/// Tracks the last log index that changed each inode and each directory's entries (ADR 0114). Keys
+/// share hash slots, so an index may be too high but never too low. Supports one writer and
+/// concurrent readers.
 final class LastChanges {
-  /// A quarter of a mebibyte.
+  /// The slots occupy 256 KiB.
   private static final int SLOT_BITS = 15;
 
-  /// Inodes that follow each other share a slot: those of a directory then take few.
+  /// Consecutive inodes share a slot, so the children of a directory occupy few slots.
   private static final int NEIGHBOUR_BITS = 6;
 
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
@@ -22,12 +23,12 @@ final class LastChanges {
   private final AtomicLongArray slots = new AtomicLongArray(1 << SLOT_BITS);
   private volatile long anything;
 
-  /// Nothing is known of entries up to this one.
+  /// Assumes that any row may have changed at this index.
   void beginAfter(long index) {
     anything = index;
   }
 
-  /// The changes of one entry, before any view shows it.
+  /// Records the changes of one entry. Must be called before the entry becomes visible to views.
   void add(long index, List<EncodedChange> changes) {
     for (EncodedChange change : changes) {
       if (change.table() != Table.DENTRY && change.table() != Table.INODE) {
@@ -42,7 +43,7 @@ final class LastChanges {
     }
   }
 
-  /// Whether no later entry has changed any of it.
+  /// Returns whether the listing's directory and children are unchanged since its index.
   boolean noneAfter(ListingDependencies listed) {
     long last = slots.get(slot(Table.DENTRY, listed.namespace(), listed.directory().value()));
     for (InodeId child : listed.children()) {

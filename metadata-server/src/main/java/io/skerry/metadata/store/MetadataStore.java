@@ -21,10 +21,12 @@ import org.rocksdb.WriteOptions;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The rows of one group. A commit shows the changes of one log entry at once; RocksDB gets those
-/// of many entries and the index of the last in one batch (ADR 0109). Its own log is off, since the
-/// Raft log brings back what a crash took. One thread commits, writes checkpoints and loads them;
-/// views may be taken from any thread.
+/// Stores the rows of one metadata group. A commit makes the changes of one log entry visible
+/// atomically. The changes of many entries are buffered and written to RocksDB in one batch,
+/// together with the applied index (ADR 0109). RocksDB's WAL is disabled, because the Raft log is
+/// replayed after a crash.
+///
+/// One thread commits, writes checkpoints and loads them. Any thread may open views.
 public final class MetadataStore implements AutoCloseable {
   static final String IDENTITY = "identity";
   static final String POINTER = "CURRENT_STATE";
@@ -38,7 +40,7 @@ public final class MetadataStore implements AutoCloseable {
   private final GroupIdentity identity;
   private final WriteOptions writeOptions = new WriteOptions().setDisableWAL(true);
 
-  /// Replaced under the lock of the store, which views do not take.
+  /// Replaced under the store's lock. Views read it without locking.
   private volatile SharedSnapshot current;
 
   private volatile boolean closed;
@@ -50,9 +52,9 @@ public final class MetadataStore implements AutoCloseable {
     this.current = new SharedSnapshot(database, index);
   }
 
-  /// Opens the state in this directory, or begins a new one if the directory is empty or missing.
+  /// Opens the store in a directory, or creates one if the directory is empty or missing.
   ///
-  /// @throws StoreRefusedException if the state belongs to something else or cannot be opened
+  /// @throws StoreRefusedException if the store has a different identity or cannot be opened
   public static MetadataStore open(Path directory, GroupIdentity identity) {
     NativeLibrary.load();
     try {
@@ -67,20 +69,19 @@ public final class MetadataStore implements AutoCloseable {
     }
   }
 
-  /// Whose state lies in a directory.
+  /// Reads the identity of the store in a directory.
   public static GroupIdentity identity(Path directory) throws IOException {
     return StateDirectory.readIdentity(directory.resolve(IDENTITY));
   }
 
-  /// Index of the last entry that is in the store; survives a crash together with its rows or not
-  /// at all.
+  /// Returns the index of the last applied entry. It is persisted atomically with the rows.
   public long appliedIndex() {
     return current.index();
   }
 
-  /// Takes the changes of the entry with this index. An entry that is there already is skipped.
+  /// Applies the changes of a log entry, unless it has already been applied.
   ///
-  /// @throws StoreFailedException if the database refuses
+  /// @throws StoreFailedException if the database write fails
   public synchronized void commit(long index, List<EncodedChange> changes) {
     requireOpen();
     if (index <= appliedIndex()) {
@@ -103,30 +104,30 @@ public final class MetadataStore implements AutoCloseable {
     if (ranges.isEmpty()) {
       sight.show(index);
     } else {
-      write(index, ranges); // only the database knows what lies in them
+      write(index, ranges); // range deletions cannot be buffered
     }
   }
 
-  /// Does now, while nobody waits for it, what the next commit would have to do first.
+  /// Writes the buffer if it is full, which takes that work off the next commit's critical path.
   ///
-  /// @throws StoreFailedException if the database refuses
+  /// @throws StoreFailedException if the database write fails
   public synchronized void makeRoom() {
     if (current.recent().full()) {
       write();
     }
   }
 
-  /// Gives the database what it lacks, so that scans need not step over recent deletions. Any
-  /// thread may call it.
+  /// Writes buffered changes to RocksDB, so that scans need not skip buffered deletions. May be
+  /// called from any thread.
   ///
-  /// @throws StoreFailedException if the database refuses
+  /// @throws StoreFailedException if the database write fails
   public synchronized void write() {
     if (!closed && current.ahead()) {
       write(appliedIndex(), List.of());
     }
   }
 
-  /// @param ranges deleted before all recent rows
+  /// @param ranges range deletions, which are applied before the buffered rows
   private void write(long index, List<EncodedChange> ranges) {
     Database database = current.database();
     try (WriteBatch batch = new WriteBatch()) {
@@ -142,7 +143,7 @@ public final class MetadataStore implements AutoCloseable {
       throw new StoreFailedException(
           "entry " + index + " cannot be written to " + directory + ": " + e.getMessage(), e);
     }
-    database.retain(); // the present sight keeps it open
+    database.retain(); // cannot fail: the current snapshot has a reference
     replace(new SharedSnapshot(database, index));
   }
 
@@ -158,7 +159,7 @@ public final class MetadataStore implements AutoCloseable {
     }
   }
 
-  /// The rows as of the last commit. The caller closes the view.
+  /// Returns a view as of the last commit. The caller closes it.
   public StoreView view() {
     while (true) {
       SharedSnapshot sight = current;
@@ -169,34 +170,34 @@ public final class MetadataStore implements AutoCloseable {
     }
   }
 
-  /// Writes all rows to the disk that are in memory only, and in the Raft log.
+  /// Writes buffered changes and flushes RocksDB's memtables to disk.
   ///
-  /// @throws StoreFailedException if the database refuses them
+  /// @throws StoreFailedException if the database write fails
   public void flush() throws IOException {
     write();
     Database database = current.database();
     if (!database.retain()) {
-      return; // another one has taken its place, whose rows are on the disk
+      return; // replaced by a checkpoint, which is already durable
     }
     try (FlushOptions flush = new FlushOptions().setWaitForFlush(true)) {
       database.rocks().flush(flush);
     } catch (RocksDBException e) {
-      throw new IOException("flush of " + database.directory() + ": " + e.getMessage(), e);
+      throw new IOException("cannot flush " + database.directory() + ": " + e.getMessage(), e);
     } finally {
       database.release();
     }
   }
 
-  /// Reads rows and compares the blocks and contents that they lie in with their checksums.
+  /// Reads a range of rows, verifying the checksums of their blocks and blobs.
   ///
-  /// @param after where the last call has ended; empty for the beginning
-  /// @param bytes to read, about
-  /// @return where the next call goes on; nothing when the end was reached
-  /// @throws StoreFailedException if something is damaged
+  /// @param after the cursor from the previous call, or an empty array to start at the beginning
+  /// @param bytes approximate number of bytes to read
+  /// @return the cursor for the next call, or empty at the end
+  /// @throws StoreFailedException if corruption is found
   public Optional<byte[]> verify(byte[] after, long bytes) {
     Database database = current.database();
     if (!database.retain()) {
-      return Optional.empty(); // another one has taken its place, which was just written
+      return Optional.empty(); // replaced by a newly written database
     }
     try (ReadOptions options =
             new ReadOptions().setFillCache(false).setReadaheadSize(VERIFY_READ_AHEAD);
@@ -208,16 +209,15 @@ public final class MetadataStore implements AutoCloseable {
       rows.status();
       return rows.isValid() ? Optional.of(rows.key()) : Optional.empty();
     } catch (RocksDBException e) {
-      throw new StoreFailedException("rows in " + directory + " are damaged: " + e.getMessage(), e);
+      throw new StoreFailedException("rows in " + directory + " are corrupt: " + e.getMessage(), e);
     } finally {
       database.release();
     }
   }
 
-  /// Writes all rows, their index and identity to a directory that does not exist yet. When it
-  /// returns, everything is on the disk.
+  /// Durably writes all rows, the applied index and the identity to a new directory.
   ///
-  /// @return the files, relative to the directory
+  /// @return the checkpoint's files, relative to that directory
   public List<String> checkpoint(Path target) throws IOException {
     write();
     Database database = current.database();
@@ -229,7 +229,7 @@ public final class MetadataStore implements AutoCloseable {
       database.rocks().flush(flush);
       checkpoint.createCheckpoint(rows.toString());
     } catch (RocksDBException e) {
-      throw new IOException("checkpoint of " + database.directory() + ": " + e.getMessage(), e);
+      throw new IOException("cannot checkpoint " + database.directory() + ": " + e.getMessage(), e);
     }
     Files.write(target.resolve(IDENTITY), identity.encode());
     Files.writeString(target.resolve(INDEX), Long.toString(index));
@@ -245,17 +245,17 @@ public final class MetadataStore implements AutoCloseable {
     return List.copyOf(files);
   }
 
-  /// Takes the rows of a checkpoint in place of the present ones, unless these are as new. Views
-  /// that are open keep what they see; the old files go with the last of them.
+  /// Replaces the store's rows with a checkpoint if the checkpoint is newer. Open views are
+  /// unaffected, and the old files are deleted when the last of them closes.
   ///
   /// @return whether the rows were replaced
-  /// @throws StoreRefusedException if the checkpoint belongs to something else
+  /// @throws StoreRefusedException if the checkpoint has a different identity
   public synchronized boolean load(Path checkpoint) throws IOException {
     requireOpen();
     GroupIdentity theirs = StateDirectory.readIdentity(checkpoint.resolve(IDENTITY));
     if (!theirs.equals(identity)) {
       throw new StoreRefusedException(
-          "checkpoint in " + checkpoint + " is of " + theirs + ", this is " + identity);
+          "checkpoint in " + checkpoint + " belongs to " + theirs + ", but this store belongs to " + identity);
     }
     long index = indexOf(checkpoint);
     if (index <= appliedIndex()) {
@@ -274,7 +274,7 @@ public final class MetadataStore implements AutoCloseable {
       loaded.deleteWhenClosed();
       loaded.release();
       throw new IOException(
-          "checkpoint in " + checkpoint + " says index " + index + " and has " + found);
+          "checkpoint in " + checkpoint + " declares index " + index + " but contains index " + found);
     }
     StateDirectory.point(directory, loaded.directory());
     current.database().deleteWhenClosed();
@@ -284,7 +284,7 @@ public final class MetadataStore implements AutoCloseable {
     return true;
   }
 
-  /// Lets go of the database; it closes when the last view does.
+  /// Releases the database, which closes when the last view is closed.
   @Override
   public synchronized void close() {
     if (closed) {
@@ -293,7 +293,7 @@ public final class MetadataStore implements AutoCloseable {
     try {
       write();
     } catch (StoreFailedException e) {
-      LOG.warn("the last entries come from the Raft log at the next start", e);
+      LOG.warn("final write failed; the Raft log will be replayed at next start", e);
     }
     closed = true;
     current.release();
@@ -305,7 +305,7 @@ public final class MetadataStore implements AutoCloseable {
     try {
       return Long.parseLong(text);
     } catch (NumberFormatException e) {
-      throw new IOException("checkpoint in " + checkpoint + " has no index", e);
+      throw new IOException("checkpoint in " + checkpoint + " has an invalid index file", e);
     }
   }
 }

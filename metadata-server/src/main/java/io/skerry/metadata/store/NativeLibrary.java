@@ -8,12 +8,12 @@ import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
-/// Loads RocksDB's native code without leaving it behind: the loader of the library itself keeps a
-/// copy in the temporary directory that stays there when the process is killed.
+/// Loads RocksDB's native library without leaving a temporary file behind, as RocksDB's own loader
+/// does when the process is killed.
 public final class NativeLibrary {
   private NativeLibrary() {}
 
-  /// Returns when RocksDB can be used. The copy on disk is gone by then.
+  /// Loads the library once. Any extracted file is deleted before this returns.
   public static void load() {
     Loaded.touch();
   }
@@ -27,13 +27,13 @@ public final class NativeLibrary {
           extractAndLoad();
         }
       } catch (IOException e) {
-        throw new UncheckedIOException("RocksDB's native code cannot be unpacked", e);
+        throw new UncheckedIOException("cannot extract the RocksDB native library", e);
       }
     }
 
     static void touch() {}
 
-    /// Whether the distribution's was loaded, which needs no folder that can be written.
+    /// Tries the library installed with the distribution, which needs no writable directory.
     @SuppressWarnings("restricted") // native access is enabled for RocksDB
     private static boolean installed() {
       try {

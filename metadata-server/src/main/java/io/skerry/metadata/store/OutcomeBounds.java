@@ -12,10 +12,10 @@ import org.rocksdb.Slice;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// For each session a number above which a database has no outcome, and has had none since it was
-/// opened. Every command is first looked for among the outcomes, nearly always in vain, and RocksDB
-/// would ask each of its levels. Bounds only grow and sessions share them, so they may be too high
-/// but never too low, for old views, too.
+/// A per-session upper bound on the request numbers that have had a stored outcome since the
+/// database was opened. Deduplication looks up every command's outcome and almost always misses,
+/// which would probe every RocksDB level. Bounds only grow and sessions share slots, so a bound may
+/// be too high but is never too low, even for old views.
 final class OutcomeBounds {
   private static final Logger LOG = LoggerFactory.getLogger(OutcomeBounds.class);
   private static final int PLACES = 16_384;
@@ -24,7 +24,7 @@ final class OutcomeBounds {
   private final AtomicLongArray highest = new AtomicLongArray(PLACES);
   private final boolean known;
 
-  /// Reads the outcomes that are there; nobody writes yet.
+  /// Scans the existing outcomes. Must run before the first write.
   OutcomeBounds(RocksDB rocks) {
     known = read(rocks);
   }
@@ -41,14 +41,14 @@ final class OutcomeBounds {
       rows.status();
       return true;
     } catch (RocksDBException e) {
-      LOG.warn("outcomes of requests cannot all be read; each is looked for", e);
+      LOG.warn("cannot scan request outcomes; disabling the outcome lookup filter", e);
       return false;
     }
   }
 
-  /// To be called before an outcome is written.
+  /// Must be called before an outcome is written.
   ///
-  /// @return whether it is certainly the first with this key
+  /// @return true if the key is guaranteed to be new
   boolean raise(byte[] key) {
     boolean first = excludes(key);
     if (key.length == KEY_BYTES) {
@@ -57,7 +57,7 @@ final class OutcomeBounds {
     return first;
   }
 
-  /// Whether no view has an outcome with this key.
+  /// Returns true if no view can contain an outcome with this key.
   boolean excludes(byte[] key) {
     return known && key.length == KEY_BYTES && number(key) > highest.get(place(key));
   }

@@ -11,26 +11,27 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/// What was read lately of one database, decoded: a path is walked through the same few rows again
-/// and again, and each costs RocksDB several microseconds; a name is looked for before it is made.
-/// What is here has not changed in the database from its own index to now: whoever writes a row
-/// changes it here first, so any view may have it that is not older and knows no [UnflushedRows] of
-/// it.
+/// Caches decoded rows and negative lookups of one database. Path resolution reads the same few
+/// rows repeatedly, and each RocksDB read costs several microseconds.
 ///
-/// What must never happen is that a reader puts in what it read before a change and the change does
-/// not see it. So a change first says its index, then changes rows here; and a reader puts a row
-/// in, under the lock of that one place, only if no newer index has been said. A change that finds
-/// no reader at that work needs no locks to see what is here.
+/// Invariant: a cached row has not changed in the database since its index, because the writer
+/// updates the cache first. A view may use the row if the view is not older and has no
+/// [UnflushedRows] version of it.
+///
+/// A reader must never insert a stale row unnoticed by a concurrent write. The writer therefore
+/// publishes its index before updating the cache, and a reader inserts, under the per-key lock,
+/// only if no index newer than its view has been published. While no reader is inserting, the
+/// writer can test for a key without locking.
 final class RowCache {
-  /// The part of the heap that all databases of the process may take together.
+  /// All databases of the process share one eighth of the heap.
   private static final long HEAP_PARTS = 8;
 
-  /// What an entry takes beside its content, and how much larger content is decoded; generous.
+  /// Conservative estimates of the per-entry overhead and of the growth of a row when decoded.
   private static final int ENTRY_BYTES = 300;
 
   private static final int DECODED = 4;
 
-  /// One for all, so that memory does not grow with the number of groups.
+  /// Shared by all groups, so that memory use is independent of the number of groups.
   private static final Cache<Place, Kept> SHARED =
       Caffeine.newBuilder()
           .maximumWeight(HeapBudget.bytes() / HEAP_PARTS)
@@ -38,20 +39,20 @@ final class RowCache {
           .executor(Runnable::run)
           .build();
 
-  /// Hashes of keys that were read from a database lately, the doorkeeper of TinyLFU (Einziger,
-  /// Friedman, Manes, 2017). Most rows are read once or twice, by a look and by the change that
-  /// follows it, and would only be copied by the collector until they are pushed out. The lowest
-  /// bit says that it was twice. Without a lock: a lost hash costs one read.
+  /// Hashes of recently read keys, as in the TinyLFU doorkeeper (Einziger, Friedman, Manes, 2017).
+  /// Most rows are read only by one lookup and the mutation that follows it, so caching them would
+  /// just add garbage collection work. The lowest bit marks a second read. Unsynchronized, because
+  /// a lost update costs only one read.
   private static final int[] SEEN = new int[1 << 16];
 
-  /// Readers that are about to put a row in.
+  /// Number of readers that are inserting a row.
   private final AtomicInteger admitting = new AtomicInteger();
 
-  /// Index of the entry whose rows were changed here last.
+  /// The index most recently published by the writer.
   private volatile long changing;
 
   private record Place(RowCache owner, RowKey<?> key) {
-    // Caches are told apart by identity.
+    // Owners are compared by identity.
     @Override
     public boolean equals(@Nullable Object other) {
       return other instanceof Place place && owner == place.owner && key.equals(place.key);
@@ -63,10 +64,10 @@ final class RowCache {
     }
   }
 
-  /// What is known of a key.
+  /// The cached result of a lookup.
   ///
-  /// @param row empty: there is none
-  /// @param index of the row's last change, or at which it was looked for
+  /// @param row empty if the row does not exist
+  /// @param index the index of the row's last change, or of the view that found it absent
   record Kept(Optional<Row> row, long index, int weight) {
     static Kept of(Table table, byte[] value) {
       return new Kept(
@@ -76,21 +77,21 @@ final class RowCache {
     }
   }
 
-  /// Contents would push out what every path needs, and nobody looks for an outcome twice.
+  /// Inline data would evict the rows needed for path resolution, and outcomes are rarely reread.
   static boolean keeps(Table table) {
     return table != Table.INLINE_BYTES && table != Table.OUTCOME;
   }
 
-  /// What a view of this index shows under the key, if that is known here.
+  /// Returns the cached result for a key if it is valid for a view at this index.
   Optional<Kept> get(RowKey<?> key, long view) {
     return Optional.ofNullable(SHARED.getIfPresent(new Place(this, key)))
         .filter(kept -> kept.index() <= view);
   }
 
-  /// Decodes what a view of this index has read, and keeps it if it is still so and was read twice
+  /// Decodes a value read by a view, and caches it if it is still current and was read twice
   /// before.
   ///
-  /// @param value null: there is no such row
+  /// @param value null if the row does not exist
   Kept decode(RowKey<?> key, byte @Nullable [] value, long view) {
     Kept kept =
         value == null ? new Kept(Optional.empty(), view, ENTRY_BYTES) : Kept.of(key.table(), value);
@@ -115,12 +116,12 @@ final class RowCache {
     return last == (once | 1);
   }
 
-  /// Whether a change may pass over a place: who comes to it later sees the change's index.
+  /// Returns whether the writer may skip this key. Any later reader sees the published index.
   private boolean vacant(Place place) {
     return admitting.get() == 0 && !SHARED.asMap().containsKey(place);
   }
 
-  /// Rows of entries up to this index are about to be written; each is then changed here.
+  /// Publishes the index of an upcoming write. The writer must then put or remove each changed row.
   void begin(long index) {
     changing = index;
   }
@@ -132,17 +133,17 @@ final class RowCache {
     }
   }
 
-  /// Changes a row if it is here: who reads it now and then will do so again.
+  /// Updates a row if it is cached, since it is likely to be read again.
   void put(RowKey<?> key, byte[] value) {
     Place place = new Place(this, key);
     if (!keeps(key.table()) || vacant(place)) {
       return;
     }
-    // Not computeIfPresent: that looks without the lock first, and misses what is being put in.
+    // computeIfPresent would check without locking first and miss a concurrent insert.
     SHARED.asMap().compute(place, (_, old) -> old == null ? null : Kept.of(key.table(), value));
   }
 
-  /// Takes everything out; the database is closed.
+  /// Evicts all rows of this database when it closes.
   void clear() {
     begin(Long.MAX_VALUE);
     SHARED.asMap().keySet().removeIf(place -> place.owner() == this);

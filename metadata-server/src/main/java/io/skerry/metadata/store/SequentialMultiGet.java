@@ -10,19 +10,20 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/// Values of many keys. Files of a directory were mostly made one after the other, so their inodes
-/// lie side by side: to walk over them costs a fraction of looking for each.
+/// A multi-get that uses an iterator when the keys are dense. Files in a directory are usually
+/// created consecutively, so their inodes are adjacent and a scan is much cheaper than point
+/// lookups.
 final class SequentialMultiGet {
-  /// With fewer keys it makes no difference.
+  /// Scanning gains nothing for fewer keys.
   private static final int MIN_KEYS = 32;
 
-  /// Rows that are walked over for each that is wanted, at most.
+  /// Maximum number of rows scanned per requested key.
   private static final int MAX_GAPS = 4;
 
   private SequentialMultiGet() {}
 
-  /// @param keys as RocksDB has them
-  /// @return in the order of the keys; null for what is not there
+  /// @param keys RocksDB keys, including the table prefix
+  /// @return the values in the order of `keys`, with null for missing keys
   static List<byte @Nullable []> values(RocksDB rocks, ReadOptions options, List<byte[]> keys)
       throws RocksDBException {
     if (keys.size() < MIN_KEYS) {
@@ -60,7 +61,7 @@ final class SequentialMultiGet {
     return Arrays.asList(values);
   }
 
-  /// Whether two keys differ only in a number at their end, and by no more than this.
+  /// Returns whether two keys differ only in a trailing 64-bit number, by at most `maxDistance`.
   private static boolean near(byte[] first, byte[] last, long most) {
     int number = first.length - Long.BYTES;
     return number >= 0

@@ -5,8 +5,8 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.Snapshot;
 
-/// One RocksDB snapshot and what entries have changed since, shared by all views that are taken
-/// until the database is written again: whoever lets go of it last releases it.
+/// A reference-counted RocksDB snapshot plus the changes buffered since it was taken. All views
+/// opened before the next database write share it.
 final class SharedSnapshot {
   private final Database database;
   private final Snapshot snapshot;
@@ -17,9 +17,8 @@ final class SharedSnapshot {
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile long index;
 
-  /// @param database that nobody writes meanwhile; a reference is held already and released with
-  ///   this sight
-  /// @param storedIndex of the last entry in it
+  /// @param database must not be written concurrently. The snapshot takes over one reference to it.
+  /// @param storedIndex index of the last entry written to the database
   SharedSnapshot(Database database, long storedIndex) {
     this.database = database;
     this.snapshot = database.rocks().getSnapshot();
@@ -41,7 +40,7 @@ final class SharedSnapshot {
     return options;
   }
 
-  /// With these a read fails that needs the disk.
+  /// Returns options under which a read fails instead of accessing the disk.
   ReadOptions inMemory() {
     return inMemory;
   }
@@ -50,22 +49,21 @@ final class SharedSnapshot {
     return recent;
   }
 
-  /// All changes of the entry with this index are among the recent rows.
+  /// Makes an entry visible to new views. All its changes must already be buffered.
   void show(long entry) {
     index = entry;
   }
 
-  /// Whether it shows entries that the database does not have.
   boolean ahead() {
     return index > storedIndex;
   }
 
-  /// Raft index of the last entry that it shows.
+  /// Returns the Raft index of the last visible entry.
   long index() {
     return index;
   }
 
-  /// Takes a reference; false if it is released already.
+  /// Acquires a reference. Returns false if the snapshot has already been released.
   boolean retain() {
     int held;
     do {

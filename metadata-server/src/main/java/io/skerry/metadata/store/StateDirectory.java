@@ -11,26 +11,26 @@ import java.util.List;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/// The files of one group's state: whose it is, the databases `rows-N`, and a pointer to the one in
-/// use. The pointer changes by one rename, so a crash leaves either the old rows or the new ones in
-/// use.
+/// The on-disk layout of a store: an identity file, databases named `rows-N`, and a pointer file
+/// that names the current database. The pointer is replaced by an atomic rename, so after a crash
+/// either the old or the new database is current.
 record StateDirectory(Path directory) {
   private static final String DATABASE = "rows-";
   private static final String FIRST = DATABASE + 1;
 
-  /// Makes sure that the directory is of this identity; an empty one becomes so.
+  /// Verifies the directory's identity, or initializes it if the directory is empty.
   ///
-  /// @throws StoreRefusedException if it is not
+  /// @throws StoreRefusedException if the identity is missing or different
   static StateDirectory claim(Path directory, GroupIdentity identity) throws IOException {
     Path file = directory.resolve(MetadataStore.IDENTITY);
     if (!Files.exists(file)) {
-      // A first start may have been cut short while it wrote the file.
+      // The first start may have been interrupted while writing the identity file.
       Path unfinished = directory.resolve(MetadataStore.IDENTITY + ".new");
       if (Directories.list(directory).stream().anyMatch(found -> !found.equals(unfinished))) {
         throw new StoreRefusedException(
             "metadata state in "
                 + directory
-                + " has files but does not say whose it is; move them away and start again");
+                + " has no identity file; move the directory's files aside and restart the server");
       }
       Files.createDirectories(directory);
       Directories.replace(file, identity.encode());
@@ -44,9 +44,9 @@ record StateDirectory(Path directory) {
               + directory
               + " belongs to "
               + found
-              + ", this server is configured for "
+              + ", but this server is configured for "
               + identity
-              + "; point it to its own directory");
+              + "; check dataDir in the configuration");
     }
     return new StateDirectory(directory);
   }
@@ -56,7 +56,7 @@ record StateDirectory(Path directory) {
       return GroupIdentity.decode(Files.readAllBytes(file));
     } catch (CodecException e) {
       throw new StoreRefusedException(
-          "metadata state: " + file + " is damaged (" + e.getMessage() + ")", e);
+          "metadata state: " + file + " is corrupt (" + e.getMessage() + ")", e);
     }
   }
 
@@ -68,12 +68,11 @@ record StateDirectory(Path directory) {
             + directory
             + (corrupt ? " is corrupt (" : " cannot be opened (")
             + reason
-            + "); nothing was changed. Move the whole directory of this group away and start again:"
-            + " the server then takes the state from its peers",
+            + "); nothing was changed. Move this group's whole directory aside and restart the server to fetch the state from its peers",
         e);
   }
 
-  /// Opens the database in use, or the first one ever, and removes what an interrupted load left.
+  /// Opens the current database, creating it on first use, and cleans up after an interrupted load.
   Database openCurrent() throws IOException, RocksDBException {
     Path pointer = directory.resolve(MetadataStore.POINTER);
     String name;
@@ -84,7 +83,7 @@ record StateDirectory(Path directory) {
     }
     if (!name.startsWith(DATABASE) || !Files.isDirectory(directory.resolve(name))) {
       throw new StoreRefusedException(
-          "metadata state in " + directory + " is incomplete: " + pointer + " names " + name);
+          "metadata state in " + directory + " is incomplete: " + pointer + " refers to missing database " + name);
     }
     Database database = Database.open(directory.resolve(name), false);
     for (Path other : databases()) {
@@ -95,7 +94,7 @@ record StateDirectory(Path directory) {
     return database;
   }
 
-  /// Opens the rows of a checkpoint as a database of this directory, not in use yet.
+  /// Copies a checkpoint into this directory and opens it, without making it current.
   Database adopt(Path rows) throws IOException, RocksDBException {
     Path fresh = directory.resolve(DATABASE + (highest() + 1));
     Directories.copy(rows, fresh);
@@ -104,7 +103,7 @@ record StateDirectory(Path directory) {
     return Database.open(fresh, false);
   }
 
-  /// Makes a database the one in use, for this and every later start.
+  /// Durably makes a database the current one.
   static void point(Path directory, Path database) throws IOException {
     String name = database.getFileName() + "\n";
     Directories.replace(
@@ -115,7 +114,7 @@ record StateDirectory(Path directory) {
     for (Path found : databases()) {
       if (!found.getFileName().toString().equals(FIRST)) {
         throw new StoreRefusedException(
-            "metadata state in " + directory + " has lost the file " + MetadataStore.POINTER);
+            "metadata state in " + directory + " is missing the file " + MetadataStore.POINTER);
       }
     }
     Database database = Database.open(directory.resolve(FIRST), true);

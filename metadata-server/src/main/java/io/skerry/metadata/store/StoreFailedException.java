@@ -1,7 +1,6 @@
 package io.skerry.metadata.store;
 
-/// The database failed while it was in use. Nothing can be said about later calls: the process
-/// should end.
+/// Thrown when an open database fails. Its state is then undefined, and the process should exit.
 public final class StoreFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,7 +1,7 @@
 package io.skerry.metadata.store;
 
-/// The state in a directory cannot be served: it belongs to something else or cannot be read.
-/// Nothing was changed. The message is one line that names the directory and says what to do.
+/// Thrown when a store is unreadable or belongs to another cluster, group or incarnation. The store
+/// is left unmodified. The message is one line that names the directory and the remedy.
 public final class StoreRefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

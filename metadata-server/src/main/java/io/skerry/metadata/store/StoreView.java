@@ -19,22 +19,23 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
-/// The rows at one moment: a RocksDB snapshot and the changes since, up to one entry. Used by one
-/// thread at a time and closed soon, since what it sees cannot be compacted away.
+/// A point-in-time view of the store: a RocksDB snapshot overlaid with buffered changes up to one
+/// log index. Not thread-safe. Close it promptly, because it prevents compaction from dropping old
+/// rows.
 public final class StoreView implements StateReader, AutoCloseable {
   private final SharedSnapshot sight;
   private final Database database;
   private final long index;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  /// @param sight a reference is held already and released on close
+  /// @param snapshot the view takes over one reference and releases it on close
   StoreView(SharedSnapshot sight) {
     this.sight = sight;
     this.database = sight.database();
     this.index = sight.index();
   }
 
-  /// Raft index of the last entry that this view shows.
+  /// Returns the Raft index of the last entry included in this view.
   public long index() {
     return index;
   }
@@ -48,16 +49,16 @@ public final class StoreView implements StateReader, AutoCloseable {
     }
   }
 
-  /// The same, if that is known without the disk.
+  /// Returns the result of `get` if it is available without disk I/O, otherwise empty.
   public <R extends Row> Optional<Optional<R>> fromMemory(RowKey<R> key) {
     try {
       return Optional.of(get(key, sight.inMemory()));
     } catch (RocksDBException e) {
-      return Optional.empty(); // if it is worse than that, who asks the disk hears of it
+      return Optional.empty(); // a real error resurfaces in the subsequent disk read
     }
   }
 
-  @SuppressWarnings("unchecked") // a key of R names rows of type R only
+  @SuppressWarnings("unchecked") // a RowKey<R> always maps to an R
   private <R extends Row> Optional<R> get(RowKey<R> key, ReadOptions options)
       throws RocksDBException {
     checkOpen();
@@ -79,13 +80,13 @@ public final class StoreView implements StateReader, AutoCloseable {
     return (Optional<R>) database.rows().decode(key, value, index).row();
   }
 
-  /// One question to the database for all of them, which costs it less than one for each.
+  /// Reads all keys in one database call, which is cheaper than separate lookups.
   @Override
   @SuppressWarnings("unchecked")
   public <R extends Row> List<Optional<R>> getAll(List<RowKey<R>> keys) {
     checkOpen();
     if (keys.isEmpty()) {
-      return List.of(); // RocksDB asserts that it is asked for something
+      return List.of(); // RocksDB asserts that the key list is not empty
     }
     List<byte[]> asked = new ArrayList<>(keys.size());
     keys.forEach(key -> asked.add(Keys.of(key)));
@@ -103,7 +104,7 @@ public final class StoreView implements StateReader, AutoCloseable {
     return rows;
   }
 
-  @SuppressWarnings("unchecked") // a key of R names rows of type R only
+  @SuppressWarnings("unchecked") // a RowKey<R> always maps to an R
   private static <R extends Row> Optional<R> decoded(RowKey<R> key, byte @Nullable [] value) {
     return value == null
         ? Optional.empty()
@@ -134,7 +135,7 @@ public final class StoreView implements StateReader, AutoCloseable {
     return rows;
   }
 
-  /// Gives so many rows in the order of their keys; a change hides what is stored.
+  /// Emits up to `limit` rows in key order. Buffered changes take precedence over stored rows.
   private void merge(RocksIterator stored, RowRange<?> range, int limit, Consumer<Row> rows) {
     UnflushedRows.Changes changes = sight.recent().in(range, index);
     UnflushedRows.Version changed = changes.next();
@@ -153,7 +154,7 @@ public final class StoreView implements StateReader, AutoCloseable {
         wanted--;
       }
       if (order >= 0 && wanted > 0) {
-        stored.next(); // walks over everything that was deleted behind the row
+        stored.next(); // only when needed: this may skip many tombstones
       }
     }
   }
@@ -190,7 +191,7 @@ public final class StoreView implements StateReader, AutoCloseable {
         "state in " + database.directory() + " cannot be read: " + e.getMessage(), e);
   }
 
-  /// Keys in the one key space of the database: the table's number in front.
+  /// Builds RocksDB keys. All tables share one key space and are prefixed with their table number.
   static final class Keys {
     private Keys() {}
 
@@ -205,7 +206,8 @@ public final class StoreView implements StateReader, AutoCloseable {
       return whole;
     }
 
-    /// The first key behind every key that begins with the prefix, which is never all ones.
+    /// Returns the exclusive upper bound of the keys with a prefix, which must not be all 0xff
+    /// bytes.
     static byte[] behind(byte[] prefix) {
       int last = prefix.length - 1;
       while (prefix[last] == (byte) 0xff) {

@@ -14,17 +14,19 @@ import org.rocksdb.Slice;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Keeps listings from stepping over names that were deleted. RocksDB drops their marks when later
-/// writes happen to merge that place, which for a directory that was emptied may be never; so a
-/// stretch that somebody has found slow is looked at, and merged if marks are the reason.
+/// Keeps tombstones from slowing down directory listings. RocksDB drops tombstones only when later
+/// writes trigger a compaction of their range, which may never happen for an emptied directory.
+/// After a slow scan, this class counts the tombstones in the range and compacts it if they are the
+/// cause.
 final class TombstoneCompactor implements AutoCloseable {
-  /// Some milliseconds for whoever lists.
+  /// This many tombstones add milliseconds to a listing and always trigger a compaction.
   static final int MIN_MARKS = 10_000;
 
-  /// Fewer cost less than the rest of a call.
+  /// Fewer tombstones than this cost less than the rest of a request.
   private static final int MARKS_FEW = 200;
 
-  /// Between the two, marks go when the steps over them have cost about what merging does.
+  /// Between the two thresholds, a range is compacted once skipping its tombstones has cost about
+  /// as much as a compaction.
   private static final long MIN_STEPS = 200_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(TombstoneCompactor.class);
@@ -32,14 +34,15 @@ final class TombstoneCompactor implements AutoCloseable {
   private static final long ROW_NANOS = 4_000;
   private static final long MIN_REST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// An open backup keeps marks, and a busy queue makes new ones: this works a tenth of the time.
+  /// Limits the duty cycle to 10%. Compaction may not help while a backup pins tombstones or a busy
+  /// directory keeps creating them.
   private static final int REST_FACTOR = 9;
 
   private final RocksDB rocks;
   private final Semaphore idle = new Semaphore(1);
   private final CompactRangeOptions merging =
       new CompactRangeOptions()
-          .setCanceled(false) // RocksDB looks only at a flag that was there when it began
+          .setCanceled(false) // the flag must exist before a compaction starts
           .setExclusiveManualCompaction(false)
           .setBottommostLevelCompaction(
               CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
@@ -50,10 +53,10 @@ final class TombstoneCompactor implements AutoCloseable {
     this.rocks = rocks;
   }
 
-  /// Takes note of a scan that has just ended.
+  /// Records a completed scan and examines its range in the background if it was slow.
   ///
-  /// @param end behind the range that it was a part of
-  /// @param rows that it has found
+  /// @param end exclusive upper bound of the scanned range
+  /// @param rows number of rows returned
   void scanned(byte[] from, byte[] end, int rows, long beganNanos) {
     long now = System.nanoTime();
     if (now - beganNanos <= SLOW_NANOS + rows * ROW_NANOS) {
@@ -62,9 +65,9 @@ final class TombstoneCompactor implements AutoCloseable {
     slowScans.incrementAndGet();
     if (now - restedAtNanos >= 0 && idle.tryAcquire()) {
       try {
-        Thread.ofPlatform().name("tombstones").daemon().start(() -> examine(from, end, rows));
+        Thread.ofPlatform().name("tombstone-compactor").daemon().start(() -> examine(from, end, rows));
       } catch (OutOfMemoryError e) {
-        idle.release(); // no thread is to be had; another scan will be slow
+        idle.release(); // cannot start a thread; the next slow scan retries
       }
     }
   }
@@ -73,16 +76,16 @@ final class TombstoneCompactor implements AutoCloseable {
     long began = System.nanoTime();
     try {
       Stretch seen = walk(from, end, rows);
-      // This scan stands for all slow ones: the more often a stretch is listed, the likelier it is.
+      // This scan is a sample of all slow scans, so frequently listed ranges are picked more often.
       if (seen.marks() < Math.clamp(rows, MARKS_FEW, MIN_MARKS)) {
         slowScans.set(0);
       } else if (seen.marks() >= MIN_MARKS || seen.marks() * slowScans.get() >= MIN_STEPS) {
         slowScans.set(0);
         rocks.compactRange(rocks.getDefaultColumnFamily(), from, seen.end(), merging);
-        LOG.atInfo().addKeyValue("marks", seen.marks()).log("deleted names merged away");
+        LOG.atInfo().addKeyValue("tombstones", seen.marks()).log("compacted dentry tombstones");
       }
     } catch (RocksDBException e) {
-      LOG.atWarn().addKeyValue("why", e.getMessage()).log("deleted names not merged away");
+      LOG.atWarn().addKeyValue("error", e.getMessage()).log("tombstone compaction failed");
     } finally {
       long now = System.nanoTime();
       restedAtNanos = now + Math.max(MIN_REST_NANOS, REST_FACTOR * (now - began));
@@ -90,11 +93,11 @@ final class TombstoneCompactor implements AutoCloseable {
     }
   }
 
-  /// @param end of what was walked over
-  @SuppressWarnings("ArrayRecordComponent") // handed over, not changed
+  /// @param end the key at which counting stopped
+  @SuppressWarnings("ArrayRecordComponent") // the array is never modified
   record Stretch(long marks, byte[] end) {}
 
-  /// Walks over so many rows, up to the next one.
+  /// Counts the tombstones skipped while iterating over `rows` rows and on to the next one.
   Stretch walk(byte[] from, byte[] end, int rows) throws RocksDBException {
     rocks.setPerfLevel(PerfLevel.ENABLE_COUNT);
     try (PerfContext counts = rocks.getPerfContext();
@@ -111,7 +114,7 @@ final class TombstoneCompactor implements AutoCloseable {
     }
   }
 
-  /// Ends what is under way; the database is still open.
+  /// Cancels and awaits any running compaction. Must be called before the database is closed.
   @Override
   public void close() {
     merging.setCanceled(true);

@@ -22,15 +22,15 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/// What entries have changed since the database was written last, as of each of them (ADR 0109).
-/// Directories, sessions and counters change with every entry, and outcomes come and go: the
-/// database gets only what is left of that. One thread adds, any may read. Keys are put in order by
-/// who scans their table, so an entry is applied without comparing any.
+/// A multi-version buffer of the rows changed since the last RocksDB write (ADR 0109). Directories,
+/// sessions and counters change with almost every entry, and outcomes are short-lived, so only the
+/// net result is written. Keys are sorted lazily by scans, which keeps key comparisons off the
+/// apply path. Supports one writer and concurrent readers.
 final class UnflushedRows {
-  /// Some thousand changes: they are written before those who were answered come back.
+  /// A few thousand changes, which can be written before clients send their next requests.
   static final int MAX_BYTES = 512 << 10;
 
-  /// What a change takes beside its key and value.
+  /// Memory overhead per change, in addition to its key and value.
   private static final int CHANGE_BYTES = 100;
 
   private final Map<RowKey<?>, Slot> slots = new ConcurrentHashMap<>(MAX_BYTES / CHANGE_BYTES / 2);
@@ -43,13 +43,13 @@ final class UnflushedRows {
     }
   }
 
-  /// A row as one entry has left it.
+  /// A row as of one log entry.
   static final class Version {
     private final long index;
     private final EncodedChange change;
     private final @Nullable Version before;
 
-    /// Without a lock: rows are immutable, and who misses it decodes it again.
+    /// Decoded lazily. The race is benign, because rows are immutable and can be decoded again.
     private @Nullable Row row;
 
     private Version(long index, EncodedChange change, @Nullable Version before) {
@@ -59,12 +59,12 @@ final class UnflushedRows {
       this.row = change.row();
     }
 
-    /// In its table.
+    /// Returns the key without the table prefix.
     byte[] key() {
       return change.key();
     }
 
-    /// Empty if it is deleted.
+    /// Returns the row, or empty if this version is a deletion.
     Optional<Row> row() {
       Row known = row;
       if (known == null && !change.delete()) {
@@ -79,7 +79,7 @@ final class UnflushedRows {
   private static final class Slot {
     private final RowKey<?> key;
 
-    /// Whether the database is known not to have the key.
+    /// True if the key is known to be absent from RocksDB, so that a deletion needs no tombstone.
     private final boolean unstored;
 
     private volatile Version newest;
@@ -101,14 +101,14 @@ final class UnflushedRows {
 
   /// The slots of one table.
   private static final class Order {
-    /// As they came, which is in sorted runs. Of the thread that adds.
+    /// In insertion order, which consists of sorted runs. Confined to the writer.
     private final List<Slot> all = new ArrayList<>();
 
     private final Queue<Slot> unsorted = new ConcurrentLinkedQueue<>();
     private final ConcurrentSkipListMap<byte[], Slot> sorted =
         new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
 
-    /// Under the lock, so that nobody goes on while a slot is in neither of the two.
+    /// Synchronized so that no scan starts while a slot is in neither `unsorted` nor `sorted`.
     synchronized Iterator<Slot> from(byte[] key) {
       for (Slot slot = unsorted.poll(); slot != null; slot = unsorted.poll()) {
         sorted.put(slot.key.bytes(), slot);
@@ -117,10 +117,10 @@ final class UnflushedRows {
     }
   }
 
-  /// Views of lower indexes do not see it.
+  /// Adds a row version that is visible to views at `index` or later.
   ///
-  /// @param change of one row
-  /// @param unstored whether the database is known not to have the key
+  /// @param change a single-row change
+  /// @param absentFromDatabase whether the key is known to be absent from RocksDB
   void add(long index, EncodedChange change, boolean unstored) {
     bytes += CHANGE_BYTES + change.key().length + change.body().length;
     RowKey<?> key = new RowKey<>(change.table(), change.key());
@@ -140,23 +140,22 @@ final class UnflushedRows {
     return Objects.requireNonNull(orders.get(table));
   }
 
-  /// Whether it is time to write them.
   boolean full() {
     return bytes >= MAX_BYTES;
   }
 
-  /// The last change of a key that a view shows; null if it shows what the database has.
+  /// Returns the latest version visible at the index, or null if the view should read RocksDB.
   @Nullable Version get(RowKey<?> key, long view) {
     Slot slot = slots.get(key);
     return slot == null ? null : slot.at(view);
   }
 
-  /// The same for all keys of a range.
+  /// Returns the versions in a range that are visible at the index.
   Changes in(RowRange<?> range, long view) {
     return new Changes(order(range.table()).from(range.from()), range, view);
   }
 
-  /// In the order of their keys.
+  /// Iterates over versions in key order.
   static final class Changes {
     private final Iterator<Slot> rest;
     private final RowRange<?> range;
@@ -168,7 +167,7 @@ final class UnflushedRows {
       this.view = view;
     }
 
-    /// Null at the end.
+    /// Returns the next version, or null at the end.
     @Nullable Version next() {
       while (rest.hasNext()) {
         Slot slot = rest.next();
@@ -184,8 +183,8 @@ final class UnflushedRows {
     }
   }
 
-  /// Adds what is left of all changes up to an entry, in the order of keys, which the database
-  /// takes fastest, and tells its cache. By the thread that adds.
+  /// Adds the net changes up to `index` to a batch and updates the row cache. Uses key order, which
+  /// RocksDB inserts fastest. Called only by the writer.
   void addTo(WriteBatch batch, RowCache cache, long index) throws RocksDBException {
     cache.begin(index);
     for (Order order : orders.values()) {

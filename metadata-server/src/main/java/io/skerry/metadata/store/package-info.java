@@ -1,6 +1,7 @@
-/// One group's rows on RocksDB: committed batch by batch with the Raft index that they came from,
-/// read through views of one moment, written out and loaded as checkpoints. Knows nothing of Raft;
-/// the log is its only write-ahead log. Start with {@link io.skerry.metadata.store.MetadataStore}.
+/// Stores the rows of one metadata group in RocksDB. Changes are committed with their log index,
+/// read through point-in-time views, and exported or imported as checkpoints. The package has no
+/// dependency on Raft, but relies on the Raft log as its write-ahead log. Start with {@link
+/// io.skerry.metadata.store.MetadataStore}.
 @NullMarked
 package io.skerry.metadata.store;
 

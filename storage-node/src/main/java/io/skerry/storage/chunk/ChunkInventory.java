@@ -5,30 +5,30 @@ import io.skerry.proto.types.ChunkId;
 import java.util.List;
 import java.util.Optional;
 
-/// What the node holds durably at one moment. Valid inside {@link ChunkStore#look} only; used by
-/// one thread.
+/// A snapshot of the chunks that the node stores durably. Valid only within {@link
+/// ChunkStore#withInventory}. Not thread-safe.
 public interface ChunkInventory {
-  /// Whether everything has been counted since the store was opened. Totals mean nothing before.
+  /// Returns whether the initial scan of the store has finished. Totals are invalid until then.
   boolean counted();
 
-  /// Digest of all chunks of a metadata group in a placement group.
+  /// Returns the digest of a metadata group's chunks in a placement group.
   ChunkDigest total(int pg, int group);
 
-  /// The placement groups of which chunks of a metadata group are here, in order.
+  /// Returns the placement groups that contain chunks of this metadata group, in ascending order.
   List<Integer> placementGroups(int group);
 
-  /// The chunk, if it is here and its row can be read.
+  /// Returns the chunk, or empty if it is absent or its row is unreadable.
   Optional<ChunkRecord> find(ChunkKey key);
 
-  /// Chunks of a metadata group in a placement group, in order, from an id to before another.
+  /// Returns a metadata group's chunks in a placement group with IDs in `[from, to)`, in ascending
+  /// order.
   ///
-  /// @param maxRows rows to look at, at most
+  /// @param maxRows maximum number of rows to scan
   Page range(int pg, int group, ChunkId from, ChunkId to, int maxRows);
 
-  /// Chunks next to each other.
+  /// Consecutive chunks.
   ///
-  /// @param until where looking ended before the range did: nothing is said of this id and those
-  ///   behind it
+  /// @param until the first ID not covered, if the scan stopped before the end of the range
   record Page(List<ChunkRecord> chunks, Optional<ChunkId> until) {
     public Page {
       chunks = List.copyOf(chunks);

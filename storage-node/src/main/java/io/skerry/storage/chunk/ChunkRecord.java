@@ -3,13 +3,13 @@ package io.skerry.storage.chunk;
 import io.skerry.proto.types.ChunkDigest;
 import java.util.OptionalInt;
 
-/// A sealed chunk that the node holds durably.
+/// Describes a complete chunk that the node stores durably.
 ///
-/// @param length bytes of plaintext
-/// @param checksum CRC-32C of all sealed blocks in order
-/// @param blockBytes plaintext bytes of every block but the last
-/// @param epoch of the placement group when it was written
-/// @param family number of the column family that has its file, if it is a bulk chunk
+/// @param length plaintext length in bytes
+/// @param checksum CRC-32C of all encrypted blocks in order
+/// @param blockBytes plaintext size of every block except the last
+/// @param epoch the placement group's epoch when the chunk was written
+/// @param family for a bulk chunk, the number of the column family that contains its SST file
 public record ChunkRecord(
     ChunkKey key,
     int length,
@@ -19,17 +19,16 @@ public record ChunkRecord(
     OptionalInt family,
     long writtenAtMillis) {
 
-  /// Whether its blocks came as one ingested file, not through the write-ahead log.
+  /// Returns whether the blocks were ingested as an SST file, bypassing the write-ahead log.
   public boolean bulk() {
     return family.isPresent();
   }
 
-  /// What it adds to a digest.
+  /// Returns this chunk's contribution to an anti-entropy digest.
   public ChunkDigest digest() {
     return ChunkDigest.of(key.chunk(), length, checksum);
   }
 
-  /// Whether somebody who brings these bytes brings what is here already.
   public boolean same(int otherLength, int otherChecksum) {
     return length == otherLength && checksum == otherChecksum;
   }

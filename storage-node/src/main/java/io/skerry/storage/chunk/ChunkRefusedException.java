@@ -2,8 +2,7 @@ package io.skerry.storage.chunk;
 
 import io.skerry.proto.types.ErrorCode;
 
-/// The node refuses an operation on a chunk or could not carry it out. The message is one line for
-/// a person.
+/// Thrown when a chunk operation is rejected or fails. The message is a single human-readable line.
 public final class ChunkRefusedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

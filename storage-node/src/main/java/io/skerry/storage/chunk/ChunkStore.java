@@ -4,41 +4,43 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/// Keeps sealed chunks durably. Every method may block on the disk and throws {@link
-/// ChunkRefusedException} when it fails; what it answered stays true after a power cut.
+/// Durable storage for encrypted, immutable chunks. Any method may block on disk I/O and throws
+/// {@link ChunkRefusedException} on failure. Completed operations survive a power failure.
+/// Thread-safe.
 public interface ChunkStore extends AutoCloseable {
-  /// The sealed chunk, if it is here.
+  /// Returns the chunk if it is completely stored.
   Optional<ChunkRecord> find(ChunkKey key);
 
-  /// Begins to write a chunk that is not here. Only one write of a chunk is under way at a time.
+  /// Starts writing a new chunk. A chunk can have only one write in progress.
   ///
-  /// @throws ChunkRefusedException CHUNK_CONFLICT if another one is, or the chunk was deleted
+  /// @throws ChunkRefusedException `CHUNK_CONFLICT` if another write is in progress or the chunk
+  ///   was deleted
   ChunkWrite write(ChunkKey key, int blockBytes, int epoch);
 
-  /// Begins to write a chunk as the metadata service orders. Unlike a writer's, it may have been
-  /// deleted here before: the node has become a member of its placement group again since.
+  /// Starts writing a chunk for a repair task. Unlike [#write], accepts a previously deleted chunk,
+  /// because the node may have rejoined its placement group.
   ///
-  /// @throws ChunkRefusedException CHUNK_CONFLICT if another write of it is under way
+  /// @throws ChunkRefusedException `CHUNK_CONFLICT` if another write is in progress
   ChunkWrite restore(ChunkKey key, int blockBytes, int epoch);
 
-  /// Consecutive blocks of a chunk, their checksums verified.
+  /// Reads consecutive blocks and verifies their checksums.
   ///
-  /// @throws ChunkRefusedException CHECKSUM_MISMATCH if the disk does not hold what was written
+  /// @throws ChunkRefusedException `CHECKSUM_MISMATCH` if the stored data is corrupt
   EncryptedRun read(ChunkRecord chunk, int firstBlock, int blocks);
 
-  /// Lets the memory of blocks that were read be used for the next ones. Nobody may look at them
-  /// any more; whoever does not know that leaves them to the collector.
+  /// Returns the buffer of a [#read] to the pool; it must not be accessed afterwards. Optional:
+  /// unreleased buffers are garbage-collected.
   void release(EncryptedRun run);
 
-  /// Deletes a chunk and everything of it. One that is not here counts as deleted.
+  /// Deletes a chunk and its blocks. Succeeds if the chunk is absent.
   ///
-  /// @throws ChunkRefusedException BUSY while it is being written: to be repeated
+  /// @throws ChunkRefusedException `BUSY` while the chunk is being written; the caller should retry
   CompletableFuture<Void> delete(ChunkKey key);
 
-  /// Answers a question about everything that is here, from one moment.
+  /// Runs a query on a consistent snapshot of the stored chunks.
   <T> T look(Function<ChunkInventory, T> question);
 
-  /// Why the store cannot be trusted with writes any more, once the disk has failed.
+  /// Returns the disk failure that prevents further writes, if any.
   Optional<String> failure();
 
   @Override

@@ -4,24 +4,23 @@ import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
 import java.util.function.IntConsumer;
 
-/// Whether a chunk on this node still is what was written: every block against its checksum, and
-/// all of them against the chunk's.
+/// Verifies a stored chunk against its per-block checksums and its overall checksum.
 public final class ChunkVerification {
   private static final int RUN_BYTES = 256 * 1024;
 
   private ChunkVerification() {}
 
-  /// Reads the whole chunk.
+  /// Reads and verifies the whole chunk.
   ///
-  /// @throws ChunkRefusedException CHECKSUM_MISMATCH if it is damaged
+  /// @throws ChunkRefusedException `CHECKSUM_MISMATCH` if it is corrupt
   public static void verify(ChunkStore store, ChunkRecord chunk) {
     verify(store, chunk, bytes -> {});
   }
 
-  /// Reads the whole chunk, no faster than somebody lets it.
+  /// Reads and verifies the whole chunk at a rate controlled by the caller.
   ///
-  /// @param read told the bytes of each piece; may wait
-  /// @throws ChunkRefusedException CHECKSUM_MISMATCH if it is damaged
+  /// @param throttle called with the size in bytes of each read; may block
+  /// @throws ChunkRefusedException `CHECKSUM_MISMATCH` if it is corrupt
   public static void verify(ChunkStore store, ChunkRecord chunk, IntConsumer read) {
     int total = BlockLayout.blocks(chunk.length(), chunk.blockBytes());
     int atOnce = Math.max(1, RUN_BYTES / chunk.blockBytes());
@@ -37,7 +36,7 @@ public final class ChunkVerification {
       assembly.finish(chunk.length(), chunk.checksum());
     } catch (ChunkRefusedException e) {
       throw new ChunkRefusedException(
-          ErrorCode.CHECKSUM_MISMATCH, chunk.key() + " is damaged: " + e.getMessage(), e);
+          ErrorCode.CHECKSUM_MISMATCH, chunk.key() + " is corrupt: " + e.getMessage(), e);
     }
   }
 }

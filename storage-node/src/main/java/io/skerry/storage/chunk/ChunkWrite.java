@@ -2,16 +2,16 @@ package io.skerry.storage.chunk;
 
 import java.util.concurrent.CompletableFuture;
 
-/// A chunk on its way to the disk. Used by one thread at a time; memory does not grow with the
-/// chunk.
+/// A chunk write in progress. Memory use is independent of the chunk's size. Not thread-safe.
 public interface ChunkWrite extends AutoCloseable {
-  /// Takes the next block. The store copies what it keeps.
+  /// Appends the next block. The caller may reuse the block's buffer afterwards.
   void append(EncryptedBlock block);
 
-  /// Completes when the chunk is durable; from then on it takes nothing more.
+  /// Finishes the chunk; no more blocks can be appended. The future completes once the chunk is
+  /// durable.
   CompletableFuture<ChunkRecord> encrypt(int length, int checksum);
 
-  /// Drops everything that was not sealed.
+  /// Discards the written blocks unless [#commit] was called.
   @Override
   void close();
 }

@@ -2,47 +2,43 @@ package io.skerry.storage.chunk;
 
 import io.skerry.proto.types.ErrorCode;
 
-/// Room for chunks on a disk, or on all of a node.
+/// Capacity and free space for chunks, on one disk or a whole node.
 ///
-/// @param capacityBytes that the node offers
-/// @param freeBytes that may still be written; what is reserved is not free
+/// @param capacityBytes capacity offered to the cluster
+/// @param freeBytes space available for writes, excluding the reserve
 public record DiskSpace(long capacityBytes, long freeBytes) {
-  /// The reserve that is kept free unless configured: the smaller of 10 % and 2 GiB.
+  /// Returns the default free-space reserve: the smaller of 10% and 2 GiB.
   public static long defaultReserve(long diskBytes) {
     return Math.min(diskBytes / 10, 2L << 30);
   }
 
-  /// @param offeredBytes what the node may use; 0 is all of the disk
-  /// @param usedBytes by chunks
-  /// @param reserveBytes kept free
+  /// @param offeredBytes configured capacity, or 0 for the whole disk
+  /// @param usedBytes space used by chunks
+  /// @param reserveBytes space that must stay free
   public static DiskSpace of(Disk disk, long offeredBytes, long usedBytes, long reserveBytes) {
     long capacity = offeredBytes == 0 ? disk.totalBytes() : offeredBytes;
     long free = Math.min(disk.usableBytes() - reserveBytes, capacity - usedBytes);
     return new DiskSpace(capacity, Math.max(0, free));
   }
 
-  /// Together with that of another disk.
   public DiskSpace plus(DiskSpace other) {
     return new DiskSpace(capacityBytes + other.capacityBytes, freeBytes + other.freeBytes);
   }
 
-  /// Whether new chunks may be written.
   public boolean accepting() {
     return freeBytes > 0;
   }
 
-  /// Refuses what would take room if there is none.
-  ///
-  /// @throws ChunkRefusedException NO_SPACE
+  /// @throws ChunkRefusedException `NO_SPACE` if there is no free space
   public void require() {
     if (!accepting()) {
       throw new ChunkRefusedException(
           ErrorCode.NO_SPACE,
-          "the disk of this storage node is full: nothing of its %d MiB is free beyond its reserve"
+          "this storage node is full: its %d MiB have no free space above the reserve"
               .formatted(capacityBytes >> 20));
     }
   }
 
-  /// A file system as the operating system describes it.
+  /// File system size and available space as reported by the operating system.
   public record Disk(long totalBytes, long usableBytes) {}
 }

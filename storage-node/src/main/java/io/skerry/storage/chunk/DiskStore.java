@@ -4,26 +4,27 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The chunks of one disk, with what it takes to look after it.
+/// The [ChunkStore] of a single disk, with the additional operations that scrubbing needs.
 public interface DiskStore extends ChunkStore {
-  /// Keys of the chunks behind one, in order; those whose rows are damaged are among them.
+  /// Returns up to `max` keys greater than `last` in ascending order, including those with corrupt
+  /// rows.
   List<ChunkKey> behind(ChunkKey last, int max);
 
-  /// The last key that is not behind this one.
+  /// Returns the greatest key less than or equal to `end`.
   Optional<ChunkKey> upTo(ChunkKey end);
 
-  /// Whether blocks of small chunks may be moved to free the room that deleted ones have left
-  /// between them; not allowed at first. A damaged one that is met then ends all writes, so
-  /// somebody should have read them before.
+  /// Enables or disables blob garbage collection, which relocates small chunks to reclaim the space
+  /// of deleted ones. Initially disabled: hitting a corrupt block stops all writes, so the chunks
+  /// should be scrubbed first.
   void gather(boolean allowed);
 
-  /// From now on names each chunk that may be damaged, since another one could not be stored beside
-  /// it. The listener must not wait.
+  /// Sets a listener for chunks suspected of corruption because an adjacent chunk could not be
+  /// stored. The listener must not block.
   void tellDoubts(Consumer<ChunkKey> listener);
 
-  /// Bytes on disk, about.
+  /// Returns the approximate disk usage.
   long bytes();
 
-  /// Number of chunks, about.
+  /// Returns the approximate number of chunks.
   long chunks();
 }

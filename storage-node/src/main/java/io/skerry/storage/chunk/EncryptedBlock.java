@@ -2,8 +2,9 @@ package io.skerry.storage.chunk;
 
 import java.nio.ByteBuffer;
 
-/// One sealed block: ciphertext and tag.
+/// One encrypted block: ciphertext and authentication tag.
 ///
-/// @param checksum CRC-32C of the bytes
-/// @param bytes read by position and limit; whoever needs it longer than the call copies it
+/// @param checksum CRC-32C of `bytes`
+/// @param bytes the data between position and limit; must be copied if needed after the call that
+///   receives it
 public record EncryptedBlock(int number, int checksum, ByteBuffer bytes) {}

@@ -3,12 +3,12 @@ package io.skerry.storage.chunk;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// Consecutive sealed blocks of a chunk, as a frame carries them.
+/// Consecutive encrypted blocks of a chunk, as carried by one frame.
 ///
 /// @param checksums CRC-32C of each block
-/// @param lengths sealed bytes of each block, where one was compressed; otherwise empty, and all
-///   are full but for the last of the chunk
-/// @param payload the blocks, one behind the other
+/// @param lengths encrypted size of each block if any is compressed; otherwise empty, and all
+///   blocks except the chunk's last are full-size
+/// @param payload the concatenated blocks
 public record EncryptedRun(
     int firstBlock, List<Integer> checksums, List<Integer> lengths, ByteBuffer payload) {
   public EncryptedRun {
@@ -16,7 +16,7 @@ public record EncryptedRun(
     lengths = List.copyOf(lengths);
   }
 
-  /// Blocks of which none was compressed.
+  /// Creates a run of uncompressed blocks.
   public EncryptedRun(int firstBlock, List<Integer> checksums, ByteBuffer payload) {
     this(firstBlock, checksums, List.of(), payload);
   }

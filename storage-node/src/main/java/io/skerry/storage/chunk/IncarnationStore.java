@@ -2,12 +2,12 @@ package io.skerry.storage.chunk;
 
 import java.io.IOException;
 
-/// Remembers durably the newest incarnation of the cluster that a metadata leader ever named to
-/// this node. Whatever comes from an older one is refused.
+/// Persists the newest cluster incarnation that a metadata leader has reported, so that the node
+/// can reject requests from older ones.
 public interface IncarnationStore {
-  /// 0 before the first.
+  /// Returns the newest incarnation, or 0 if none has been recorded.
   long newest();
 
-  /// Remembers a newer incarnation; an older one changes nothing.
+  /// Records the incarnation if it is newer than the stored one.
   void raise(long newest) throws IOException;
 }

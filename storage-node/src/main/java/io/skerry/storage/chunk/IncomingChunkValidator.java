@@ -8,9 +8,11 @@ import java.util.Collections;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// Checks one chunk as its blocks arrive: their order, sizes and checksums, and at the end the
-/// whole. Keeps no bytes. What a compressed block holds only its writer knows: of a chunk with one
-/// the length is what its sender says, if so many bytes can be in its blocks.
+/// Validates the order, sizes and checksums of a chunk's blocks as they arrive, and finally the
+/// chunk's length and checksum. Retains no data.
+///
+/// The node cannot determine the plaintext size of a compressed block, so for a compressed chunk it
+/// accepts any declared length that is consistent with the blocks.
 public final class IncomingChunkValidator {
   private final int blockBytes;
   private final CRC32C whole = new CRC32C();
@@ -20,7 +22,7 @@ public final class IncomingChunkValidator {
   private boolean complete;
   private boolean compressed;
 
-  /// @throws ChunkRefusedException INVALID_ARGUMENT if no chunk has blocks of this size
+  /// @throws ChunkRefusedException `INVALID_ARGUMENT` if the block size is out of range
   public IncomingChunkValidator(int blockBytes) {
     if (blockBytes < BlockLayout.MIN_BLOCK_BYTES || blockBytes > BlockLayout.MAX_BLOCK_BYTES) {
       throw invalid(
@@ -34,12 +36,12 @@ public final class IncomingChunkValidator {
     this.blockBytes = blockBytes;
   }
 
-  /// The verified blocks of the next run.
+  /// Validates the next run and returns its blocks.
   ///
-  /// @throws ChunkRefusedException if the run is not the next one or damaged
+  /// @throws ChunkRefusedException if the run is out of order, malformed or corrupt
   public List<EncryptedBlock> accept(EncryptedRun run) {
     if (run.firstBlock() != blocks) {
-      throw invalid("block " + run.firstBlock() + " arrived where block " + blocks + " is due");
+      throw invalid("received block " + run.firstBlock() + ", expected block " + blocks);
     }
     ByteBuffer payload = run.payload().duplicate();
     List<Integer> lengths = run.lengths().isEmpty() ? uncompressed(run) : measured(run);
@@ -54,31 +56,31 @@ public final class IncomingChunkValidator {
     return accepted;
   }
 
-  /// Sealed bytes of each block of a run that says nothing of them.
+  /// Derives the encrypted block sizes of an uncompressed run.
   private List<Integer> uncompressed(EncryptedRun run) {
     int encryptedBytes = blockBytes + BlockLayout.TAG_BYTES;
     int count = run.checksums().size();
     int bytes = run.payload().remaining();
     long atMost = (long) count * encryptedBytes;
     if (count == 0 || bytes > atMost || bytes <= atMost - encryptedBytes) {
-      throw invalid(bytes + " bytes are not " + count + " sealed blocks");
+      throw invalid(bytes + " bytes is not a valid size for " + count + " encrypted blocks");
     }
     List<Integer> lengths = new ArrayList<>(Collections.nCopies(count, encryptedBytes));
     lengths.set(count - 1, (int) (bytes - (atMost - encryptedBytes)));
     return lengths;
   }
 
-  /// The same of a run in which a block was compressed.
+  /// Validates and returns the declared block sizes of a compressed run.
   private List<Integer> measured(EncryptedRun run) {
     long sum = 0;
     for (int length : run.lengths()) {
       if (!BlockLayout.possible(length, blockBytes)) {
-        throw invalid("no sealed block has " + Integer.toUnsignedString(length) + " bytes");
+        throw invalid("invalid encrypted block size: " + Integer.toUnsignedString(length) + " bytes");
       }
       sum += length;
     }
     if (run.lengths().size() != run.checksums().size() || sum != run.payload().remaining()) {
-      throw invalid(run.payload().remaining() + " bytes are not the blocks that were announced");
+      throw invalid(run.payload().remaining() + " payload bytes do not match the declared block sizes");
     }
     compressed = true;
     return run.lengths();
@@ -105,9 +107,9 @@ public final class IncomingChunkValidator {
     return new EncryptedBlock(blocks++, checksum, encrypted);
   }
 
-  /// Checks the whole chunk against what its sender says it sent.
+  /// Checks the chunk against the length and checksum declared by the sender.
   ///
-  /// @throws ChunkRefusedException if it differs
+  /// @throws ChunkRefusedException if either differs
   public void finish(int length, int checksum) {
     if (!possible(length)) {
       throw invalid(

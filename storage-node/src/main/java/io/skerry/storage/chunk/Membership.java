@@ -10,16 +10,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// What the last successful heartbeat told the node: who it is, the leader's time, its lease and
-/// keys. Time is counted from when the heartbeat was sent, so that the node never believes in its
-/// lease longer than the leader does.
+/// The state from the last successful heartbeat: node ID, leader time, lease and keys. The lease is
+/// measured from when the heartbeat was sent, so it never expires later on the node than on the
+/// leader.
 ///
-/// @param sentAtNanos monotonic clock when the heartbeat was sent
-/// @param leaderMillis the leader's clock when it answered
-/// @param capabilityMillis no capability is valid for longer
-/// @param keys by version
-/// @param revocations of the time in which capabilities may still live that were given before
-/// @param scrubPaused whether chunks are read again only if somebody doubts them
+/// @param sentAtNanos monotonic time at which the heartbeat was sent
+/// @param leaderMillis the leader's clock when it responded
+/// @param capabilityMillis maximum TTL of a capability
+/// @param keys MAC keys by version
+/// @param revocations revocations recent enough that earlier capabilities may still be valid
+/// @param scrubPaused whether scrubbing is limited to suspect chunks
 public record Membership(
     int node,
     long incarnation,
@@ -33,36 +33,37 @@ public record Membership(
     boolean scrubPaused) {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  /// What the time that issuers know of the leader's may be off by.
+  /// Tolerated error in a capability issuer's estimate of the leader's time.
   private static final long SKEW_MILLIS = 10_000;
 
   public Membership {
     keys = Map.copyOf(keys);
     groups = List.copyOf(groups);
     if (keys.isEmpty()) {
-      throw new IllegalArgumentException("a member has at least one key");
+      throw new IllegalArgumentException("a membership requires at least one key");
     }
   }
 
-  /// Whether the node may still serve: it stops at half its lease, before anyone counts it as gone.
+  /// Returns whether the node may serve requests. It stops after half its lease, well before the
+  /// leader marks it down.
   public boolean serving(long nowNanos) {
     return nowNanos - sentAtNanos < leaseMillis * NANOS_PER_MILLI / 2;
   }
 
-  /// The leader's time now, at the latest.
+  /// Returns an upper bound on the leader's current time.
   public long leaderTime(long nowNanos) {
     return leaderMillis + (nowNanos - sentAtNanos) / NANOS_PER_MILLI;
   }
 
-  /// Why the caller may not do this, if he may not.
+  /// Checks a capability. Returns the error to report, or empty if it permits the operation.
   ///
-  /// @param principal who the caller is by his certificate
+  /// @param principal the identity in the caller's certificate
   public Optional<ChunkRefusedException> refusal(
       PresentedCapability presented, ChunkOperation operation, String principal, long nowNanos) {
     Capability capability = presented.capability();
     NodeKeys signer = keys.get(presented.keyVersion());
     if (signer == null) {
-      return refused("its key version " + presented.keyVersion() + " is not known here");
+      return refused("its key version " + presented.keyVersion() + " is unknown to this node");
     }
     if (!signer.signed(capability, presented.mac())) {
       return refused("it was not issued for node " + node + " or was altered");
@@ -78,37 +79,37 @@ public record Membership(
       return refused(untimely.get());
     }
     if (operation == ChunkOperation.WRITE && capability.chunk().incarnation() < incarnation) {
-      return refused("chunk " + capability.chunk() + " is of an older incarnation of the cluster");
+      return refused("chunk " + capability.chunk() + " belongs to an older incarnation of the cluster");
     }
     return Optional.empty();
   }
 
-  /// A capability that lives longer than any should was issued by a server whose clock was ahead;
-  /// it would outlive the right that it stands for.
+  /// Rejects expired capabilities and those that exceed the maximum TTL. The latter come from a
+  /// server whose clock was ahead and could outlast a revocation.
   private Optional<String> untimely(long expiresAtMillis, long nowMillis) {
     if (nowMillis >= expiresAtMillis) {
-      return Optional.of("it has expired at " + times(expiresAtMillis, nowMillis));
+      return Optional.of("it expired at " + times(expiresAtMillis, nowMillis));
     }
     boolean tooLong = expiresAtMillis - nowMillis > capabilityMillis + SKEW_MILLIS;
     return tooLong
         ? Optional.of(
-            "the clock of the metadata server that issued it was ahead, it would expire only at "
+            "the issuing metadata server's clock was ahead: it does not expire until "
                 + times(expiresAtMillis, nowMillis))
         : Optional.empty();
   }
 
   private static String times(long expiresAtMillis, long nowMillis) {
     return Instant.ofEpochMilli(expiresAtMillis)
-        + ", the metadata leader's clock says "
+        + "; the metadata leader's clock reads "
         + Instant.ofEpochMilli(nowMillis);
   }
 
-  /// The node's signed statement that it holds this chunk durably.
+  /// Signs a receipt stating that this node stores the chunk durably.
   public SignedReceipt receipt(ChunkRecord chunk, int epoch) {
     int newest = keys.keySet().stream().max(Integer::compare).orElseThrow();
     NodeKeys signer = keys.get(newest);
     if (signer == null) {
-      throw new IllegalStateException("no key of version " + newest);
+      throw new IllegalStateException("missing key version " + newest);
     }
     return signer.sign(
         new ChunkReceipt(
@@ -124,6 +125,6 @@ public record Membership(
   private static Optional<ChunkRefusedException> refused(String reason) {
     return Optional.of(
         new ChunkRefusedException(
-            ErrorCode.CAPABILITY_REFUSED, "the capability is refused: " + reason));
+            ErrorCode.CAPABILITY_REFUSED, "capability rejected: " + reason));
   }
 }

@@ -2,9 +2,9 @@ package io.skerry.storage.chunk;
 
 import java.util.Optional;
 
-/// What the node knows of its membership at this moment.
+/// Provides the node's current membership.
 @FunctionalInterface
 public interface MembershipView {
-  /// The membership, if the node may serve now.
+  /// Returns the membership, or empty if the node has no valid lease and must not serve requests.
   Optional<Membership> serving();
 }

@@ -4,8 +4,8 @@ import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkReceipt;
 import io.skerry.proto.types.Macs;
 
-/// One version of the keys that this node shares with the metadata service: one that capabilities
-/// for it are signed with, one that it signs receipts with. Never printed.
+/// One version of the MAC keys that this node shares with the metadata service: one verifies
+/// capabilities and the other signs receipts. [#toString] omits the key material.
 public final class NodeKeys {
   private final int version;
   private final byte[] capabilityKey;

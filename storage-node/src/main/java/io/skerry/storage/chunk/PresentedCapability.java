@@ -2,7 +2,7 @@ package io.skerry.storage.chunk;
 
 import io.skerry.proto.types.Capability;
 
-/// A capability as a caller shows it, not yet believed.
+/// A capability and its MAC as presented by a caller, before verification.
 public final class PresentedCapability {
   private final Capability capability;
   private final int keyVersion;

@@ -4,13 +4,13 @@ import io.skerry.proto.types.ErasureScheme;
 import java.util.List;
 import java.util.Optional;
 
-/// An instruction to copy a chunk that this node lacks from a member that has it.
+/// A task to copy a missing chunk from another member of its placement group.
 ///
-/// @param length bytes of plaintext
-/// @param checksum CRC-32C of all sealed blocks in order
-/// @param replace whether a copy here that is another one or damaged shall go, once a source has
-///   shown a good one
-/// @param rebuild of a fragment: what it can be made of
+/// @param length plaintext length in bytes
+/// @param checksum CRC-32C of all encrypted blocks in order
+/// @param replace whether to replace a corrupt or mismatching local replica once a source is
+///   verified
+/// @param rebuild for a shard, how to reconstruct it from other shards
 public record ReplicationTask(
     ChunkKey key,
     int epoch,
@@ -23,27 +23,28 @@ public record ReplicationTask(
     sources = List.copyOf(sources);
   }
 
-  /// One that can only be copied.
+  /// Creates a task without the option of reconstruction.
   public ReplicationTask(
       ChunkKey key, int epoch, int length, int checksum, boolean replace, List<Source> sources) {
     this(key, epoch, length, checksum, replace, sources, Optional.empty());
   }
 
-  /// The same for a node whose copy is not good.
+  /// Returns this task with `replace` set.
   public ReplicationTask replacing() {
     return new ReplicationTask(key, epoch, length, checksum, true, sources, rebuild);
   }
 
-  /// Fragments of the same chunk, of which as many as there are of data make the wanted one.
+  /// The other shards of a stripe. Any `scheme.data()` of them suffice to reconstruct
+  /// `targetShard`.
   public record Rebuild(ErasureScheme coding, int wanted, List<Fragment> shards) {
     public Rebuild {
       shards = List.copyOf(shards);
     }
   }
 
-  /// A fragment, and how to read it where it is.
+  /// A source shard: its number in the stripe and where to read it.
   public record Fragment(int number, ReplicationTask order) {
-    /// The same without its first source, if it has another.
+    /// Returns this shard without its first source, or empty if it has no other.
     public Optional<Fragment> elsewhere() {
       List<Source> others = order.sources.stream().skip(1).toList();
       ReplicationTask next =
@@ -53,6 +54,6 @@ public record ReplicationTask(
     }
   }
 
-  /// A member that may have the chunk, and the right to read it there.
+  /// A member that may have the chunk, and the capability to read it there.
   public record Source(String name, String address, PresentedCapability capability) {}
 }

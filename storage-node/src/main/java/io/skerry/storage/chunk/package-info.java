@@ -1,8 +1,8 @@
-/// The rules of a storage node, free of gRPC, RocksDB, threads and clocks: what a chunk, a receipt
-/// and a membership are, what a writer may send ({@link
-/// io.skerry.storage.chunk.IncomingChunkValidator}) and what a capability permits ({@link
-/// io.skerry.storage.chunk.Membership}). {@link io.skerry.storage.chunk.ChunkStore} is the contract
-/// that `store` keeps. Start reading here.
+/// The storage node's domain types and rules, independent of gRPC, RocksDB, threads and clocks.
+/// {@link io.skerry.storage.chunk.IncomingChunkValidator} validates uploads, {@link
+/// io.skerry.storage.chunk.Membership} checks capabilities, and {@link
+/// io.skerry.storage.chunk.ChunkStore} is the interface that the `store` package implements. Start
+/// reading here.
 @NullMarked
 package io.skerry.storage.chunk;
 

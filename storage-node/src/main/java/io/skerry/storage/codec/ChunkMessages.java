@@ -17,7 +17,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Messages of the chunk service.
+/// Converts between the chunk service's protobuf messages and domain types.
 public final class ChunkMessages {
   private ChunkMessages() {}
 
@@ -32,16 +32,16 @@ public final class ChunkMessages {
         .build();
   }
 
-  /// What a caller shows to this node.
+  /// Decodes a capability presented to this node.
   ///
-  /// @throws ChunkRefusedException INVALID_ARGUMENT if it names no operation that there is
+  /// @throws ChunkRefusedException `INVALID_ARGUMENT` if its operation is unknown
   public static PresentedCapability capability(CapabilityProof proof, int node) {
     ChunkOperation operation;
     try {
       operation = ChunkOperation.ofNumber(proof.getOperation());
     } catch (IllegalArgumentException e) {
       throw new ChunkRefusedException(
-          ErrorCode.INVALID_ARGUMENT, "the capability names no operation", e);
+          ErrorCode.INVALID_ARGUMENT, "the capability has an unknown operation", e);
     }
     Capability capability =
         new Capability(
@@ -55,7 +55,7 @@ public final class ChunkMessages {
     return new PresentedCapability(capability, proof.getKeyVersion(), proof.getMac().toByteArray());
   }
 
-  /// What this node shows to another one.
+  /// Encodes a capability for presentation to another node.
   public static CapabilityProof proof(PresentedCapability presented) {
     Capability capability = presented.capability();
     return CapabilityProof.newBuilder()
@@ -98,7 +98,8 @@ public final class ChunkMessages {
     return new EncryptedRun(run.firstBlock(), checksums, lengths, payload);
   }
 
-  /// The run must not be changed afterwards; its payload lies on the heap.
+  /// Wraps the run without copying. Its payload must be a heap buffer and must not be modified
+  /// afterwards.
   public static BlockRun blocks(EncryptedRun run) {
     ByteBuffer payload = run.payload();
     BlockRun blocks =

@@ -25,15 +25,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Messages of the membership service.
+/// Converts the membership service's protobuf messages to domain types.
 public final class MembershipMessages {
   private MembershipMessages() {}
 
-  /// @param sentAtNanos monotonic clock when the heartbeat was sent
-  /// @throws IllegalArgumentException if the reply makes no member of this node
+  /// @param sentAtNanos monotonic time at which the heartbeat was sent
+  /// @throws IllegalArgumentException if the response has no valid lease or no keys
   public static Membership membership(HeartbeatReply reply, long sentAtNanos) {
     if (reply.getLeaseMillis() <= 0) {
-      throw new IllegalArgumentException("a lease of " + reply.getLeaseMillis() + " ms");
+      throw new IllegalArgumentException("invalid lease duration: " + reply.getLeaseMillis() + " ms");
     }
     Map<Integer, NodeKeys> keys = new HashMap<>();
     for (MacKey key : reply.getMacKeysList()) {
@@ -63,9 +63,9 @@ public final class MembershipMessages {
     return new Revocations(moments, Set.copyOf(reply.getRevokedTokensList()));
   }
 
-  /// Members that are up come first.
+  /// Decodes a fetch task, ordering the sources that are up first.
   ///
-  /// @throws IllegalArgumentException if the task names an operation that there is not
+  /// @throws IllegalArgumentException if a grant has an unknown operation
   public static ReplicationTask order(FetchTask task) {
     ChunkKey key = new ChunkKey(task.getPg(), ChunkMessages.chunk(task.getChunk()));
     Map<Integer, NodeAddress> addresses = new HashMap<>();

@@ -1,5 +1,5 @@
-/// Translates between messages on the wire and the records of `chunk`; nothing is decided here.
-/// Payload is never copied: it stays the bytes that came from or go to the socket.
+/// Converts between protobuf messages and the types in the `chunk` package. Payloads are wrapped,
+/// never copied.
 @NullMarked
 package io.skerry.storage.codec;
 

@@ -10,10 +10,10 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What several disks hold together. Their moments differ a little, which nobody can tell: a chunk
-/// never moves from one to another.
+/// The union of several disks' inventories. The snapshots are taken at slightly different times,
+/// which is harmless because chunks never move between disks.
 ///
-/// @param distinct whether no chunk lies on two of them; totals mean nothing otherwise
+/// @param distinct whether no chunk is on more than one disk; otherwise totals are invalid
 record CombinedInventory(List<ChunkInventory> parts, boolean distinct) implements ChunkInventory {
   @Override
   public boolean counted() {
@@ -41,7 +41,7 @@ record CombinedInventory(List<ChunkInventory> parts, boolean distinct) implement
     return parts.stream().flatMap(part -> part.find(key).stream()).findFirst();
   }
 
-  /// Ends where the first of the disks has stopped looking, or where the page is full.
+  /// The page ends when it is full, or at the lowest ID at which any disk's scan stopped.
   @Override
   public Page range(int pg, int group, ChunkId from, ChunkId to, int maxRows) {
     NavigableMap<ChunkId, ChunkRecord> found = new TreeMap<>();

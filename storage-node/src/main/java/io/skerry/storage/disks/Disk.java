@@ -7,12 +7,12 @@ import io.skerry.storage.store.DataDirectory;
 import io.skerry.storage.store.RocksChunkStore;
 import java.util.Optional;
 
-/// One disk of a node, open.
+/// One open disk of a node.
 ///
-/// @param salt makes its draws differ from those of the others
-/// @param weight its size in bytes
+/// @param salt per-disk seed for rendezvous hashing
+/// @param weight capacity in bytes
 record Disk(DataDirectory data, SpaceGauge space, long salt, long weight) {
-  /// Known by its directory, so that the disk that replaces it gets the same chunks.
+  /// Derives the salt from the directory path, so that a replacement disk receives the same chunks.
   static Disk of(DataDirectory data, DiskSet.Spec spec) {
     SpaceGauge space =
         new SpaceGauge(data, spec.capacityBytes(), spec.minFreeBytes(), System::nanoTime);
@@ -28,12 +28,13 @@ record Disk(DataDirectory data, SpaceGauge space, long salt, long weight) {
     return store().failure().isPresent();
   }
 
-  /// Its copy of a chunk, if it has one and can tell.
+  /// Returns the chunk, or empty if it is absent or unreadable on this disk.
   Optional<ChunkRecord> copy(ChunkKey key) {
     try {
       return store().find(key);
     } catch (ChunkRefusedException e) {
-      return Optional.empty(); // damage is for the scrub to report, a failure for the store
+      // the scrubber reports corruption, and the store reports disk failures
+      return Optional.empty(); 
     }
   }
 
@@ -41,8 +42,9 @@ record Disk(DataDirectory data, SpaceGauge space, long salt, long weight) {
     return copy(chunk.key()).filter(chunk::equals).isPresent();
   }
 
-  /// A chunk belongs on the disk with the lowest draw, which each has as often as its weight says:
-  /// weighted rendezvous hashing (Schindelhauer and Schomaker, "Weighted Distributed Hash Tables").
+  /// Returns this disk's score for a chunk. The lowest score wins, with a probability proportional
+  /// to the disk's weight: weighted rendezvous hashing (Schindelhauer and Schomaker, "Weighted
+  /// Distributed Hash Tables").
   double draw(ChunkKey key) {
     long bits = mixed(mixed(salt ^ key.chunk().high()) ^ key.chunk().low());
     double uniform = ((bits >>> 11) + 1) * 0x1p-53;

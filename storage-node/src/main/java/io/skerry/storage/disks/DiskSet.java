@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The disks of a node. One that fails, hangs or cannot be opened is left out until the next start:
-/// the node then lacks what it had there, which digests find and repair brings back (ADR 0070).
+/// The disks of a node. A disk that fails, hangs or cannot be opened is offline until the next
+/// restart. Anti-entropy then detects the missing chunks and repair restores them (ADR 0070).
 public final class DiskSet implements IncarnationStore, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DiskSet.class);
 
@@ -29,13 +29,14 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
   private final MultiDiskStore store;
   private final HungDiskMonitor hangs;
 
-  /// Whose disks, and how much of each may be used.
+  /// The node's identity and disk configuration.
   ///
-  /// @param directories one on each disk, at least one
-  /// @param capacityBytes of each disk; 0: all of it
-  /// @param minFreeBytes on each disk; 0: by its size
-  /// @param timeoutSeconds after which one of several is given up that does not answer
-  /// @param bufferedWrites whether large chunks pass through the page cache
+  /// @param directories one per disk; at least one
+  /// @param capacityBytes capacity per disk, or 0 for the whole disk
+  /// @param minFreeBytes reserve per disk, or 0 to derive it from the disk's size
+  /// @param timeoutSeconds time after which an unresponsive disk is taken offline, if there are
+  ///   several
+  /// @param bufferedWrites whether large chunks are written through the page cache
   public record Spec(
       String cluster,
       String node,
@@ -56,9 +57,9 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
     this.store = new MultiDiskStore(this.disks);
   }
 
-  /// Opens all that can be opened.
+  /// Opens the disks, skipping those that cannot be opened.
   ///
-  /// @throws StartRefusedException if none can, or if an incompatible version wrote any of them
+  /// @throws StartRefusedException if none can be opened, or any has an incompatible format
   public static DiskSet open(Spec spec, Clock clock) throws StartRefusedException {
     for (Path directory : spec.directories()) {
       DataDirectory.requireCompatible(directory);
@@ -75,17 +76,17 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
     if (disks.isEmpty()) {
       throw new StartRefusedException(String.join("; ", unopened));
     }
-    unopened.forEach(reason -> log.atError().addKeyValue("why", reason).log("disk-left-out"));
+    unopened.forEach(reason -> log.atError().addKeyValue("error", reason).log("disk taken offline"));
     return new DiskSet(disks, unopened, spec.timeoutSeconds());
   }
 
-  /// Of several directories none is made: where its disk is not mounted, it would fill the
-  /// system's.
+  /// With several disks, a missing directory is not created: if its disk is not mounted, chunks
+  /// would fill the root file system.
   private static DataDirectory open(Path directory, Spec spec, Clock clock)
       throws StartRefusedException {
     if (spec.directories().size() > 1 && !Files.isDirectory(directory)) {
       throw new StartRefusedException(
-          "data directory " + directory + " is not there: mount its disk, or make it on a new one");
+          "data directory " + directory + " does not exist; mount its disk, or create the directory on a replacement disk");
     }
     DataDirectory data = DataDirectory.open(directory, spec.cluster(), spec.node(), clock);
     if (!spec.bufferedWrites()) {
@@ -94,22 +95,22 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
     return data;
   }
 
-  /// The chunks of all disks that are in use.
+  /// Returns a store that spans all online disks.
   public ChunkStore store() {
     return store;
   }
 
-  /// The directories that are in use, never none.
+  /// Returns the directories in use. Never empty.
   public List<DataDirectory> directories() {
     return store.inUse().stream().map(Disk::data).toList();
   }
 
-  /// A figure of all disks that are in use together.
+  /// Sums a metric over the disks in use.
   public long sum(ToLongFunction<RocksChunkStore> figure) {
     return store.inUse().stream().map(Disk::store).mapToLong(figure).sum();
   }
 
-  /// Their room.
+  /// Returns the total capacity and free space of the disks in use.
   public DiskSpace space() {
     return store.inUse().stream()
         .map(disk -> disk.space().get())
@@ -117,18 +118,19 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
         .orElseThrow();
   }
 
-  /// For each disk that is left out, which it is and why.
+  /// Describes each offline disk and its failure.
   public List<String> lost() {
     return Stream.concat(unopened.stream(), named(disks, RocksChunkStore::failure)).toList();
   }
 
-  /// Which of the disks in use have damage in their lists of chunks, if any.
+  /// Describes any corruption in the chunk indexes of the disks in use.
   public Optional<String> damage() {
     return named(store.inUse(), RocksChunkStore::listDamage)
         .reduce((one, next) -> one + "; " + next);
   }
 
-  /// That a disk hangs, if so. Threads that all disks share wait until it is given up.
+  /// Describes a hung disk, if any. It can block threads shared by all disks until it is taken
+  /// offline.
   public Optional<String> silence() {
     return named(store.inUse(), RocksChunkStore::silence).findFirst();
   }
@@ -146,8 +148,8 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
     return disks.stream().mapToLong(disk -> disk.data().newest()).max().orElseThrow();
   }
 
-  /// On every disk, so that any of them may be lost. One that takes it will do; others are tried
-  /// again with the next call.
+  /// Writes the incarnation to every disk so that it survives the loss of any. Succeeds if at least
+  /// one write does; the others are retried on the next call.
   @Override
   public void raise(long newest) throws IOException {
     List<DataDirectory> all = directories();

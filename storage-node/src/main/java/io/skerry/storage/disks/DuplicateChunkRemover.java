@@ -17,9 +17,9 @@ import java.util.concurrent.ExecutionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Leaves one copy of each chunk that lies on several disks, as those do that were fetched again
-/// while their disk was left out. Goes through the keys of all disks once after each start, on a
-/// thread of its own.
+/// Removes duplicates of chunks that exist on several disks, which happens when chunks were
+/// repaired while their disk was offline. Scans the keys of all disks once after startup, on its
+/// own thread.
 final class DuplicateChunkRemover implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DuplicateChunkRemover.class);
   private static final int KEYS_AT_ONCE = 1_024;
@@ -27,7 +27,7 @@ final class DuplicateChunkRemover implements AutoCloseable {
 
   private final MultiDiskStore store;
   private final Thread thread =
-      Thread.ofPlatform().name("duplicates").daemon().unstarted(this::run);
+      Thread.ofPlatform().name("duplicate-remover").daemon().unstarted(this::run);
   private volatile boolean none;
   private long removed;
 
@@ -44,7 +44,7 @@ final class DuplicateChunkRemover implements AutoCloseable {
     }
   }
 
-  /// Whether every chunk lies on one disk only; it stays so.
+  /// Returns whether every chunk is on exactly one disk. Once true, it stays true.
   boolean none() {
     return none;
   }
@@ -56,18 +56,18 @@ final class DuplicateChunkRemover implements AutoCloseable {
         try {
           last = step(last.get());
         } catch (ChunkRefusedException | ExecutionException e) {
-          log.atWarn().addKeyValue("why", e.getMessage()).log("disks-not-compared");
+          log.atWarn().addKeyValue("error", e.getMessage()).log("duplicate scan failed");
           Thread.sleep(AFTER_TROUBLE);
         }
       }
       none = true;
-      log.atInfo().addKeyValue("duplicates", removed).log("disks-compared");
+      log.atInfo().addKeyValue("duplicates", removed).log("duplicate scan finished");
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // the next start begins again
+      Thread.currentThread().interrupt(); // the scan runs again after a restart
     }
   }
 
-  /// @return the key up to which all is done; empty at the end
+  /// @return the key after which to continue, or empty when the scan is complete
   private Optional<ChunkKey> step(ChunkKey last) throws InterruptedException, ExecutionException {
     NavigableMap<ChunkKey, Integer> replicas = new TreeMap<>();
     List<ChunkKey> ends = new ArrayList<>();
@@ -89,8 +89,8 @@ final class DuplicateChunkRemover implements AutoCloseable {
     return ends.stream().min(Comparator.naturalOrder());
   }
 
-  /// One that was read to its end just now, if there is any (P6): the one where the chunk belongs,
-  /// or of copies that differ the one that has replaced the others.
+  /// Keeps one replica, preferring one that passes verification now (P6). Among identical replicas
+  /// the preferred disk wins; among differing ones, the newest.
   private void keepOne(ChunkKey key) throws InterruptedException, ExecutionException {
     List<Copy> replicas = new ArrayList<>();
     for (Disk disk : store.order(key)) {

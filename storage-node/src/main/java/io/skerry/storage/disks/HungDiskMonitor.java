@@ -9,8 +9,9 @@ import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives up a disk that hangs while another one answers. If none does, it is the controller or the
-/// machine, which may recover with all of them: the node is silent until then (ADR 0076).
+/// Takes a hung disk offline if another disk is still responsive. If none is, the controller or
+/// host is at fault and all disks may recover together, so the node stays unresponsive until then
+/// (ADR 0076).
 final class HungDiskMonitor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HungDiskMonitor.class);
   private static final Duration ROUND = Duration.ofSeconds(1);
@@ -18,13 +19,13 @@ final class HungDiskMonitor implements AutoCloseable {
   private final List<Disk> disks;
   private final long timeout;
   private final Thread thread =
-      Thread.ofPlatform().name("hang-watch").daemon().unstarted(this::run);
+      Thread.ofPlatform().name("hung-disk-monitor").daemon().unstarted(this::run);
   private final Map<Disk, CompletableFuture<?>> probes = new HashMap<>();
 
-  /// For how many rounds a disk has not answered though another one has.
+  /// Number of rounds in which each disk was unresponsive while another disk responded.
   private final Map<Disk, Integer> behind = new HashMap<>();
 
-  /// @param timeout in rounds, which are seconds once this is started
+  /// @param timeoutRounds timeout in calls of [#check], which runs once per second after [#start]
   HungDiskMonitor(List<Disk> disks, long timeout) {
     this.disks = disks;
     this.timeout = timeout;
@@ -65,7 +66,8 @@ final class HungDiskMonitor implements AutoCloseable {
     }
   }
 
-  /// Whether one has answered its last probe; those get the next one.
+  /// Returns whether any of these disks completed its last probe successfully, and starts new
+  /// probes.
   private boolean anyAnswers(List<Disk> others) {
     boolean answered = false;
     for (Disk disk : others) {
@@ -78,12 +80,12 @@ final class HungDiskMonitor implements AutoCloseable {
     return answered;
   }
 
-  /// The second half of the patience passes only while others answer: disks that hung together come
-  /// back one after the other.
+  /// Counts a round against the disk. The second half of the timeout elapses only while other disks
+  /// respond, because disks that hung together recover one at a time.
   private void blame(Disk disk, long waited) {
     if (2L * behind.merge(disk, 1, Integer::sum) >= timeout) {
-      String reason = "it has not answered for " + waited + " s";
-      log.atError().addKeyValue("why", disk.data() + ": " + reason).log("disk-left-out");
+      String reason = "unresponsive for " + waited + " s";
+      log.atError().addKeyValue("error", disk.data() + ": " + reason).log("disk taken offline");
       disk.store().calls().giveUp(reason);
     }
   }

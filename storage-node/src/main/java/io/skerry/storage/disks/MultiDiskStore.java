@@ -16,15 +16,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/// Chunks that lie on several disks, each on one: the first in the chunk's own order of disks that
-/// had room. Nothing notes which; they are asked in that order.
+/// Spreads chunks over several disks. Each chunk is stored on the first disk in its rendezvous-hash
+/// order that has free space. The location is not recorded; lookups try the disks in the same
+/// order.
 final class MultiDiskStore implements ChunkStore {
   private static final int LOCKS = 256;
 
   private final List<Disk> disks;
   private final DuplicateChunkRemover duplicates;
 
-  /// Held while a change of a chunk begins, so that no two begin on different disks.
+  /// Striped locks, held while a write or delete starts so that two cannot start on different
+  /// disks.
   private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
 
   MultiDiskStore(List<Disk> disks) {
@@ -33,13 +35,14 @@ final class MultiDiskStore implements ChunkStore {
     duplicates.start();
   }
 
-  /// Those that have not failed; if all have, all, which then refuse for themselves.
+  /// Returns the disks that have not failed. If all have, returns all so that they report their own
+  /// errors.
   List<Disk> inUse() {
     List<Disk> sound = disks.stream().filter(disk -> !disk.failed()).toList();
     return sound.isEmpty() ? disks : sound;
   }
 
-  /// Where a chunk belongs, the best place first.
+  /// Returns the disks in order of preference for this chunk.
   List<Disk> order(ChunkKey key) {
     return disks.size() == 1
         ? disks
@@ -78,7 +81,7 @@ final class MultiDiskStore implements ChunkStore {
 
   @Override
   public void release(EncryptedRun run) {
-    disks.getFirst().store().release(run); // all stores share that memory
+    disks.getFirst().store().release(run); // all disks share one buffer pool
   }
 
   @Override
@@ -95,7 +98,8 @@ final class MultiDiskStore implements ChunkStore {
     }
   }
 
-  /// Who takes a new chunk; or has it already, and so refuses it.
+  /// Selects the disk for a new chunk. A disk that already has the chunk is chosen so that it
+  /// rejects the write.
   private ChunkStore target(ChunkKey key) {
     List<Disk> order = order(key);
     Disk roomy =
@@ -104,7 +108,7 @@ final class MultiDiskStore implements ChunkStore {
             .findFirst()
             .orElse(order.getFirst());
     for (Disk other : order) {
-      // In this order: a write is under way until its chunk can be found.
+      // Check in this order: a write stays in progress until its chunk is visible.
       if (!other.equals(roomy) && (other.store().underWay(key) || other.copy(key).isPresent())) {
         return other.store();
       }
@@ -112,7 +116,7 @@ final class MultiDiskStore implements ChunkStore {
     return roomy.store();
   }
 
-  /// On every disk: each refuses a writer who comes late, and a crash may have left blocks on any.
+  /// Deletes on every disk: each must reject late writers, and a crash may have left blocks on any.
   @Override
   public CompletableFuture<Void> delete(ChunkKey key) {
     synchronized (lock(key)) {
@@ -120,11 +124,11 @@ final class MultiDiskStore implements ChunkStore {
     }
   }
 
-  /// Deletes a chunk everywhere but on one disk, unless that no longer has this copy.
+  /// Deletes a chunk from all other disks, provided that `survivor` still has this replica.
   CompletableFuture<Void> keepOnly(Disk keeper, ChunkRecord copy) {
     synchronized (lock(copy.key())) {
       if (keeper.failed() || keeper.store().underWay(copy.key()) || !keeper.holds(copy)) {
-        throw new ChunkRefusedException(ErrorCode.BUSY, copy.key() + " has changed meanwhile");
+        throw new ChunkRefusedException(ErrorCode.BUSY, copy.key() + " was modified concurrently");
       }
       return delete(copy.key(), inUse().stream().filter(disk -> !disk.equals(keeper)).toList());
     }
@@ -142,14 +146,13 @@ final class MultiDiskStore implements ChunkStore {
   @Override
   public <T> T look(Function<ChunkInventory, T> question) {
     boolean distinct = duplicates.none();
-    return look(
-        inUse(),
+    return withInventories(inUse(),
         new ArrayList<>(),
         parts -> question.apply(new CombinedInventory(parts, distinct)));
   }
 
-  /// What a disk holds is valid only inside of its own look, so each looks inside of the last.
-  private static <T> T look(
+  /// Nests the calls recursively, because each disk's inventory is valid only within its callback.
+  private static <T> T withInventories(
       List<Disk> all, List<ChunkInventory> parts, Function<List<ChunkInventory>, T> question) {
     if (parts.size() == all.size()) {
       return question.apply(parts);
@@ -159,11 +162,11 @@ final class MultiDiskStore implements ChunkStore {
         .look(
             held -> {
               parts.add(held);
-              return look(all, parts, question);
+              return withInventories(all, parts, question);
             });
   }
 
-  /// Only when no disk is left.
+  /// Reports a failure only when all disks have failed.
   @Override
   public Optional<String> failure() {
     return disks.stream().allMatch(Disk::failed)

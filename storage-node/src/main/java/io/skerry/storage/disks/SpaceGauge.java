@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The room that is left on one disk, measured at most once a second.
+/// Measures the free space of one disk, caching the result for one second.
 final class SpaceGauge implements Supplier<DiskSpace> {
   private static final Logger log = LoggerFactory.getLogger(SpaceGauge.class);
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -46,15 +46,15 @@ final class SpaceGauge implements Supplier<DiskSpace> {
       long used = data.store().bytes();
       DiskSpace now = DiskSpace.of(disk, capacityBytes, used, reserve(disk.totalBytes()));
       if (last.accepting() != now.accepting() && measured) {
-        log.atWarn().addKeyValue("freeBytes", now.freeBytes()).log("space-changed");
+        log.atWarn().addKeyValue("freeBytes", now.freeBytes()).log("disk full state changed");
       }
       if (!now.accepting()) {
         data.store().makeRoom();
       }
       return now;
     } catch (IOException e) {
-      log.atError().setCause(e).log("space-unknown");
-      return new DiskSpace(last.capacityBytes(), 0); // a disk that does not answer takes no chunks
+      log.atError().setCause(e).log("cannot measure free space");
+      return new DiskSpace(last.capacityBytes(), 0); // treat the disk as full
     }
   }
 

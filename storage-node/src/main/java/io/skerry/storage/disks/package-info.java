@@ -1,5 +1,5 @@
-/// The disks of a node as one store: which of them a chunk lies on, and going on without one that
-/// fails. Start with {@link io.skerry.storage.disks.DiskSet}.
+/// Combines a node's disks into one store: chunk placement across disks and handling of disk
+/// failures. Start with {@link io.skerry.storage.disks.DiskSet}.
 @NullMarked
 package io.skerry.storage.disks;
 

@@ -19,20 +19,21 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Answers what the leader of one group asks about the chunks of that group here. All answers of a
-/// heartbeat are of one moment. Used by one thread.
+/// Computes the anti-entropy digests that one metadata group's leader requests. All digests in a
+/// heartbeat come from one snapshot. Not thread-safe.
 final class DigestResponder {
   private static final Logger log = LoggerFactory.getLogger(DigestResponder.class);
 
-  /// Questions of one answer, and ids that they leave out together.
+  /// Maximum number of digest requests per heartbeat. The next limit applies to their excluded IDs
+  /// in total.
   private static final int MAX_QUESTIONS = 256;
 
   private static final int MAX_EXCEPT = 16_384;
 
-  /// Rows that one question looks at.
+  /// Maximum number of rows scanned per request.
   private static final int MAX_ROWS = 4_096;
 
-  /// Chunks that one answer names.
+  /// Maximum number of chunks listed per response.
   private static final int MAX_LISTED = 512;
 
   private static final int MAX_PLACEMENT_GROUPS = 4_096;
@@ -46,22 +47,24 @@ final class DigestResponder {
     this.store = store;
   }
 
-  /// Takes the questions that the next heartbeat answers. More than a leader ever asks are dropped.
+  /// Stores the requests to serve in the next heartbeat. Drops all of them if they exceed the
+  /// limits.
   void ask(List<DigestQuestion> questions) {
     long except = questions.stream().mapToLong(DigestQuestion::getExceptCount).sum();
     if (questions.size() > MAX_QUESTIONS || except > MAX_EXCEPT) {
       log.atWarn()
           .addKeyValue("group", group)
-          .addKeyValue("questions", questions.size())
-          .addKeyValue("except", except)
-          .log("questions-dropped");
+          .addKeyValue("requests", questions.size())
+          .addKeyValue("excluded", except)
+          .log("dropped oversized digest requests");
       asked = List.of();
     } else {
       asked = List.copyOf(questions);
     }
   }
 
-  /// Adds what is held now. Says nothing while it is not known.
+  /// Adds the requested digests to a heartbeat. Adds nothing until the store's totals are
+  /// available.
   void answer(GroupHeartbeatRequest.Builder request) {
     List<DigestQuestion> questions = asked;
     asked = List.of();
@@ -70,8 +73,8 @@ final class DigestResponder {
     } catch (ChunkRefusedException e) {
       log.atWarn()
           .addKeyValue("group", group)
-          .addKeyValue("why", e.getMessage())
-          .log("digests-not-answered");
+          .addKeyValue("error", e.getMessage())
+          .log("cannot compute digests");
     }
   }
 
@@ -90,15 +93,16 @@ final class DigestResponder {
     return true;
   }
 
-  /// Everything below the bound: the total without what is behind it, which is only what was
-  /// written since the leader looked.
+  /// Computes the digest of all chunks below the bound by subtracting those above it from the
+  /// total. These are few: only the chunks written since the leader made the request.
   private Optional<DigestAnswer> whole(ChunkInventory held, DigestQuestion question) {
     int pg = question.getPg();
     ChunkId bound = ChunkMessages.chunk(question.getTo());
     ChunkId last = new ChunkId(bound.high(), -1);
     ChunkInventory.Page behind = held.range(pg, group, bound, last, MAX_ROWS);
     if (behind.until().isPresent()) {
-      return Optional.empty(); // too far behind: the next question is newer
+      // the bound is too old; the next request will have a newer one
+      return Optional.empty(); 
     }
     ChunkDigest digest = held.total(pg, group);
     for (ChunkRecord chunk : behind.chunks()) {

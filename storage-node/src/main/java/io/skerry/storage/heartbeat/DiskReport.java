@@ -3,9 +3,9 @@ package io.skerry.storage.heartbeat;
 import io.skerry.storage.chunk.DiskSpace;
 import java.util.List;
 
-/// What a node says of its disks in a heartbeat.
+/// The disk status that a node reports in a heartbeat.
 ///
-/// @param space of those that are in use
-/// @param lost for each of the others, which it is and why
-/// @param damage in the lists of chunks of those in use; empty if there is none
+/// @param space capacity and free space of the disks in use
+/// @param failedDisks a description of each offline disk
+/// @param indexCorruption a description of corruption in the chunk indexes, or empty
 public record DiskReport(DiskSpace space, List<String> lost, String damage) {}

@@ -1,8 +1,9 @@
 package io.skerry.storage.heartbeat;
 
-/// How many fetches run at a time: so many that a set number are at work, at disks and processors
-/// or in a queue, while the rest are on the line. Distance widens it; all other slowness narrows it
-/// (ADR 0121). The rule is that of FAST TCP (Jin, Wei and Low, 2004). Not thread-safe.
+/// Adaptive limit on concurrent fetches. It keeps a target number of fetches active (using disk or
+/// CPU, or queued), in addition to those that only wait for network round trips. Link latency
+/// raises the limit and any other delay lowers it (ADR 0121). Uses the window rule of FAST TCP
+/// (Jin, Wei and Low, 2004). Not thread-safe.
 final class FetchConcurrency {
   private final int atWork;
   private final int max;
@@ -18,15 +19,16 @@ final class FetchConcurrency {
     return (int) width;
   }
 
-  /// A round of fetches adds as many as should be at work, and takes away as many as were.
+  /// Updates the limit. Over one window of fetches, it grows by the target and shrinks by the
+  /// number that were active.
   ///
-  /// @param lineNanos the part of its time that distance alone explains
+  /// @param networkNanos the part of the fetch's duration caused by link latency alone
   void ended(long nanos, long lineNanos) {
     double worked = 1 - Math.min(1, (double) lineNanos / Math.max(1, nanos));
     width = Math.clamp(width + atWork / width - worked, atWork, max);
   }
 
-  /// Nothing runs: what comes next may come from anywhere.
+  /// Resets the limit when idle, because the next fetches may use different links.
   void rest() {
     width = atWork;
   }

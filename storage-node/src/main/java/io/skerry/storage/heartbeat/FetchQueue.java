@@ -6,21 +6,22 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
-/// Runs fetches in their order, as many at a time as a {@link FetchConcurrency} says.
+/// Runs fetches in FIFO order under a {@link FetchConcurrency} limit. Thread-safe.
 final class FetchQueue {
   static final int MAX_WAITING = 256;
 
   private final Queue<Fetch> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
   private final FetchConcurrency width;
 
-  /// A pool that is resized would end a thread, with its buffers, at each step down.
+  /// A cached pool: resizing a fixed pool would discard a thread and its buffers whenever the limit
+  /// drops.
   private final ExecutorService threads;
 
   private int running;
 
   @FunctionalInterface
   interface Fetch {
-    /// @return nanoseconds of its time that distance explains
+    /// @return the nanoseconds of the fetch's duration caused by link latency
     long run();
   }
 
@@ -29,7 +30,7 @@ final class FetchQueue {
     this.threads = Executors.newCachedThreadPool(Thread.ofPlatform().name(name + "-", 0).factory());
   }
 
-  /// @return false if too many wait, or it has been stopped
+  /// @return false if the queue is full or stopped
   synchronized boolean offer(Fetch fetch) {
     boolean taken = !threads.isShutdown() && waiting.offer(fetch);
     dispatch();
@@ -67,7 +68,7 @@ final class FetchQueue {
     return running;
   }
 
-  /// Drops what waits and interrupts what runs.
+  /// Discards queued fetches and interrupts running ones.
   synchronized void stop() {
     waiting.clear();
     threads.shutdownNow();

@@ -2,20 +2,19 @@ package io.skerry.storage.heartbeat;
 
 import java.util.concurrent.TimeUnit;
 
-/// Keeps all threads that fetch copies to so many bytes a second together, by pauses between
-/// chunks.
+/// Limits the combined throughput of all fetch threads by sleeping between chunks.
 final class FetchRateLimiter {
   private final long bytesPerSecond;
 
-  /// When what was fetched so far is paid for.
+  /// The time at which the bytes fetched so far are within the rate limit.
   private long paidNanos = System.nanoTime();
 
-  /// @param bytesPerSecond 0: as fast as it goes
+  /// @param bytesPerSecond 0 for unlimited
   FetchRateLimiter(long bytesPerSecond) {
     this.bytesPerSecond = bytesPerSecond;
   }
 
-  /// Waits for as long as these bytes should have taken.
+  /// Sleeps for the time that these bytes take at the configured rate.
   void pay(long bytes) {
     if (bytesPerSecond == 0 || bytes == 0) {
       return;
@@ -27,7 +26,7 @@ final class FetchRateLimiter {
     }
   }
 
-  /// Time in which nothing was fetched is not saved up.
+  /// Accounts for the bytes and returns the required delay. Idle time earns no burst credit.
   synchronized long pauseNanos(long bytes, long nowNanos) {
     long pause =
         Math.max(0, paidNanos - nowNanos) + TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;

@@ -19,7 +19,8 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reports to the leader of one group what was done and takes what shall be done next.
+/// Sends heartbeats to the leader of one metadata group, reporting task results and receiving new
+/// tasks.
 final class GroupLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(GroupLoop.class);
   private static final long BEAT_MILLIS = 1_000;
@@ -28,7 +29,7 @@ final class GroupLoop implements AutoCloseable {
   private static final int BEATS_OF_WORK = 8;
   private static final int MAX_REASON_CHARS = 500;
 
-  /// Damaged copies that one heartbeat names; more are refused.
+  /// Maximum number of corrupt replicas that the leader accepts per heartbeat.
   private static final int MAX_DAMAGED = 256;
 
   private final int group;
@@ -69,7 +70,7 @@ final class GroupLoop implements AutoCloseable {
       try {
         millis = membership.serving().map(this::beat).orElse(BEAT_MILLIS);
         reached = true;
-      } catch (RuntimeException e) { // nobody would begin this loop again
+      } catch (RuntimeException e) { // nothing would restart this loop
         missed(ErrorTrailer.reason(e));
         millis = BEAT_MILLIS;
       }
@@ -80,8 +81,8 @@ final class GroupLoop implements AutoCloseable {
     if (reached) {
       log.atWarn()
           .addKeyValue("group", group)
-          .addKeyValue("why", reason)
-          .log("group-heartbeat-missed");
+          .addKeyValue("error", reason)
+          .log("group heartbeat failed");
     }
     reached = false;
   }
@@ -105,10 +106,10 @@ final class GroupLoop implements AutoCloseable {
         asked, reply.getFetchCount() > 0 ? busyMillis : MIN_BEAT_MILLIS, MAX_BEAT_MILLIS);
   }
 
-  /// The shortest pause. It grows while the work at hand lasts for many: orders that are repeated
-  /// take the line from the fetches.
+  /// Returns the minimum heartbeat interval while fetches are pending. It grows while the backlog
+  /// lasts for many heartbeats, because resent tasks take bandwidth from the fetches.
   ///
-  /// @param done in the last pause
+  /// @param done number of tasks completed in the last interval
   static long busyMillis(long lastMillis, int queued, int done) {
     boolean plenty = queued > BEATS_OF_WORK * (done + 1);
     return Math.clamp(plenty ? lastMillis * 2 : lastMillis / 2, MIN_BEAT_MILLIS, BEAT_MILLIS);
@@ -146,7 +147,8 @@ final class GroupLoop implements AutoCloseable {
     return request.build();
   }
 
-  /// Instructions carry the committed index that caused them; older ones than were seen are void.
+  /// Returns false for a response with an older Raft index than one already seen. Its tasks must be
+  /// ignored.
   private boolean current(Membership member, GroupHeartbeatReply reply) {
     if (member.incarnation() != newestIncarnation) {
       newestIncarnation = member.incarnation();
@@ -169,7 +171,7 @@ final class GroupLoop implements AutoCloseable {
         .ifPresent(id -> desk.fetch(MembershipMessages.order(instruction), results));
   }
 
-  /// A group disposes of its own chunks only.
+  /// Fails a task for another group's chunk: a metadata group may manage only its own.
   private Optional<ChunkId> ours(ChunkId chunk) {
     if (chunk.group() == group) {
       return Optional.of(chunk);

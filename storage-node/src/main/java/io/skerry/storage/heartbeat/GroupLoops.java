@@ -11,7 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One {@link GroupLoop} for each metadata group that the membership names.
+/// Runs one {@link GroupHeartbeatLoop} for each metadata group in the membership.
 public final class GroupLoops implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(GroupLoops.class);
   private static final int MAX_GROUPS = 1_024;
@@ -36,7 +36,7 @@ public final class GroupLoops implements AutoCloseable {
     this.notes = notes;
   }
 
-  /// Begins and ends loops as the groups come and go.
+  /// Starts and stops loops to match the membership's groups.
   public void follow(Membership member) {
     for (int group : member.groups()) {
       if (loops.size() < MAX_GROUPS && !loops.containsKey(group)) {
@@ -49,7 +49,7 @@ public final class GroupLoops implements AutoCloseable {
                 new ProgressTokenFile(notes, group));
         loops.put(group, loop);
         loop.start();
-        log.atInfo().addKeyValue("group", group).log("group-followed");
+        log.atInfo().addKeyValue("group", group).log("group heartbeats started");
       }
     }
     loops
@@ -64,7 +64,7 @@ public final class GroupLoops implements AutoCloseable {
             });
   }
 
-  /// Results that no leader knows yet.
+  /// Returns the number of task results not yet acknowledged by a leader.
   public int unreported() {
     return loops.values().stream().mapToInt(GroupLoop::unreported).sum();
   }

@@ -3,13 +3,11 @@ package io.skerry.storage.heartbeat;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Repeats work until it is stopped, with a pause in between.
+/// A sleep between loop iterations that another thread can end to stop the loop.
 final class Pace {
   private final CountDownLatch stopped = new CountDownLatch(1);
 
-  /// Waits.
-  ///
-  /// @return whether the work goes on
+  /// @return true if the time elapsed, false if stopped or interrupted
   boolean pause(long millis) {
     try {
       return !stopped.await(millis, TimeUnit.MILLISECONDS);

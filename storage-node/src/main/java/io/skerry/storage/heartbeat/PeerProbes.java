@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Tries whether other storage nodes take a connection, as the leader asks (ADR 0133). Nothing
-/// waits here: each heartbeat looks how far the handshakes are. It brings one probe at most and
-/// takes one result, which bounds them.
+/// Probes connectivity to other storage nodes at the leader's request (ADR 0133). Never blocks:
+/// each heartbeat polls the connection states. A heartbeat starts at most one probe and collects
+/// one result, which bounds their number.
 final class PeerProbes {
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -34,7 +34,7 @@ final class PeerProbes {
     var _ = connected(target);
   }
 
-  /// Takes that of one which has ended.
+  /// Removes and returns the result of one finished probe, if any.
   synchronized Optional<ProbeResult> result() {
     for (Probe probe : List.copyOf(running)) {
       boolean reached = connected(probe.target());
@@ -54,7 +54,7 @@ final class PeerProbes {
               .getState(/* requestConnection= */ true)
           == ConnectivityState.READY;
     } catch (IllegalArgumentException e) {
-      return false; // no address at all
+      return false; // malformed address
     }
   }
 }

@@ -11,9 +11,9 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A group's proof of how far it has come, which the node shows it again (ADR 0133). The group
-/// passes over one that is damaged, and an older one is still true, so its file is written rarely
-/// and not synced. Used by one thread.
+/// Stores a metadata group's progress token, which the node sends back so that the group can detect
+/// a rollback (ADR 0133). A corrupt token is ignored and an older one remains valid, so the file is
+/// written rarely and not synced. Not thread-safe.
 final class ProgressTokenFile {
   private static final Logger log = LoggerFactory.getLogger(ProgressTokenFile.class);
   private static final long WRITE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -30,14 +30,14 @@ final class ProgressTokenFile {
     this.file = disk.directory().resolve("mark-" + group);
   }
 
-  /// Takes up that of an earlier process.
+  /// Loads the token saved before the last restart.
   void load() {
     disk.note(
         () -> {
           try (InputStream in = Files.newInputStream(file)) {
             written = ByteString.copyFrom(in.readNBytes(MAX_BYTES));
           } catch (IOException e) {
-            log.atDebug().addKeyValue("why", e.toString()).log("no-mark");
+            log.atDebug().addKeyValue("error", e.toString()).log("no saved progress token");
           }
         });
     mark = written;
@@ -47,7 +47,7 @@ final class ProgressTokenFile {
     return mark;
   }
 
-  /// @param next empty for none
+  /// @param next the new token; ignored if empty
   void keep(ByteString next) {
     if (next.isEmpty()) {
       return;
@@ -59,13 +59,13 @@ final class ProgressTokenFile {
     }
   }
 
-  /// In place: that takes no room, and a crash leaves the one before.
+  /// Overwrites in place, which needs no free space and leaves the previous token after a crash.
   private void write(ByteString next) {
     try {
       Files.write(file, next.toByteArray(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
       written = next;
     } catch (IOException e) {
-      log.atWarn().addKeyValue("why", e.toString()).log("mark-not-written");
+      log.atWarn().addKeyValue("error", e.toString()).log("cannot save progress token");
     }
   }
 }

@@ -26,26 +26,26 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out instructions on a few threads. What finds the queue full is dropped: the leader
-/// repeats every instruction until it is told the result.
+/// Runs delete and fetch tasks on a few threads. A task is dropped if its queue is full, because
+/// the leader resends every task until it receives a result.
 public final class TaskExecutor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskExecutor.class);
 
-  /// At work, on a node with no more disks than this.
+  /// Target number of active fetches. Nodes with more disks use one per disk.
   private static final int FETCHES = 2;
 
-  /// Each may hold 6 MiB outside the heap, where there is as much room as in it.
+  /// Each fetch may use 6 MiB of direct memory, whose limit equals the heap size.
   private static final int MAX_FETCHES = Math.clamp(HeapBudget.bytes() / (30 << 20), FETCHES, 32);
 
-  /// Small chunks cost waiting, for the source and for the disk, and share a synced write.
+  /// Small fetches are latency-bound and share fsyncs, so more of them run concurrently.
   private static final int SMALL_FETCHES = 8;
 
   private static final int MAX_SMALL_FETCHES = 64;
   private static final int SMALL_BYTES = 128 << 10;
   private static final int MAX_DELETES_WAITING = 4_096;
 
-  /// Deletions that wait for the disk together: enough to share a synced write, and few enough that
-  /// writers find room beside them.
+  /// Enough concurrent deletes to share an fsync, but few enough to leave the commit queue
+  /// available to writers.
   private static final int MAX_DELETES_AT_DISK = 256;
 
   private static final long STOP_SECONDS = 5;
@@ -64,11 +64,12 @@ public final class TaskExecutor implements AutoCloseable {
   private final Semaphore atDisk = new Semaphore(MAX_DELETES_AT_DISK);
   private final Set<ChunkId> underWay = ConcurrentHashMap.newKeySet();
 
-  /// The last word on fetches that wait: sources die and capabilities end meanwhile.
+  /// The latest version of each queued fetch, since sources fail and capabilities expire while it
+  /// waits.
   private final Map<ChunkId, ReplicationTask> waiting = new ConcurrentHashMap<>();
 
-  /// @param bytesPerSecond 0: as fast as it goes
-  /// @param disks of the node
+  /// @param bytesPerSecond 0 for unlimited
+  /// @param disks number of disks in the node
   public record FetchLimits(long bytesPerSecond, int disks) {}
 
   public TaskExecutor(
@@ -104,7 +105,7 @@ public final class TaskExecutor implements AutoCloseable {
     return pool;
   }
 
-  /// Deletes a chunk; it is in the results when it is gone.
+  /// Deletes a chunk asynchronously and adds the outcome to `results`.
   void delete(ChunkKey key, TaskResults results) {
     if (!underWay.add(key.chunk())) {
       return;
@@ -112,12 +113,12 @@ public final class TaskExecutor implements AutoCloseable {
     try {
       deletes.execute(() -> runDelete(key, results));
     } catch (RejectedExecutionException e) {
-      underWay.remove(key.chunk()); // full or stopping: the instruction comes again
+      underWay.remove(key.chunk()); // full or stopping; the leader resends the task
     }
   }
 
-  /// Fetches a chunk; its receipt is in the results when it is here. Nothing can be done for a
-  /// damaged copy while nobody has a good one.
+  /// Fetches a chunk asynchronously and adds its receipt to `results`. Skips a replica known to be
+  /// corrupt if there is no source to repair it from.
   void fetch(ReplicationTask order, TaskResults results) {
     boolean nowhere = order.sources().isEmpty() && order.rebuild().isEmpty();
     if (order.replace() && nowhere && damaged.known(order.key())) {
@@ -139,7 +140,7 @@ public final class TaskExecutor implements AutoCloseable {
     try {
       atDisk.acquire();
     } catch (InterruptedException e) {
-      Thread.currentThread().interrupt(); // stopping: the instruction comes again
+      Thread.currentThread().interrupt(); // stopping; the leader resends the task
       underWay.remove(key.chunk());
       return;
     }
@@ -168,7 +169,8 @@ public final class TaskExecutor implements AutoCloseable {
     try {
       boolean here = fetcher.occupied(order);
       if (!here && !space.get().accepting()) {
-        return 0; // heartbeats tell of a full disk; what is here is still confirmed or replaced
+        // Heartbeats report the full disk. Existing chunks are still confirmed or replaced.
+        return 0; 
       }
       ChunkFetcher.Fetched fetched = fetcher.fetch(order);
       ChunkRecord chunk = fetched.chunk();
@@ -196,8 +198,8 @@ public final class TaskExecutor implements AutoCloseable {
     log.atWarn()
         .addKeyValue("task", task)
         .addKeyValue("chunk", key)
-        .addKeyValue("why", reason)
-        .log("task-failed");
+        .addKeyValue("error", reason)
+        .log("task failed");
     results.add(key.chunk(), new TaskResults.Failed(reason));
   }
 
@@ -209,12 +211,11 @@ public final class TaskExecutor implements AutoCloseable {
     return damaged;
   }
 
-  /// Instructions that wait or run.
+  /// Returns the number of queued and running tasks.
   public int queued() {
     return underWay.size();
   }
 
-  /// Fetches that run.
   public int fetching() {
     return fetches.running() + smallFetches.running();
   }
@@ -229,7 +230,7 @@ public final class TaskExecutor implements AutoCloseable {
       ended &= smallFetches.awaitEnd(STOP_SECONDS);
       ended &= deletes.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
       if (!ended) {
-        log.warn("tasks-left-running");
+        log.warn("tasks still running at shutdown");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

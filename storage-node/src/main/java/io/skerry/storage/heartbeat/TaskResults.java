@@ -5,7 +5,8 @@ import io.skerry.storage.chunk.SignedReceipt;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/// What became of the tasks of one group; kept until a heartbeat that carried it was answered.
+/// The results of one metadata group's tasks, retained until the leader acknowledges the heartbeat
+/// that reports them. Thread-safe.
 final class TaskResults {
   private static final int MAX_REPORTED = 1_000;
 
@@ -15,7 +16,7 @@ final class TaskResults {
     results.put(chunk, result);
   }
 
-  /// The oldest results.
+  /// Returns the oldest results without removing them.
   synchronized Map<ChunkId, Result> next() {
     Map<ChunkId, Result> oldest = new LinkedHashMap<>();
     for (Map.Entry<ChunkId, Result> entry : results.entrySet()) {
@@ -27,7 +28,7 @@ final class TaskResults {
     return oldest;
   }
 
-  /// These have arrived.
+  /// Removes results that the leader has received.
   synchronized void reported(Map<ChunkId, Result> arrived) {
     arrived.forEach(results::remove);
   }
@@ -36,15 +37,11 @@ final class TaskResults {
     return results.size();
   }
 
-  /// How a task ended.
   sealed interface Result {}
 
-  /// The chunk is gone.
   record Deleted() implements Result {}
 
-  /// The chunk is here.
   record Fetched(SignedReceipt receipt) implements Result {}
 
-  /// It could not be done now.
   record Failed(String reason) implements Result {}
 }

@@ -14,15 +14,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Lets a stream that a caller sends know the congestion of its connection.
+/// Makes a connection's congestion state available to its client-streaming calls through the gRPC
+/// context.
 public final class CallerCongestion implements ServerInterceptor {
-  /// Without this interceptor nothing is ever lost.
+  /// Defaults to an uncongested connection if this interceptor is not installed.
   static final Context.Key<Congestion> OF_CALL =
       Context.keyWithDefault("congestion", new Congestion());
 
   private final Map<SocketAddress, Congestion> connections = new ConcurrentHashMap<>();
 
-  /// To be called once for each connection.
+  /// Registers a connection until it closes. Call once per connection.
   public void watch(Sockets.Opened opened) {
     SocketAddress from = opened.channel().remoteAddress();
     connections.put(from, opened.congestion());

@@ -20,12 +20,11 @@ import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
-/// What every call on chunks needs.
+/// The dependencies and checks shared by all chunk service calls.
 ///
-/// @param writes places of streams, which keep theirs for as long as their senders take
-/// @param puts places of chunks that have arrived whole, so that slow senders do not hold them up
-/// @param workers a bounded pool of platform threads; the only threads on which calls touch the
-///   store
+/// @param writes permits for streaming writes, held for as long as the sender takes
+/// @param puts separate permits for single-message writes, so that slow streams do not delay them
+/// @param workers a bounded pool of platform threads; calls access the store only on these
 public record ChunkCalls(
     ChunkStore store,
     MembershipView membership,
@@ -39,9 +38,10 @@ public record ChunkCalls(
     Executor workers,
     LongSupplier nanoClock) {
 
-  /// The membership, if the node serves now.
+  /// Returns the current membership.
   ///
-  /// @throws ChunkRefusedException NOT_SERVING
+  /// @throws ChunkRefusedException `NOT_SERVING` if the node has no valid lease or all disks have
+  ///   failed
   Membership serving() {
     if (store.failure().isPresent()) {
       throw new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node's disk has failed");
@@ -54,11 +54,11 @@ public record ChunkCalls(
                     ErrorCode.NOT_SERVING, "the node cannot confirm its membership"));
   }
 
-  /// The capability, once it is proven to permit the operation to the caller.
+  /// Verifies that the capability permits the caller to perform the operation, and returns it.
   PresentedCapability permitted(
       Membership member, CapabilityProof proof, ChunkOperation operation, PeerIdentity caller) {
     PresentedCapability presented = ChunkMessages.capability(proof, member.node());
-    // Who passes a writer's blocks on shows the writer's capability.
+    // A forwarding node presents the original writer's capability.
     boolean relayed = operation == ChunkOperation.WRITE && caller.role() == Role.STORAGE;
     String principal = relayed ? presented.capability().principal() : caller.principal();
     member

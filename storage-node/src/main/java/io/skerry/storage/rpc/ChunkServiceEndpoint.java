@@ -16,7 +16,7 @@ import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.marshal.BulkMethods;
 import io.skerry.transport.security.PeerIdentity;
 
-/// The chunk service, with marshallers that leave blocks where they lie.
+/// Binds the chunk service with marshallers that avoid copying block data.
 public final class ChunkServiceEndpoint implements BindableService {
 
   private final ChunkCalls calls;

@@ -10,14 +10,14 @@ import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Turns what went wrong into what the caller is told; the caller never sees the inside of the
-/// node.
+/// Converts exceptions to gRPC errors. Unexpected exceptions are logged, and their details are not
+/// sent to the caller.
 final class ErrorMapper {
   private static final Logger log = LoggerFactory.getLogger(ErrorMapper.class);
 
   private ErrorMapper() {}
 
-  /// @param chunk what the call is about, for the log
+  /// @param chunk the chunk of the failed call, for logging
   static StatusRuntimeException answer(Throwable failure, Object chunk, TrafficCounters counters) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
@@ -30,8 +30,8 @@ final class ErrorMapper {
       }
       return ErrorTrailer.exception(refusal.code(), text(refusal));
     }
-    log.atError().addKeyValue("chunk", chunk).setCause(cause).log("call-failed");
-    return ErrorTrailer.exception(ErrorCode.INTERNAL, "the storage node failed; see its log");
+    log.atError().addKeyValue("chunk", chunk).setCause(cause).log("call failed");
+    return ErrorTrailer.exception(ErrorCode.INTERNAL, "internal error on the storage node; see its log");
   }
 
   private static String text(ChunkRefusedException refusal) {

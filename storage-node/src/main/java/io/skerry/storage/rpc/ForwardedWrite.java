@@ -18,15 +18,16 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// One further copy of a chunk that is being passed on. Frames that the connection does not take
-/// yet wait here.
+/// Forwards a relayed write to one other member, queuing frames while the connection is not
+/// writable.
 final class ForwardedWrite
     implements ClientResponseObserver<BulkMessage<WriteFrame>, Receipt>,
         StalledStreamMonitor.Stream {
   private static final int CROWDED_BYTES = 1 << 20;
   private static final int DECODED_FACTOR = 32;
 
-  /// A node syncs a chunk before it answers; that may take longer than a pause between frames.
+  /// Extra time allowed after the last frame, because the target syncs the chunk before it
+  /// responds.
   private static final long SYNC_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   private final RelayTarget target;
@@ -40,8 +41,8 @@ final class ForwardedWrite
   private boolean over;
   private volatile long waitingSince = NOT_WAITING;
 
-  /// @param moved runs when there is room again
-  /// @param answered gets what became of the copy, once
+  /// @param onDrained runs when the queue is no longer full
+  /// @param onResult receives the receipt or the failure, exactly once
   ForwardedWrite(
       RelayTarget target,
       StalledStreamMonitor stalls,
@@ -53,18 +54,18 @@ final class ForwardedWrite
     this.answered = answered;
   }
 
-  /// Nothing waits here; a member that cannot be reached fails by itself.
+  /// Starts the call without blocking. A connection failure is reported through `onResult`.
   void open(ForwardingContext onward, BulkMessage<WriteFrame> header) {
     synchronized (this) {
       if (over) {
-        return; // given up already: nobody would take it from the watch again
+        return; // already cancelled; registering now would leak the entry
       }
       stalls.add(this);
     }
     try {
       ClientCalls.asyncClientStreamingCall(onward.call(target), this);
     } catch (IllegalArgumentException e) {
-      fail(ErrorCode.INVALID_ARGUMENT, "it cannot be reached: " + e.getMessage());
+      fail(ErrorCode.INVALID_ARGUMENT, "node unreachable: " + e.getMessage());
       return;
     }
     pass(header);
@@ -78,7 +79,7 @@ final class ForwardedWrite
     requests.setOnReadyHandler(this::drain);
   }
 
-  /// Whether no further frame should come now.
+  /// Returns whether the relay should stop requesting frames.
   synchronized boolean crowded() {
     return queuedBytes > CROWDED_BYTES;
   }
@@ -97,7 +98,7 @@ final class ForwardedWrite
     drain();
   }
 
-  /// About the memory that a frame takes: unknown fields grow manifold when they are decoded.
+  /// Estimates a frame's memory use. Unknown protobuf fields grow many times over when decoded.
   private static int weight(BulkMessage<WriteFrame> frame) {
     return frame.payloadBytes() + DECODED_FACTOR * frame.envelope().getSerializedSize();
   }
@@ -133,18 +134,19 @@ final class ForwardedWrite
     end(MemberAnswer.newBuilder().setReceipt(receipt));
   }
 
-  /// Of a connection that fails the writer learns no more: he has named the address.
+  /// Hides the details of connection failures: the writer chose the address and could use them to
+  /// probe the network.
   @Override
   public void onError(Throwable failure) {
     ErrorDetail detail =
         ErrorTrailer.detail(failure)
-            .orElseGet(() -> detail(ErrorCode.UNAVAILABLE, "it cannot be reached"));
+            .orElseGet(() -> detail(ErrorCode.UNAVAILABLE, "node unreachable"));
     end(MemberAnswer.newBuilder().setFailure(detail));
   }
 
   @Override
   public void onCompleted() {
-    fail(ErrorCode.UNAVAILABLE, "it ended the stream without a receipt");
+    fail(ErrorCode.UNAVAILABLE, "the node closed the stream without a receipt");
   }
 
   private void fail(ErrorCode code, String reason) {
@@ -169,7 +171,7 @@ final class ForwardedWrite
     answered.accept(response.setNode(target.getNode()).build());
   }
 
-  /// Gives the copy up.
+  /// Aborts the write and reports it as failed.
   void cancel(String reason) {
     fail(ErrorCode.UNAVAILABLE, reason);
     Optional<ClientCallStreamObserver<BulkMessage<WriteFrame>>> requests;
@@ -186,6 +188,6 @@ final class ForwardedWrite
 
   @Override
   public void cut() {
-    cancel("it has stalled");
+    cancel("the node has stalled");
   }
 }

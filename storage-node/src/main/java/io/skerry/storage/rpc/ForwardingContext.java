@@ -12,13 +12,13 @@ import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.marshal.BulkMethods;
 import io.skerry.transport.security.ServerNames;
 
-/// The way to other storage nodes for what writers want passed on.
+/// The connections used to forward relayed writes to other storage nodes.
 ///
-/// @param stalls gives members up that take nothing, before the writer gives this node up
+/// @param stalls times out a stalled target before the writer times out this node
 public record ForwardingContext(PeerChannels channels, StalledStreamMonitor stalls) {
   private static final int ON_READY_BYTES = 512 * 1024;
 
-  /// @throws IllegalArgumentException if the address cannot be one
+  /// @throws IllegalArgumentException if the target's address is malformed
   ClientCall<BulkMessage<WriteFrame>, Receipt> call(RelayTarget target) {
     return channels
         .channel(target.getAddress(), ServerNames.ofNode(Role.STORAGE, target.getName()))

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
-/// Bounds the calls of each user whose request has not arrived in full. gRPC keeps what has come of
-/// it, for as long as its sender likes, before any capability or limit of streams sees the call.
-/// Behind the role gate.
+/// Limits each user's calls whose request has not fully arrived. gRPC buffers a partial request
+/// indefinitely, before any capability check or stream limit applies. Must run after the
+/// authorization interceptor.
 public final class IncompleteRequestLimiter implements ServerInterceptor {
   private final int maxCalls;
   private final Map<String, Semaphore> users = new ConcurrentHashMap<>();
@@ -34,19 +34,19 @@ public final class IncompleteRequestLimiter implements ServerInterceptor {
     Semaphore places = users.computeIfAbsent(caller.name(), name -> new Semaphore(maxCalls));
     if (!places.tryAcquire()) {
       return ErrorTrailer.refuse(
-          call, ErrorCode.BUSY, "too many requests of this user are on their way");
+          call, ErrorCode.BUSY, "this user has too many incomplete requests");
     }
     boolean single = call.getMethodDescriptor().getType().clientSendsOneMessage();
     return new Arriving<>(next.startCall(call, headers), places, single);
   }
 
-  /// Gives the place back when the service has the call in hand. gRPC tells it one thing at a time.
+  /// Releases the permit once the request reaches the service. gRPC serializes listener callbacks.
   private static final class Arriving<A> extends SimpleForwardingServerCallListener<A> {
     private final Semaphore places;
     private final boolean single;
     private boolean arrived;
 
-    /// @param single whether the service hears of the message only when no other can follow
+    /// @param unary whether the service receives the message only after the client half-closes
     Arriving(ServerCall.Listener<A> listener, Semaphore places, boolean single) {
       super(listener);
       this.places = places;

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// One chunk that arrives whole in one message. Everything about it is checked as in a stream.
+/// Writes a chunk that arrives in a single message, with the same validation as [WriteCall].
 final class PutCall {
   private final ChunkCalls calls;
   private final PeerIdentity caller;
@@ -36,7 +36,7 @@ final class PutCall {
     this.responses = responses;
   }
 
-  /// Runs on a worker.
+  /// Must run on a worker thread.
   synchronized void begin(BulkMessage<PutRequest> request) {
     responses.setOnCancelHandler(this::close);
     try {
@@ -70,7 +70,7 @@ final class PutCall {
   }
 
   private synchronized void busy() {
-    fail(new ChunkRefusedException(ErrorCode.BUSY, "too many writes are under way at this node"));
+    fail(new ChunkRefusedException(ErrorCode.BUSY, "too many concurrent writes on this node"));
   }
 
   private synchronized void store(PresentedCapability permitted, BulkMessage<PutRequest> request) {
@@ -110,7 +110,7 @@ final class PutCall {
   private static ChunkRecord same(ChunkRecord existing, WriteEnd end) {
     if (!existing.same(end.getLength(), end.getChecksum())) {
       throw new ChunkRefusedException(
-          ErrorCode.CHUNK_CONFLICT, existing.key() + " is here already with other content");
+          ErrorCode.CHUNK_CONFLICT, existing.key() + " already exists with different data");
     }
     return existing;
   }
@@ -131,7 +131,7 @@ final class PutCall {
     }
   }
 
-  /// A receipt says that the node holds the chunk and answers for it: it needs a live membership.
+  /// Sends the receipt. Signing one requires a valid lease.
   private void answer(ChunkRecord stored, int epoch) {
     Receipt receipt = ChunkMessages.receipt(calls.serving().receipt(stored, epoch));
     close();

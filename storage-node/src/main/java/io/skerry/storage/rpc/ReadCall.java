@@ -21,14 +21,15 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One range of a chunk on its way to a reader. Frames are read from the store only while the
-/// transport takes them, so a slow reader holds neither a thread nor more than a few frames.
+/// Streams a range of a chunk to a reader. Frames are read from the store only while the transport
+/// is writable, so a slow reader occupies no thread and only a few frames of memory.
 final class ReadCall implements StalledStreamMonitor.Stream {
   private static final Logger log = LoggerFactory.getLogger(ReadCall.class);
   private static final int FRAME_BYTES = 256 * 1024;
 
-  /// A range of the library is handed to the transport at once, so it outlasts no capability here,
-  /// however slow the line is. Only fast streams ask for more in one call (ADR 0115).
+  /// Large enough to hand a normal client read to the transport at once, so that its capability
+  /// cannot expire midway on a slow link. Only fast sequential readers request more per call
+  /// (ADR 0115).
   private static final int ON_READY_BYTES = 1 << 20;
 
   private final ChunkCalls calls;
@@ -89,7 +90,7 @@ final class ReadCall implements StalledStreamMonitor.Stream {
 
   private synchronized void busy() {
     fail(
-        new ChunkRefusedException(ErrorCode.BUSY, "too many reads are under way at this node"),
+        new ChunkRefusedException(ErrorCode.BUSY, "too many concurrent reads on this node"),
         "unknown");
   }
 
@@ -127,7 +128,7 @@ final class ReadCall implements StalledStreamMonitor.Stream {
     try {
       while (frames.isReady() && !closed) {
         waitingSince = NOT_WAITING;
-        Membership member = calls.serving(); // a long read ends when the node may no longer serve
+        Membership member = calls.serving(); // abort a long read if the lease has expired
         RevocationInterceptor.require(calls.membership(), shown);
         requireUnexpired(member);
         EncryptedRun run = calls.store().read(left.chunk, left.next, left.frameBlocks());
@@ -147,12 +148,13 @@ final class ReadCall implements StalledStreamMonitor.Stream {
     }
   }
 
-  /// A person's read ends with its capability (P5); servers copy whole chunks at a limited pace.
+  /// Aborts a user's read when its capability expires (P5). Servers are exempt because they copy
+  /// whole chunks at a limited rate.
   private void requireUnexpired(Membership member) {
     if (!caller.role().server()
         && member.leaderTime(calls.nanoClock().getAsLong()) >= expiresAtMillis) {
       throw new ChunkRefusedException(
-          ErrorCode.CAPABILITY_REFUSED, "the capability has expired during the read");
+          ErrorCode.CAPABILITY_REFUSED, "the capability expired during the read");
     }
   }
 
@@ -168,8 +170,8 @@ final class ReadCall implements StalledStreamMonitor.Stream {
       }
       log.atError()
           .addKeyValue("chunk", chunk)
-          .addKeyValue("why", refusal.getMessage())
-          .log("checksum-mismatch");
+          .addKeyValue("error", refusal.getMessage())
+          .log("checksum mismatch");
     }
     close();
     frames.onError(ErrorMapper.answer(failure, chunk, calls.counters()));
@@ -203,7 +205,7 @@ final class ReadCall implements StalledStreamMonitor.Stream {
     }
   }
 
-  /// What is still to be sent.
+  /// The blocks that remain to be sent.
   private static final class Range {
     private final ChunkRecord chunk;
     private final int end;
@@ -223,7 +225,7 @@ final class ReadCall implements StalledStreamMonitor.Stream {
       if (from < 0 || count < 0 || from > total || count > total - from) {
         throw new ChunkRefusedException(
             ErrorCode.INVALID_ARGUMENT,
-            "blocks from " + Integer.toUnsignedString(from) + " of " + total + " were asked for");
+            "invalid range starting at block " + Integer.toUnsignedString(from) + ": the chunk has " + total + " blocks");
       }
       return new Range(chunk, from, from + count);
     }
@@ -247,7 +249,7 @@ final class ReadCall implements StalledStreamMonitor.Stream {
       return BulkMessage.of(envelope, ChunkMessages.blocks(run));
     }
 
-    /// Whether that was the last frame.
+    /// Advances past the sent blocks and returns whether the range is complete.
     boolean advance(int blocks) {
       next += blocks;
       return next >= end;

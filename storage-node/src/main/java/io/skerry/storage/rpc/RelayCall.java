@@ -16,9 +16,9 @@ import io.skerry.transport.security.PeerIdentity;
 import java.util.ArrayList;
 import java.util.List;
 
-/// One chunk that a writer sends once for several members of a placement group: it is written here
-/// as by {@link WriteCall}, and every frame is passed on. The next one is asked for when this node
-/// and all others that still take part have room.
+/// A write that the client sends once for several members of a placement group. The chunk is stored
+/// locally by a {@link WriteCall}, and every frame is forwarded to the other members. The next
+/// frame is requested only when the local write and all remaining targets can accept it.
 final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteResponder {
   private static final int MAX_TARGETS = 8;
 
@@ -28,7 +28,8 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
   private final WriteCall own;
   private final List<ForwardedWrite> replicas = new ArrayList<>();
 
-  /// Frames that the write here has asked for and the writer has not been.
+  /// Frames that the local write has requested but that have not yet been requested from the
+  /// client.
   private int wanted;
 
   private int unanswered = 1;
@@ -62,7 +63,7 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
     own.onNext(message);
   }
 
-  /// Nothing is passed on for anybody who may not write here.
+  /// Starts forwarding only after the local write has authorized the caller.
   private void begin(BulkMessage<WriteFrame> message) {
     WriteHeader header = message.envelope().getHeader();
     if (!sound(header)) {
@@ -70,7 +71,7 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
       refuse(
           ErrorTrailer.exception(
               ErrorCode.INVALID_ARGUMENT,
-              "malformed relay: at most " + MAX_TARGETS + " others, for the same chunk"));
+              "malformed relay: expected at most " + MAX_TARGETS + " targets, all for the same chunk"));
       return;
     }
     own.onNext(message);
@@ -130,7 +131,7 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
     responses.request(now);
   }
 
-  /// They may still be on their way to others.
+  /// Does not recycle the buffer, which may still be queued for forwarding.
   @Override
   public void stored(BlockRun blocks) {}
 
@@ -151,7 +152,7 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
         responses.onCompleted();
       }
     }
-    grant(); // one that has failed keeps nobody waiting
+    grant(); // a failed target no longer applies backpressure
   }
 
   @Override
@@ -163,7 +164,7 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
       over = true;
       responses.onError(reason);
     }
-    replicas().forEach(copy -> copy.cancel("the node that passes it on has refused it"));
+    replicas().forEach(copy -> copy.cancel("the relay node rejected the write"));
   }
 
   @Override
@@ -179,7 +180,7 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
     synchronized (this) {
       over = true;
     }
-    replicas().forEach(copy -> copy.cancel("the writer is gone"));
+    replicas().forEach(copy -> copy.cancel("the writer disconnected"));
   }
 
   @Override

@@ -11,9 +11,9 @@ import io.skerry.storage.chunk.MembershipView;
 import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
 
-/// Refuses whose certificate the cluster has revoked, as of the last heartbeat: capabilities that
-/// were given before live longer than a removed right may. Behind the role gate. A node that is no
-/// member now refuses every call by itself.
+/// Rejects certificates that were revoked as of the last heartbeat, because capabilities issued
+/// earlier can outlive the revocation deadline (P5). Runs after the authorization interceptor.
+/// Without a valid lease nothing is checked here, since the handlers then reject every call.
 public final class RevocationInterceptor implements ServerInterceptor {
   private final MembershipView membership;
 
@@ -32,9 +32,9 @@ public final class RevocationInterceptor implements ServerInterceptor {
     return next.startCall(call, headers);
   }
 
-  /// Also for streams that are under way, which last for as long as their other end likes.
+  /// Checks a certificate. Also called during streams, which a client can keep open indefinitely.
   ///
-  /// @throws ChunkRefusedException UNAUTHENTICATED
+  /// @throws ChunkRefusedException `UNAUTHENTICATED` if it was revoked
   static void require(MembershipView membership, PeerCertificate shown) {
     if (membership.serving().filter(member -> member.revocations().refuse(shown)).isPresent()) {
       String name = shown.identity().map(PeerIdentity::name).orElse("the caller");

@@ -26,13 +26,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// One chunk that a writer sends: header, blocks, end; then the receipt. Another frame is asked for
-/// when one is with the store, so a call holds two at most: the next one arrives while the last one
-/// is written.
+/// A streaming chunk write: the client sends a header, blocks and an end frame, and receives a
+/// receipt. A frame is requested whenever one has been stored, so at most two are buffered: one
+/// being written and one arriving.
 final class WriteCall
     implements StreamObserver<BulkMessage<WriteFrame>>, StalledStreamMonitor.Stream {
-  /// So long a write may outlast its capability: lines are thin, and programs write slowly. Until
-  /// it ends, its chunk can be neither repaired nor deleted here.
+  /// How long a write may outlast its capability, to allow for slow links and slow applications.
+  /// Bounded because the chunk cannot be repaired or deleted on this node until the write ends.
   private static final long GRACE_MILLIS = TimeUnit.HOURS.toMillis(1);
 
   private final ChunkCalls calls;
@@ -79,7 +79,7 @@ final class WriteCall
         case HEADER -> header(frame.getHeader());
         case END -> end(frame.getEnd());
         case BLOCKS, FRAME_NOT_SET ->
-            blocks(message.run().orElseThrow(() -> invalid("an empty frame")));
+            blocks(message.run().orElseThrow(() -> invalid("empty frame")));
       }
     } catch (RuntimeException e) {
       fail(e);
@@ -88,7 +88,7 @@ final class WriteCall
 
   private void header(WriteHeader header) {
     if (target.isPresent()) {
-      throw invalid("a second header");
+      throw invalid("duplicate header");
     }
     var member = calls.serving();
     var permitted = calls.permitted(member, header.getCapability(), ChunkOperation.WRITE, caller);
@@ -132,13 +132,13 @@ final class WriteCall
   }
 
   private synchronized void busy() {
-    fail(new ChunkRefusedException(ErrorCode.BUSY, "too many writes are under way at this node"));
+    fail(new ChunkRefusedException(ErrorCode.BUSY, "too many concurrent writes on this node"));
   }
 
   private void blocks(BlockRun message) {
     Target open = opened();
     requireAllowed();
-    // Many writes may have begun while there was room for one.
+    // Check on every frame: many writes may have started while there was space for only one.
     calls.space().get().require();
     EncryptedRun run = ChunkMessages.run(message);
     for (EncryptedBlock block : open.assembly.accept(run)) {
@@ -157,8 +157,8 @@ final class WriteCall
         .serving()
         .filter(it -> it.leaderTime(nanos) > endsAtMillis)
         .isPresent()) {
-      // Who may still write sends it again.
-      throw new ChunkRefusedException(ErrorCode.CAPABILITY_REFUSED, "the write has taken too long");
+      // A client that still has write permission sends the chunk again.
+      throw new ChunkRefusedException(ErrorCode.CAPABILITY_REFUSED, "the write exceeded its time limit");
     }
   }
 
@@ -177,7 +177,7 @@ final class WriteCall
     ChunkRecord existing = open.existing.orElseThrow();
     if (!existing.same(end.getLength(), end.getChecksum())) {
       throw new ChunkRefusedException(
-          ErrorCode.CHUNK_CONFLICT, open.key + " is here already with other content");
+          ErrorCode.CHUNK_CONFLICT, open.key + " already exists with different data");
     }
     answer(existing, open.epoch);
   }
@@ -198,7 +198,7 @@ final class WriteCall
     }
   }
 
-  /// A receipt says that the node holds the chunk and answers for it: it needs a live membership.
+  /// Sends the receipt. Signing one requires a valid lease.
   private void answer(ChunkRecord chunk, int epoch) {
     Receipt receipt = ChunkMessages.receipt(calls.serving().receipt(chunk, epoch));
     close();
@@ -207,20 +207,20 @@ final class WriteCall
 
   private Target opened() {
     if (ended) {
-      throw invalid("a frame behind the end");
+      throw invalid("frame after the end frame");
     }
     return target.orElseThrow(() -> invalid("the first frame is not a header"));
   }
 
   @Override
   public synchronized void onError(Throwable failure) {
-    close(); // the sender is gone; whoever has a receipt keeps it
+    close(); // the sender disconnected; a committed chunk stays
   }
 
   @Override
   public synchronized void onCompleted() {
     if (!ended && !closed) {
-      fail(invalid("the stream ended before the chunk"));
+      fail(invalid("the stream closed before the end frame"));
     }
   }
 
@@ -280,7 +280,7 @@ final class WriteCall
     return new ChunkRefusedException(ErrorCode.INVALID_ARGUMENT, "malformed write: " + what);
   }
 
-  /// The chunk that the header names.
+  /// The chunk being written, as described by the header.
   private static final class Target {
     private final ChunkKey key;
     private final int epoch;

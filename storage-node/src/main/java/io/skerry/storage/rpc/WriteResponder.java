@@ -6,22 +6,22 @@ import io.skerry.proto.rpc.Receipt;
 import io.skerry.transport.marshal.BlockRun;
 import io.skerry.transport.marshal.BulkMethods;
 
-/// The other end of a write. Gets a receipt or a refusal, and nothing afterwards.
+/// The response side of a [WriteCall]. No method is called after the receipt or an error.
 interface WriteResponder {
-  /// Runs this if the sender goes away. To be called while the call begins.
+  /// Registers an action to run if the sender cancels. Must be called while the call is starting.
   void whenGone(Runnable action);
 
-  /// Asks for one more frame.
+  /// Requests one more frame.
   void request();
 
-  /// The blocks are with the store, which needs their array no more.
+  /// Signals that the store no longer needs the blocks' buffer.
   void stored(BlockRun blocks);
 
   void receipt(Receipt receipt);
 
   void refuse(StatusRuntimeException reason);
 
-  /// One who writes to this node alone.
+  /// Returns the responder for a direct (not relayed) write.
   static WriteResponder of(ServerCallStreamObserver<Receipt> responses) {
     responses.disableAutoRequest();
     return new WriteResponder() {

@@ -1,6 +1,6 @@
-/// The chunk service as gRPC serves it to clients and other nodes: judges the capability, admits
-/// the stream, moves frames between socket and store with bounded memory. One class for each
-/// direction: {@link io.skerry.storage.rpc.WriteCall} and {@link io.skerry.storage.rpc.ReadCall}.
+/// The gRPC chunk service for clients and other nodes. Each call verifies a capability, passes
+/// admission control, and moves frames between the network and the store with bounded memory. Start
+/// with {@link io.skerry.storage.rpc.WriteCall} and {@link io.skerry.storage.rpc.ReadCall}.
 @NullMarked
 package io.skerry.storage.rpc;
 

@@ -11,30 +11,30 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
-/// Copies on this node that it has read and found damaged. The leader of the group that owns the
-/// chunk is told, and told again, until the copy is replaced, deleted or found to be good. In
-/// memory only: what a leader knows is in its rows, and what it does not know is found again.
+/// Tracks the local replicas that failed verification. Each is reported periodically to the leader
+/// of its metadata group until it is replaced, deleted or verified successfully. Not persisted: the
+/// leader stores what was reported, and scrubbing finds the rest again. Thread-safe.
 public final class CorruptReplicas {
   private static final int MAX_KEPT = 4_096;
   private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /// For so long a damaged copy is not read again, to see whether it was only the reading.
+  /// Delay before a corrupt replica is verified again, in case the read error was transient.
   private static final long BELIEVED_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final LongSupplier nanoClock;
   private final Map<ChunkKey, Copy> replicas = new LinkedHashMap<>();
 
-  /// @param told whether a leader has taken the report
+  /// @param reported whether a leader has acknowledged the report
   private record Copy(long readAtNanos, boolean told, long toldAtNanos) {}
 
-  /// @param nanoClock monotonic
+  /// @param nanoClock a monotonic clock
   public CorruptReplicas(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
   }
 
-  /// A copy was read and is damaged. To make room, one goes of which a leader knows.
+  /// Records a corrupt replica. If the table is full, evicts one that has already been reported.
   ///
-  /// @return whether that is new
+  /// @return whether the replica was newly added
   public synchronized boolean add(ChunkKey key) {
     long now = nanoClock.getAsLong();
     Copy known = replicas.get(key);
@@ -49,7 +49,7 @@ public final class CorruptReplicas {
     return known == null;
   }
 
-  /// Whether one more can be remembered.
+  /// Returns whether another entry fits, evicting a reported one if necessary.
   synchronized boolean room() {
     if (replicas.size() < MAX_KEPT) {
       return true;
@@ -64,12 +64,13 @@ public final class CorruptReplicas {
     return false;
   }
 
-  /// The copy is good, was replaced or is not here any more.
+  /// Removes a replica that was verified successfully, replaced or deleted.
   public synchronized void gone(ChunkKey key) {
     replicas.remove(key);
   }
 
-  /// Whether the copy was read and found damaged a short while ago: reading it again is no use.
+  /// Returns whether the replica failed verification so recently that reading it again is
+  /// pointless.
   public synchronized boolean known(ChunkKey key) {
     Copy copy = replicas.get(key);
     return copy != null && believed(copy);
@@ -79,7 +80,7 @@ public final class CorruptReplicas {
     return nanoClock.getAsLong() - copy.readAtNanos() < BELIEVED_NANOS;
   }
 
-  /// One that should be read again: it may be good, or not here any more.
+  /// Returns a replica that is due to be verified again.
   synchronized Optional<ChunkKey> unsure() {
     return replicas.entrySet().stream()
         .filter(entry -> !believed(entry.getValue()))
@@ -87,7 +88,7 @@ public final class CorruptReplicas {
         .findFirst();
   }
 
-  /// What a metadata group is to be told now of its chunks.
+  /// Returns up to `max` replicas of a metadata group that are due to be reported.
   public synchronized List<ChunkKey> news(int group, int max) {
     long now = nanoClock.getAsLong();
     Predicate<Copy> due = copy -> !copy.told() || now - copy.toldAtNanos() >= REPEAT_NANOS;
@@ -98,7 +99,7 @@ public final class CorruptReplicas {
         .toList();
   }
 
-  /// The leader has taken the report.
+  /// Records that the leader has acknowledged these reports.
   public synchronized void told(List<ChunkKey> reported) {
     long now = nanoClock.getAsLong();
     reported.forEach(
@@ -106,7 +107,6 @@ public final class CorruptReplicas {
             replicas.computeIfPresent(key, (k, copy) -> new Copy(copy.readAtNanos(), true, now)));
   }
 
-  /// Whether a leader knows of each.
   synchronized boolean allTold() {
     return replicas.values().stream().allMatch(Copy::told);
   }
@@ -119,7 +119,7 @@ public final class CorruptReplicas {
     return replicas.size();
   }
 
-  /// Some of them, for people.
+  /// Describes up to `max` corrupt replicas for the health endpoint.
   public synchronized List<String> named(int max) {
     List<String> names = new ArrayList<>();
     replicas.keySet().stream().limit(max).map(ChunkKey::toString).forEach(names::add);

@@ -10,32 +10,32 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Chunks that are to be read before their turn, since somebody got something wrong of them. What
-/// finds it full is dropped: the chunk has its turn all the same.
+/// Suspect chunks to be scrubbed ahead of schedule. If the queue is full, a chunk is dropped and
+/// left to the regular pass. Thread-safe.
 public final class PriorityScrubQueue {
   private static final int MAX_WAITING = 1_024;
 
-  /// What clients say of a chunk is followed up once in this time, so that nobody keeps the disk
-  /// busy by saying it again and again.
+  /// Client reports of the same chunk are accepted once per interval, so that repeating them cannot
+  /// overload the disk.
   private static final long HEARD_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final LongSupplier nanoClock;
   private final BlockingQueue<ChunkKey> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
   private final Map<ChunkKey, Long> heard = new LinkedHashMap<>();
 
-  /// @param nanoClock monotonic
+  /// @param nanoClock a monotonic clock
   public PriorityScrubQueue(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
   }
 
-  /// The node itself has read a block that is not what was written.
+  /// Queues a chunk for which this node detected a checksum mismatch.
   public void noticed(ChunkKey key) {
     if (!waiting.contains(key)) {
       boolean _ = waiting.offer(key);
     }
   }
 
-  /// A client says that what it got of the chunk was damaged.
+  /// Queues a chunk that a client reported as corrupt, subject to rate limiting.
   public synchronized void heard(ChunkKey key) {
     long now = nanoClock.getAsLong();
     Iterator<Long> oldest = heard.values().iterator();
@@ -51,7 +51,7 @@ public final class PriorityScrubQueue {
     return !waiting.isEmpty();
   }
 
-  /// The next one, if there is one or one comes in time.
+  /// Returns the next chunk, waiting up to `millis` for one.
   Optional<ChunkKey> next(long millis) throws InterruptedException {
     return Optional.ofNullable(waiting.poll(millis, TimeUnit.MILLISECONDS));
   }

@@ -8,14 +8,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/// How far the node has got with reading its chunks.
+/// The persisted scrub position of one disk.
 ///
-/// @param beganMillis when the pass began that is under way or was the last one; 0 before the first
-/// @param endedMillis when the last complete pass ended; 0 before the first
-/// @param under whether a pass is under way
-/// @param sound whether the last complete pass and all that was read since have left nothing
-///   damaged
-/// @param last chunk that it has read
+/// @param startedMillis start of the current or most recent pass; 0 before the first
+/// @param completedMillis end of the last complete pass; 0 before the first
+/// @param inProgress whether a pass is in progress
+/// @param clean whether a pass has completed and no known corruption remains
+/// @param last the last chunk verified in the current pass
 record ScrubProgress(
     long beganMillis, long endedMillis, boolean under, boolean sound, ChunkKey last) {
   static final ScrubProgress NONE = new ScrubProgress(0, 0, false, false, ChunkKey.BEFORE_ALL);
@@ -36,11 +35,11 @@ record ScrubProgress(
     return new ScrubProgress(beganMillis, nowMillis, false, sound, ChunkKey.BEFORE_ALL);
   }
 
-  ScrubProgress sound(boolean now) {
+  ScrubProgress withClean(boolean now) {
     return new ScrubProgress(beganMillis, endedMillis, under, now, last);
   }
 
-  /// What was kept. A file that is missing or damaged costs no more than reading chunks too early.
+  /// Loads the progress. A missing or corrupt file only causes an early pass.
   static ScrubProgress read(Path file) {
     try {
       List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
@@ -65,7 +64,7 @@ record ScrubProgress(
     }
   }
 
-  /// Replaces what was kept, as a whole. Not synced: after a power cut it may be older.
+  /// Replaces the file atomically. Not synced, so a power failure may lose recent progress.
   void write(Path file) throws IOException {
     String line =
         "%d %d %s %s %d %x %x"

@@ -2,27 +2,27 @@ package io.skerry.storage.scrub;
 
 import java.time.Duration;
 
-/// How often and how fast chunks are read again: no faster than the schedule asks for.
+/// Determines when scrub passes start and how fast they read.
 ///
-/// @param period in which every chunk is read at least once
-/// @param maxBytesPerSecond never more, whatever the schedule asks for
+/// @param period every chunk is verified at least once per period
+/// @param maxBytesPerSecond rate limit, which applies even if the period cannot be met
 public record ScrubSchedule(Duration period, long maxBytesPerSecond) {
-  /// A pass takes a third of the period at most, and the next one begins when two thirds are over.
+  /// A pass takes at most one third of the period, and the next one starts after two thirds.
   private static final int PARTS = 3;
 
-  /// Slower than this saves nobody anything.
+  /// A lower rate would not noticeably reduce the load.
   private static final long MIN_BYTES_PER_SECOND = 1 << 20;
 
-  /// While no client is there.
+  /// Rate multiplier while no client is being served.
   private static final int TIMES_WHEN_IDLE = 4;
 
-  /// Milliseconds until the next pass begins; a clock that was set back does not put it off.
+  /// Returns the time until the next pass. A clock that was set back does not postpone it.
   long millisToPass(long lastBeganMillis, long nowMillis) {
     long pause = period.toMillis() / PARTS * (PARTS - 1);
     return nowMillis < lastBeganMillis ? 0 : Math.max(0, lastBeganMillis + pause - nowMillis);
   }
 
-  /// Bytes a second for a pass over so much.
+  /// Returns the read rate for a pass over `storedBytes`.
   ///
   /// @param busy whether clients are being served
   long bytesPerSecond(long storedBytes, boolean busy) {

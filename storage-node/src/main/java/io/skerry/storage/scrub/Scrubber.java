@@ -20,23 +20,23 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Reads every chunk of a disk in its turn, those that somebody doubts at once, and notes which are
-/// damaged. One thread, which sleeps as long as its pace wants.
+/// Periodically verifies every chunk on a disk, verifies suspect chunks immediately, and records
+/// corrupt replicas. Runs on one thread, throttled by a [ScrubSchedule].
 public final class Scrubber implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Scrubber.class);
 
-  /// Its last note may hang with the disk.
+  /// Bounds the wait for the final progress write, which blocks if the disk is hung.
   private static final long STOP_MILLIS = 5_000;
 
   private static final int KEYS_AT_ONCE = 256;
   private static final long MAX_LOOK_MILLIS = 60_000;
 
-  /// While nobody takes reports, or the disk does not do what it should.
+  /// Delay while scrubbing is paused, reports are backed up, or the disk returns errors.
   private static final long TROUBLE_MILLIS = 5_000;
 
   private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /// A copy that is being replaced or deleted looks damaged, too, but only once.
+  /// A replica that is being replaced or deleted also fails verification, but only once.
   private static final int READS = 2;
 
   private final DiskStore store;
@@ -53,22 +53,23 @@ public final class Scrubber implements AutoCloseable {
   private long keptAtNanos = System.nanoTime();
   private long storedBytes;
 
-  /// The last chunk of the present run, as it was when the pass came there.
+  /// The last chunk of the current run (see [#endOfRun]) at the time the pass entered it.
   private Optional<ChunkKey> lastOfRun = Optional.empty();
 
-  /// Whether all damage here is known: a pass has ended since anybody could not tell.
+  /// Whether a full pass has completed since the disk's state was last unknown.
   private boolean surveyed;
 
   private boolean gathering;
 
-  /// What goes on around it.
+  /// The node-wide state that a scrubber depends on.
   ///
-  /// @param node the chunks of all disks: who is free first reads what somebody doubts
+  /// @param allDisks the store spanning all disks; a suspect chunk is verified by the first idle
+  ///   scrubber
   /// @param busy whether clients are being served
-  /// @param paused whether only what somebody doubts is to be read
+  /// @param paused whether only suspect chunks should be verified
   public record Around(ChunkStore node, BooleanSupplier busy, BooleanSupplier paused) {}
 
-  /// @param file that keeps how far it is
+  /// @param file where progress is persisted
   public Scrubber(
       DiskStore store,
       CorruptReplicas damaged,
@@ -113,7 +114,8 @@ public final class Scrubber implements AutoCloseable {
     }
   }
 
-  /// The store may have failed for what nobody had read yet: a node that starts again reads all.
+  /// Forces a full pass after a restart, because undetected corruption may have caused the store's
+  /// failure. Returns the time to wait.
   private long rest() {
     if (progress.beganMillis() != 0) {
       progress = ScrubProgress.NONE;
@@ -123,9 +125,9 @@ public final class Scrubber implements AutoCloseable {
     return MAX_LOOK_MILLIS;
   }
 
-  /// Goes some chunks further.
+  /// Verifies the next batch of chunks.
   ///
-  /// @return milliseconds until there is more to do
+  /// @return milliseconds to wait before the next batch
   private long step() throws InterruptedException {
     gather();
     if (around.paused().getAsBoolean()) {
@@ -141,7 +143,7 @@ public final class Scrubber implements AutoCloseable {
       lastOfRun = Optional.empty();
     }
     if (!damaged.room()) {
-      return TROUBLE_MILLIS; // what is found must be told to somebody
+      return TROUBLE_MILLIS; // further corruption could not be reported
     }
     try {
       storedBytes = store.bytes();
@@ -164,12 +166,13 @@ public final class Scrubber implements AutoCloseable {
       }
       return 0;
     } catch (RuntimeException e) {
-      log.atWarn().addKeyValue("why", e.getMessage()).log("chunks-not-listed");
+      log.atWarn().addKeyValue("error", e.getMessage()).log("scrub cannot list chunks");
       return TROUBLE_MILLIS;
     }
   }
 
-  /// Such chunks wait for the next pass: they may come faster than they are read.
+  /// Returns whether the chunk was written after the pass entered its run. Such chunks wait for the
+  /// next pass, since they may arrive faster than they are scrubbed.
   private boolean cameLater(ChunkKey key) {
     if (lastOfRun.filter(last -> endOfRun(last).equals(endOfRun(key))).isEmpty()) {
       lastOfRun = store.upTo(endOfRun(key));
@@ -178,12 +181,12 @@ public final class Scrubber implements AutoCloseable {
     return key.chunk().low() > lastOfRun.get().chunk().low();
   }
 
-  /// A run is what one metadata group has put into one placement group; it grows at its end.
+  /// A run is the chunks of one metadata group in one placement group. New chunks sort at its end.
   private static ChunkKey endOfRun(ChunkKey key) {
     return new ChunkKey(key.pg(), new ChunkId(key.chunk().high(), Long.MAX_VALUE));
   }
 
-  /// Lets the store free room as long as it cannot meet damage on the way.
+  /// Enables blob garbage collection only while the disk has no known corruption.
   private void gather() {
     boolean allowed = sound();
     if (allowed != gathering) {
@@ -191,18 +194,18 @@ public final class Scrubber implements AutoCloseable {
         store.gather(allowed);
         gathering = allowed;
       } catch (ChunkRefusedException e) {
-        log.atWarn().addKeyValue("why", e.getMessage()).log("gathering-not-set");
+        log.atWarn().addKeyValue("error", e.getMessage()).log("cannot configure blob garbage collection");
       }
     }
   }
 
-  /// Damage on other disks does not count: it may stay for good.
+  /// Ignores corruption on other disks, which may never be repaired.
   private boolean sound() {
     try {
       return surveyed && damaged.all().stream().noneMatch(key -> store.find(key).isPresent());
     } catch (RuntimeException e) {
-      log.atWarn().addKeyValue("why", e.getMessage()).log("damage-not-located");
-      return false; // it may be here
+      log.atWarn().addKeyValue("error", e.getMessage()).log("cannot locate corrupt replicas");
+      return false; // they may be on this disk
     }
   }
 
@@ -212,13 +215,13 @@ public final class Scrubber implements AutoCloseable {
     keep();
     log.atInfo()
         .addKeyValue("millis", progress.endedMillis() - progress.beganMillis())
-        .addKeyValue("damaged", damaged.size())
-        .log("all-chunks-read");
+        .addKeyValue("corruptReplicas", damaged.size())
+        .log("scrub pass completed");
   }
 
-  /// Reads a chunk, if it is here.
+  /// Verifies a chunk if it exists.
   ///
-  /// @return false if the process lacks something for that now
+  /// @return false if a temporary resource shortage prevented it
   private boolean check(ChunkKey key, LongSupplier bytesPerSecond) throws InterruptedException {
     Optional<String> fault = Optional.empty();
     try {
@@ -231,24 +234,24 @@ public final class Scrubber implements AutoCloseable {
       }
     } catch (RuntimeException e) {
       if (Thread.interrupted()) {
-        throw new InterruptedException("in the midst of a chunk");
+        throw new InterruptedException("interrupted while scrubbing a chunk");
       }
       if (e instanceof ChunkRefusedException refusal && refusal.code() == ErrorCode.BUSY) {
         return false;
       }
-      // It has its turn again in the next pass; if the disk has failed, the store knows.
+      // The next pass tries again. The store itself detects a failed disk.
       log.atWarn()
           .addKeyValue("chunk", key)
-          .addKeyValue("why", e.getMessage())
-          .log("chunk-not-read");
+          .addKeyValue("error", e.getMessage())
+          .log("scrub cannot read chunk");
     }
     if (fault.isPresent() && damaged.add(key)) {
       found.increment();
       gather();
       log.atError()
           .addKeyValue("chunk", key)
-          .addKeyValue("why", fault.get())
-          .log("damaged-copy-found");
+          .addKeyValue("error", fault.get())
+          .log("corrupt replica found");
     }
     if (System.nanoTime() - keptAtNanos >= KEEP_NANOS) {
       keep();
@@ -256,7 +259,7 @@ public final class Scrubber implements AutoCloseable {
     return true;
   }
 
-  /// What is wrong with the copy, if something is.
+  /// Returns a description of the replica's corruption, or empty if it is intact or absent.
   private Optional<String> fault(ChunkKey key, LongSupplier bytesPerSecond) {
     try {
       Optional<ChunkRecord> chunk = around.node().find(key);
@@ -273,7 +276,7 @@ public final class Scrubber implements AutoCloseable {
     }
   }
 
-  /// Sleeps for what was read.
+  /// Counts the bytes and sleeps to enforce the rate.
   private void read(int bytes, long bytesPerSecond) {
     bytesRead.add(bytes);
     try {
@@ -284,10 +287,11 @@ public final class Scrubber implements AutoCloseable {
     }
   }
 
-  /// Writes down how far it is, unless somebody has yet to be told of what was found on the way.
+  /// Persists progress only if all corruption found so far has been reported, so that a restart
+  /// does not skip it.
   private void keep() {
     if (damaged.allTold()) {
-      progress = progress.sound(sound());
+      progress = progress.withClean(sound());
       write();
     }
   }
@@ -297,11 +301,11 @@ public final class Scrubber implements AutoCloseable {
     try {
       progress.write(file);
     } catch (IOException e) {
-      log.atWarn().addKeyValue("file", file).addKeyValue("why", e).log("progress-not-kept");
+      log.atWarn().addKeyValue("file", file).addKeyValue("error", e).log("cannot save scrub progress");
     }
   }
 
-  /// Whether its disk has not failed.
+  /// Returns false once the disk has failed.
   public boolean atWork() {
     return store.failure().isEmpty();
   }
@@ -311,17 +315,17 @@ public final class Scrubber implements AutoCloseable {
     return bytesRead;
   }
 
-  /// Damaged copies found since the node started.
+  /// Corrupt replicas found since the node started.
   public LongAdder found() {
     return found;
   }
 
-  /// When the last complete pass ended, in milliseconds; 0 if there was none.
+  /// Returns the end of the last complete pass in epoch milliseconds, or 0 if there was none.
   public long endedMillis() {
     return progress.endedMillis();
   }
 
-  /// Ends it; the store is still open.
+  /// Stops the thread. Must be called before the store is closed.
   @Override
   public void close() {
     thread.interrupt();

@@ -1,6 +1,6 @@
-/// Finds what has rotted on the disk before a reader does: reads every chunk again and again, and
-/// remembers copies that are damaged until they are replaced. Decides nothing about them. Start
-/// with {@link io.skerry.storage.scrub.Scrub}.
+/// Background scrubbing: periodically verifies every chunk and tracks corrupt replicas until they
+/// are replaced. Repair decisions are made by the metadata service. Start with {@link
+/// io.skerry.storage.scrub.Scrubber}.
 @NullMarked
 package io.skerry.storage.scrub;
 

@@ -28,15 +28,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// The gRPC port: mutual TLS, the role gate, and limits on what a peer may make the node hold.
+/// The node's gRPC server, with mutual TLS, authorization and per-peer resource limits.
 final class ChunkPort implements AutoCloseable {
-  /// A frame has at most one block if blocks are large. Messages are in memory before anybody knows
-  /// whether their sender may write.
+  /// Fits one block of maximum size. Kept small because messages are buffered before the sender is
+  /// authorized.
   private static final int MAX_MESSAGE_BYTES = BlockLayout.MAX_BLOCK_BYTES + (64 << 10);
 
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
-  /// Outside the heap, where Java allows as much as inside.
+  /// Budget for enlarged windows. They use direct memory, whose limit equals the heap size.
   private static final long MAX_WIDE_BYTES = HeapBudget.bytes() / 8;
 
   private static final int MAX_CALLS_PER_CONNECTION = 128;
@@ -44,13 +44,13 @@ final class ChunkPort implements AutoCloseable {
   private static final long HANDSHAKE_SECONDS = 10;
   private static final long KEEP_ALIVE_SECONDS = 30;
 
-  /// On a thin line a ping waits behind megabytes of blocks.
+  /// On a slow link, a ping can be queued behind megabytes of blocks.
   private static final long PING_SECONDS = 90;
 
   private static final long IDLE_MINUTES = 10;
   private static final long STOP_SECONDS = 5;
 
-  /// Each encrypts some gigabytes a second.
+  /// One event loop can encrypt several gigabytes per second.
   private static final int MAX_LOOPS = 8;
 
   private final Server server;
@@ -89,7 +89,8 @@ final class ChunkPort implements AutoCloseable {
               .executor(workers)
               .intercept(congestion)
               .intercept(
-                  new IncompleteRequestLimiter(maxArriving())) // each is called after the next one
+                  // interceptors run last to first
+                  new IncompleteRequestLimiter(maxArriving())) 
               .intercept(new RevocationInterceptor(membership))
               .intercept(new AuthorizationInterceptor(config.cluster()))
               .addService(MalformedRequests.refused(service.bindService()))
@@ -114,22 +115,22 @@ final class ChunkPort implements AutoCloseable {
     }
   }
 
-  /// The largest requests of one user fit into half of the heap, unless that is a tiny one.
+  /// Limits one user's incomplete requests to half of the heap, unless the heap is very small.
   private static int maxArriving() {
     long fitting = HeapBudget.bytes() / 2 / MAX_MESSAGE_BYTES;
     return Math.clamp(fitting, MAX_CALLS_PER_CONNECTION, MAX_ARRIVING);
   }
 
-  /// Tries a port, so that a taken one is known before any data is opened.
+  /// Binds a port briefly, to detect a conflict before any data is opened.
   ///
-  /// @throws StartRefusedException if it cannot be had
+  /// @throws StartRefusedException if the port cannot be bound
   static void tryOut(HostPort listen) throws StartRefusedException {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(listen.socketAddress());
     } catch (IOException e) {
       throw new StartRefusedException(
-          "cannot listen on " + listen + ": " + e.getMessage() + "; no data was touched", e);
+          "cannot listen on " + listen + ": " + e.getMessage() + "; no data was modified", e);
     }
   }
 
@@ -138,7 +139,7 @@ final class ChunkPort implements AutoCloseable {
     server.shutdownNow();
   }
 
-  /// Takes no new calls, lets those under way end, then cuts them.
+  /// Stops accepting calls, waits briefly for those in progress, then cancels them.
   @Override
   public void close() {
     server.shutdown();

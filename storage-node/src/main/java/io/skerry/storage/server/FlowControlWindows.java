@@ -16,40 +16,42 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Larger windows for a few long streams of writers that are far away, from memory that all
-/// connections of a node share. Whoever gets none writes with the usual one (ADR 0120).
+/// Enlarges the HTTP/2 flow control window of long write streams on high-latency links, from a
+/// memory budget shared by all connections. Other streams use the default window (ADR 0120).
 final class FlowControlWindows {
   static final int WIDE_BYTES = 8 << 20;
 
-  /// More than a chunk of one message has, and half of the least window.
+  /// A stream counts as long after this many bytes: more than a single-message chunk, and half of
+  /// the minimum window.
   static final int LONG_BYTES = 512 << 10;
 
-  /// Up to this round trip the least window carries 100 MB a second.
+  /// Up to this round-trip time, the minimum window sustains 100 MB/s.
   static final long NEAR_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /// An answer waits behind what is written, so a later one tells of a thin line. More of a chunk
-  /// would only queue there, while its writer counts the seconds until the receipt.
+  /// Ping acknowledgements queue behind data, so a longer round trip indicates low bandwidth. A
+  /// larger window would only add queuing while the writer's receipt timeout runs.
   static final long MAX_FAR_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
-  /// As often as the least window: writers give a node up that seems to take nothing.
+  /// Sends window updates as often as for the minimum window, because writers abandon a node that
+  /// appears stalled.
   private static final float REFILLED_AT = 1 - (float) LONG_BYTES / WIDE_BYTES;
 
-  /// Tells our pings from gRPC's.
+  /// Distinguishes these pings from gRPC's.
   private static final long PING = 0x736b65727279L;
 
   private final int moreBytes;
   private final Semaphore places;
   private final LongSupplier nanoClock;
 
-  /// @param usualBytes the window that every stream has
-  /// @param spareBytes that all together may have beyond that
+  /// @param defaultWindowBytes the initial window of every stream
+  /// @param budgetBytes total memory available for enlarging windows
   FlowControlWindows(int usualBytes, long spareBytes, LongSupplier nanoClock) {
     this.moreBytes = WIDE_BYTES - usualBytes;
     this.places = new Semaphore(moreBytes > 0 ? Math.toIntExact(spareBytes / moreBytes) : 0);
     this.nanoClock = nanoClock;
   }
 
-  /// To be called once for each connection, on its thread.
+  /// Installs the listeners. Call once per connection, on its event loop.
   void watch(Http2ConnectionHandler frames) {
     Line line = new Line(frames);
     frames.decoder().frameListener(line);
@@ -64,7 +66,8 @@ final class FlowControlWindows {
             });
   }
 
-  /// A busy peer answers late, so each long stream measures again; one quick answer settles it.
+  /// A busy peer inflates the round-trip time, so every long stream measures it again. `NEAR` is
+  /// final.
   private enum Distance {
     UNKNOWN,
     FAR,
@@ -83,7 +86,7 @@ final class FlowControlWindows {
     private boolean wide;
   }
 
-  /// One connection.
+  /// Tracks the streams and the round-trip time of one connection.
   private final class Line extends Http2FrameListenerDecorator {
     private final Http2ConnectionHandler frames;
     private final Map<Integer, Arrivals> streams = new HashMap<>();

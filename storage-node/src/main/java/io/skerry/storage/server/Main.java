@@ -8,12 +8,12 @@ import io.skerry.proto.types.Role;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// Runs a storage node until it is told to stop: `Main --config FILE`. Exits with 0 after SIGTERM,
-/// 1 when it refuses to run or its disk has failed (one line on standard error says why), 2 for
-/// wrong arguments.
+/// Entry point of the storage node: `Main --config FILE`. Exits with 0 after SIGTERM, 1 if it
+/// cannot run or its disks have failed (with the reason on standard error), and 2 on a usage error.
 public final class Main {
-  /// A node whose disk fails is started again if it has served for so long. If it fails sooner, the
-  /// last start was no cure: it stays away, and others take its place.
+  /// After a disk failure, the node exits for a restart only if it has run this long. An earlier
+  /// failure means that restarting did not help, so it stays out of service and its data is
+  /// repaired elsewhere.
   private static final Duration MIN_SERVED = Duration.ofHours(1);
 
   private static final Duration MAX_NOTES = Duration.ofSeconds(5);
@@ -33,7 +33,7 @@ public final class Main {
         || ResourceExhaustion.ofDescriptors(failure)) {
       // Exit so that the service manager restarts the node.
       boolean _ = Thread.ofPlatform().daemon().start(server::prepareNextStart).join(MAX_NOTES);
-      Daemon.fail(Role.STORAGE, failure + "; a new start may help");
+      Daemon.fail(Role.STORAGE, failure + "; a restart may help");
     }
   }
 }

@@ -55,24 +55,24 @@ import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One storage node, running.
+/// A running storage node. Creates its components and owns their lifecycle.
 public final class StorageServer implements Daemon.Server {
   private static final Logger log = LoggerFactory.getLogger(StorageServer.class);
 
-  /// Threads that may be inside RocksDB for callers; more only contend for the disk.
+  /// Threads that access RocksDB for requests. More would only contend for the disk.
   private static final int WORKERS = 16;
 
   private static final Duration ADMISSION_TIMEOUT = Duration.ofSeconds(2);
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(30);
 
-  /// Few chunks are fetched at a time, so a source that hangs holds up others.
+  /// Few fetches run concurrently, so a stalled source delays the others.
   private static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(10);
 
-  /// Of who gets what writers want passed on: a writer gives this node up after five seconds.
+  /// Stall timeout for forwarded writes. Must be below the five seconds after which a writer
+  /// abandons this node.
   private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(3);
 
-  /// Heap and direct memory that a stream may hold at most: frames in flight on both sides of the
-  /// codec.
+  /// Maximum heap and direct memory per stream, counting both encoded and decoded frames in flight.
   private static final long STREAM_BYTES = 8L << 20;
 
   private static final int MIN_STREAMS = 8;
@@ -152,7 +152,7 @@ public final class StorageServer implements Daemon.Server {
     return disks.store().failure().isPresent();
   }
 
-  /// A node whose disk hangs reports nothing until it answers again, so that others are used.
+  /// Throws while a disk is hung. That suppresses heartbeats, so that the cluster uses other nodes.
   private DiskReport reported() {
     disks
         .silence()
@@ -175,14 +175,14 @@ public final class StorageServer implements Daemon.Server {
     return new ChunkFetcher(disks.store(), peers, counters, damaged, sources);
   }
 
-  /// Starts a node. It serves as soon as the cluster has taken it.
+  /// Starts a node. It serves requests once it has registered with the cluster.
   ///
-  /// @throws StartRefusedException with one line that says why it cannot run; nothing was changed
+  /// @throws StartRefusedException if it cannot start; no data was modified
   public static StorageServer start(StorageConfig config) throws StartRefusedException {
     try {
       return new StorageServer(config);
     } catch (SSLException e) {
-      throw new StartRefusedException("TLS cannot be set up: " + e.getMessage(), e);
+      throw new StartRefusedException("cannot set up TLS: " + e.getMessage(), e);
     }
   }
 
@@ -197,20 +197,22 @@ public final class StorageServer implements Daemon.Server {
         .log("ready");
   }
 
-  /// Waits until all disks have failed and the cluster knows it: for ever if all goes well.
+  /// Blocks until all disks have failed and the cluster has been notified. Never returns on a
+  /// healthy node.
   ///
-  /// @return why
+  /// @return a description of the failure
   public String awaitFailure() {
     heartbeats.awaitFailure();
     return disks.store().failure().orElse("the disk has failed");
   }
 
-  /// After a failure: notes that everything is to be read again. May hang like the disk.
+  /// After a failure, resets the scrub progress so that a restart verifies all chunks. May block on
+  /// a hung disk.
   void prepareNextStart() {
     scrubs.forEach(Scrubber::close);
   }
 
-  /// The port of health and metrics.
+  /// Returns the port of the health and metrics endpoints.
   public int statusPort() {
     return status.port();
   }
@@ -230,8 +232,8 @@ public final class StorageServer implements Daemon.Server {
         config.advertise().toString());
   }
 
-  /// Tasks wait in its queue, each stream has at most one there, and streams are bounded by
-  /// connection.
+  /// The pool's queue needs no limit: each stream queues at most one task, and streams are limited
+  /// per connection.
   private ExecutorService workers() {
     ExecutorService workers =
         WorkQueue.pool(WORKERS, Thread.ofPlatform().name("chunk-", 0).factory());
@@ -327,9 +329,9 @@ public final class StorageServer implements Daemon.Server {
     health.put("role", "storage");
     health.put("site", config.site());
     membership.serving().ifPresent(member -> health.put("id", member.node()));
-    health.put("allChunksRead", allReadMillis() == 0 ? "never" : lastRead());
-    health.put("lostDisks", disks.lost());
-    health.put("damagedCopies", damaged.named(MAX_DAMAGED_NAMED));
+    health.put("lastScrubCompleted", allReadMillis() == 0 ? "never" : lastRead());
+    health.put("failedDisks", disks.lost());
+    health.put("corruptReplicas", damaged.named(MAX_DAMAGED_NAMED));
     return health;
   }
 
@@ -345,7 +347,7 @@ public final class StorageServer implements Daemon.Server {
     return Instant.ofEpochMilli(allReadMillis()).toString();
   }
 
-  /// Leaves the cluster, lets calls under way end, closes the store.
+  /// Notifies the cluster, waits briefly for calls in progress, and closes the store.
   @Override
   public void close() {
     heartbeats.leave();
@@ -361,7 +363,7 @@ public final class StorageServer implements Daemon.Server {
     closeParts();
   }
 
-  /// The newest part goes first; one that fails to close does not keep the others open.
+  /// Closes the components in reverse order of creation, continuing after failures.
   private void closeParts() {
     while (!parts.isEmpty()) {
       try {
@@ -369,7 +371,7 @@ public final class StorageServer implements Daemon.Server {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } catch (Exception e) {
-        log.atError().setCause(e).log("stop-failed");
+        log.atError().setCause(e).log("cannot close component");
       }
     }
   }

@@ -10,19 +10,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// The queue of a pool whose tasks begin in order, on the thread that has worked last: its stack
-/// and buffers are still in the processor's caches. Java's own queues wake the one that has slept
-/// longest, so that one stream goes round all threads (ADR 0117).
-@SuppressWarnings("serial") // only its pool has it, and waits by take() alone
+/// A FIFO task queue that wakes the most recently active thread, whose stack and buffers are still
+/// in the CPU caches. The JDK's queues wake the longest-idle thread, which rotates one stream
+/// through all threads (ADR 0117).
+@SuppressWarnings("serial") // never serialized; the pool blocks only in take()
 final class WorkQueue extends LinkedBlockingQueue<Runnable> {
   private final ReentrantLock lock = new ReentrantLock();
 
-  /// One for each thread that waits, the newest first.
+  /// One condition per idle thread, most recent first.
   private final Deque<Condition> idle = new ArrayDeque<>();
 
   private WorkQueue() {}
 
-  /// A fixed pool. Its callers must bound how many tasks wait.
+  /// Creates a fixed-size pool. The queue is unbounded, so callers must limit their submissions.
   static ExecutorService pool(int threads, ThreadFactory factory) {
     return new ThreadPoolExecutor(threads, threads, 0, TimeUnit.SECONDS, new WorkQueue(), factory);
   }
@@ -41,7 +41,8 @@ final class WorkQueue extends LinkedBlockingQueue<Runnable> {
     }
   }
 
-  /// A signal that meets an interrupt loses no task: the pool's thread asks again.
+  /// A signal that races with an interrupt loses no task, because the pool's thread calls this
+  /// again.
   @Override
   public Runnable take() throws InterruptedException {
     lock.lockInterruptibly();

@@ -1,6 +1,5 @@
-/// The process: configuration, certificate, wiring, health and metrics of the storage node. The one
-/// place where the graph of objects is built. Start with {@link
-/// io.skerry.storage.server.StorageServer}.
+/// The storage node process: startup, component wiring, the gRPC server, health and metrics. Start
+/// with {@link io.skerry.storage.server.StorageServer}.
 @NullMarked
 package io.skerry.storage.server;
 

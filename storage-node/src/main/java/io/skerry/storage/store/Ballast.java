@@ -9,10 +9,11 @@ import java.nio.file.StandardOpenOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// A file that holds a part of the reserve. It is removed when others have filled the disk, so that
-/// the store can start, recover and delete, and made again when there is room.
+/// A file that occupies part of the free-space reserve. It is deleted when the disk fills up, so
+/// that the store can still start, recover and delete chunks, and is recreated when space is
+/// available.
 public final class Ballast {
-  /// Twice what RocksDB wants to see free before it writes again after the disk was full.
+  /// Twice the free space that RocksDB requires to resume writing after a full disk.
   private static final long MAX_BYTES = 32L << 20;
 
   private static final int PIECE_BYTES = 1 << 20;
@@ -24,24 +25,24 @@ public final class Ballast {
     this.file = directory.resolve("ballast");
   }
 
-  /// Bytes that it holds now.
+  /// Returns the file's size, or 0 if it does not exist.
   public long heldBytes() throws IOException {
     return Files.exists(file) ? Files.size(file) : 0;
   }
 
-  /// Gives its room back if so little is free that the store could not work.
+  /// Deletes the file if free space is too low for the store to operate.
   ///
-  /// @return whether it is gone
+  /// @return whether this call deleted it
   boolean release(long usableBytes, boolean outOfSpace) throws IOException {
     boolean needed = outOfSpace || usableBytes < MAX_BYTES / 2;
     if (!needed || !Files.deleteIfExists(file)) {
       return false;
     }
-    log.atWarn().addKeyValue("usableBytes", usableBytes).log("ballast-released");
+    log.atWarn().addKeyValue("usableBytes", usableBytes).log("ballast released");
     return true;
   }
 
-  /// Takes room if there is enough beyond the reserve.
+  /// Creates the file if there is enough free space above the reserve.
   void fill(long usableBytes, long reserveBytes) throws IOException {
     long bytes = Math.min(MAX_BYTES, reserveBytes / 2);
     if (usableBytes < reserveBytes + bytes || heldBytes() == bytes) {

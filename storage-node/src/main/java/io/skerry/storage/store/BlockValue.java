@@ -4,7 +4,8 @@ import io.skerry.proto.types.BlockLayout;
 import io.skerry.storage.chunk.EncryptedBlock;
 import java.nio.ByteBuffer;
 
-/// The value of a block: version, sealed length, CRC-32C of the sealed bytes, sealed bytes.
+/// Encodes the RocksDB value of a block: version, encrypted length, CRC-32C of the encrypted bytes,
+/// and the encrypted bytes.
 final class BlockValue {
   static final int HEADER_BYTES = 1 + 4 + 4;
   private static final byte VERSION = 1;
@@ -17,7 +18,7 @@ final class BlockValue {
     return value;
   }
 
-  /// The same into a buffer, which is cleared before and flipped after.
+  /// Clears `target`, encodes the block into it and flips it.
   static ByteBuffer encode(ByteBuffer target, EncryptedBlock block) {
     return put(target.clear(), block).flip();
   }
@@ -30,16 +31,16 @@ final class BlockValue {
         .put(block.bytes().duplicate());
   }
 
-  /// Reads the header; the buffer stands on the sealed bytes afterwards.
+  /// Reads the header, leaving the buffer positioned at the encrypted bytes.
   ///
-  /// @return the checksum that was written
-  /// @throws IllegalArgumentException if the bytes are no block of this plaintext length
+  /// @return the stored checksum
+  /// @throws IllegalArgumentException if the value is not a valid block of this plaintext length
   static int checksum(ByteBuffer value, int plainBytes) {
     int encryptedBytes = value.remaining() - HEADER_BYTES;
     if (!BlockLayout.possible(encryptedBytes, plainBytes)
         || value.get() != VERSION
         || value.getInt() != encryptedBytes) {
-      throw new IllegalArgumentException("no sealed block of " + plainBytes + " bytes");
+      throw new IllegalArgumentException("invalid value for a block of " + plainBytes + " bytes");
     }
     return value.getInt();
   }

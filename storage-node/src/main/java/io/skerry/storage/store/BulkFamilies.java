@@ -20,14 +20,15 @@ import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/// The column families of bulk chunks. For each file that comes or goes RocksDB copies the list of
-/// all files of its family, and takes no other write meanwhile; so families are kept small, and a
-/// disk gets more of them as it fills (ADR 0119).
+/// The column families for bulk chunks. Whenever an SST file is added or removed, RocksDB copies
+/// its family's file list and blocks other writes meanwhile. Families are therefore kept small, and
+/// more are created as the disk fills (ADR 0119).
 final class BulkFamilies implements AutoCloseable {
-  /// Copying a list of so many takes about as long as the syncs of a file on a fast disk.
+  /// Copying a file list of this size takes about as long as syncing a file on a fast disk.
   static final int MAX_FILES = 2_048;
 
-  /// Each new one has RocksDB write the settings of all. Beyond this they grow evenly instead.
+  /// Creating a family rewrites the options of all families. Beyond this limit, the existing ones
+  /// grow evenly.
   private static final int MAX_FAMILIES = 512;
 
   private static final String PREFIX = "bulk-";
@@ -40,7 +41,7 @@ final class BulkFamilies implements AutoCloseable {
   private BulkFamily filling;
   private int lastNumber;
 
-  /// @param opened the families of {@link #names}
+  /// @param opened handles of the families returned by {@link #names}
   BulkFamilies(RocksDB db, ColumnFamilyOptions options, List<ColumnFamilyHandle> opened)
       throws RocksDBException {
     this.db = db;
@@ -54,7 +55,7 @@ final class BulkFamilies implements AutoCloseable {
     this.lastNumber = filling.number();
   }
 
-  /// Of those that a database has, or begins with.
+  /// Returns the names of a database's bulk families, or the initial name for a new database.
   static List<String> names(Path directory) throws RocksDBException {
     if (!Files.exists(directory.resolve("CURRENT"))) {
       return List.of(FIRST);
@@ -73,7 +74,8 @@ final class BulkFamilies implements AutoCloseable {
     maxFiles = files;
   }
 
-  /// Where new files go. Chunks that come together stay together, since they mostly go together.
+  /// Returns the family for new files. Chunks written together share a family, because they tend to
+  /// be deleted together.
   synchronized BulkFamily withRoom() throws RocksDBException {
     if (filling.size().files() < maxFiles) {
       return filling;
@@ -84,7 +86,7 @@ final class BulkFamilies implements AutoCloseable {
       }
     }
     if (filling.size().files() >= maxFiles && lastNumber + 1 < MAX_FAMILIES) {
-      // No number is tried twice: a call that fails may have made its family, for the next start.
+      // Never reuse a number: a failed call may still have created the family on disk.
       int number = ++lastNumber;
       var wanted = new ColumnFamilyDescriptor((PREFIX + number).getBytes(UTF_8), options);
       filling = new BulkFamily(db, number, db.createColumnFamily(wanted));
@@ -93,9 +95,9 @@ final class BulkFamilies implements AutoCloseable {
     return filling;
   }
 
-  /// Where the row of a bulk chunk says that it is.
+  /// Returns the family recorded in a bulk chunk's row.
   ///
-  /// @throws ChunkRefusedException CHECKSUM_MISMATCH if there is no such family
+  /// @throws ChunkRefusedException `CHECKSUM_MISMATCH` if it does not exist
   BulkFamily of(ChunkRecord chunk) {
     BulkFamily family = families.get(chunk.family().orElseThrow());
     if (family == null) {
@@ -105,8 +107,8 @@ final class BulkFamilies implements AutoCloseable {
     return family;
   }
 
-  /// Those that may have a file of one of the chunks. Rows cannot tell: a crash leaves files that
-  /// none names, and the chunk may have come again since.
+  /// Returns the families that may contain any of these chunks. Rows are not sufficient: a crash
+  /// can orphan a file, and the chunk may have been rewritten to another family since.
   List<BulkFamily> holdersOfAny(List<ChunkKey> keys) {
     return all().stream().filter(family -> keys.stream().anyMatch(family::mayHold)).toList();
   }
@@ -115,7 +117,7 @@ final class BulkFamilies implements AutoCloseable {
     return families.values();
   }
 
-  /// Of all files.
+  /// Returns the total size of all SST files.
   long bytes() throws RocksDBException {
     long bytes = 0;
     for (BulkFamily family : all()) {

@@ -11,14 +11,14 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/// One column family of bulk chunks, a file for each. One of the {@link BulkFamilies}.
+/// One of the {@link BulkFamilies}: a column family that stores each chunk as its own SST file.
 final class BulkFamily {
   private final RocksDB db;
   private final int number;
   private final ColumnFamilyHandle handle;
   private volatile Size known = new Size(-1, 0, 0);
 
-  /// @param version of RocksDB's list of the files
+  /// @param version the RocksDB super version at which the size was measured
   record Size(long version, int files, long bytes) {}
 
   BulkFamily(RocksDB db, int number, ColumnFamilyHandle handle) {
@@ -35,7 +35,7 @@ final class BulkFamily {
     return handle;
   }
 
-  /// Walks over the files only if they have changed.
+  /// Returns the file count and size, recomputing them only if the files have changed.
   Size size() throws RocksDBException {
     long version = db.getLongProperty(handle, "rocksdb.current-super-version-number");
     Size size = known;
@@ -50,23 +50,24 @@ final class BulkFamily {
     return size;
   }
 
-  /// Takes over finished files, all or none, and syncs their new names and the manifest.
+  /// Atomically ingests finished SST files, syncing their new names and the manifest.
   void ingest(List<Path> files) throws RocksDBException {
     try (IngestExternalFileOptions options = new IngestExternalFileOptions()) {
-      // Snapshots are taken for rows only. A file that was hidden from one is written again later.
+      // Snapshots are used only for chunk rows. Hiding a file from them would cause it to be
+      // rewritten later.
       options.setMoveFiles(true).setSnapshotConsistency(false);
       db.ingestExternalFile(handle, files.stream().map(Path::toString).toList(), options);
     }
   }
 
-  /// Whether a file covers the chunk's first block; reads nothing from the disk.
+  /// Returns whether a file's key range covers the chunk's first block. Performs no disk I/O.
   boolean mayHold(ChunkKey key) {
     return db.keyMayExist(handle, ChunkKeys.block(key, 0), null);
   }
 
-  /// Drops the files that hold nothing but blocks of one of these chunks.
+  /// Deletes the SST files that contain only blocks of one of these chunks.
   ///
-  /// @return those of which blocks may be left, in a file that holds others too
+  /// @return the chunks that may still have blocks in a file shared with other chunks
   List<ChunkKey> dropFiles(List<ChunkKey> chunks) throws RocksDBException {
     List<ChunkKey> keys = chunks.stream().filter(this::mayHold).toList();
     List<byte[]> ranges = new ArrayList<>();
@@ -84,7 +85,8 @@ final class BulkFamily {
     return left;
   }
 
-  /// Looking opens the file of the next chunk, whose damage is neither this one's nor the disk's.
+  /// The seek opens the next chunk's file. A read error there must fail neither this delete nor the
+  /// disk, so it counts as blocks remaining.
   private boolean anyBlock(ChunkKey key) throws RocksDBException {
     try (var blocks = db.newIterator(handle)) {
       blocks.seek(ChunkKeys.block(key, 0));

@@ -16,14 +16,14 @@ import org.rocksdb.SstFileWriter;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The blocks of one bulk chunk on their way into a file that RocksDB then takes over as it is.
-/// Holds no blocks in memory.
+/// Streams the blocks of one bulk chunk into an SST file, which RocksDB then ingests without
+/// rewriting it.
 final class BulkFile implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(BulkFile.class);
   private static final int MAX_VALUE_BYTES =
       BlockValue.HEADER_BYTES + BlockLayout.MAX_BLOCK_BYTES + BlockLayout.TAG_BYTES;
 
-  /// Room for one value, of the thread that writes it.
+  /// Per-thread buffer for one block value.
   private static final ThreadLocal<ByteBuffer> SCRATCH =
       ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(MAX_VALUE_BYTES));
 
@@ -39,8 +39,8 @@ final class BulkFile implements AutoCloseable {
     this.writer = writer;
   }
 
-  /// Has all files written with `O_DIRECT` if a trial succeeds. One that fails says nothing against
-  /// the disk: the file system may not know the flag, or be full.
+  /// Enables `O_DIRECT` for bulk files if a trial write succeeds. A failed trial is not a disk
+  /// failure: the file system may be full or may not support the flag.
   static boolean tryDirectWrites(ChunkDatabase database, Path trial) {
     return database.use(
         handles -> {
@@ -52,8 +52,8 @@ final class BulkFile implements AutoCloseable {
             Files.delete(trial);
             return true;
           } catch (RocksDBException | IOException e) {
-            environment.setUseDirectWrites(false); // what is left goes with the next start
-            log.atInfo().addKeyValue("why", e.getMessage()).log("no-direct-writes");
+            environment.setUseDirectWrites(false); // the next startup removes the trial file
+            log.atInfo().addKeyValue("error", e.getMessage()).log("direct I/O unavailable, using buffered writes");
             return false;
           }
         });
@@ -98,10 +98,10 @@ final class BulkFile implements AutoCloseable {
             });
   }
 
-  /// Finishing syncs the file, ingesting syncs its new name and the manifest: afterwards the blocks
-  /// survive a power cut.
+  /// Finishes and ingests the file. This syncs the file, its new name and the manifest, so the
+  /// blocks are durable afterwards.
   ///
-  /// @return the number of the family that has them
+  /// @return the number of the column family that received the file
   int ingest() {
     return database.change(
         handles -> {
@@ -125,7 +125,7 @@ final class BulkFile implements AutoCloseable {
 
   private boolean remove() {
     try (var _ = database.transfers().begin()) {
-      writer.close(); // waits for the disk if it wrote directly and is not finished
+      writer.close(); // blocks on the disk for an unfinished O_DIRECT file
     }
     try {
       return Files.deleteIfExists(file);

@@ -15,9 +15,9 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Removes the blocks of bulk chunks that have no row any more. Each chunk is a file of its own,
-/// which is dropped whole: no tombstone, no compaction. One thread takes all that wait, so that
-/// those of a family share one synced change of its list of files.
+/// Deletes the blocks of bulk chunks whose rows are gone. Each chunk has its own SST file, which is
+/// dropped without tombstones or compaction. A single thread batches the queued deletes, so that
+/// those in one family share a manifest sync.
 final class BulkFileDeleter implements AutoCloseable {
   private static final int MAX_WAITING = 1_024;
   private static final long IDLE_SECONDS = 10;
@@ -42,12 +42,13 @@ final class BulkFileDeleter implements AutoCloseable {
     executor.allowCoreThreadTimeOut(true);
   }
 
-  /// Completes when no block is left, exceptionally with a {@link ChunkRefusedException}.
+  /// Queues a delete. The future completes when no block remains, or fails with a {@link
+  /// ChunkRefusedException}.
   CompletableFuture<Void> submit(ChunkKey key) {
     Waiting waiting = new Waiting(key, new CompletableFuture<>());
     if (!queue.offer(waiting)) {
       waiting.refuse(
-          new ChunkRefusedException(ErrorCode.BUSY, MAX_WAITING + " deletions wait for the disk"));
+          new ChunkRefusedException(ErrorCode.BUSY, MAX_WAITING + " deletes are already queued for this disk"));
       return waiting.done;
     }
     try {
@@ -63,7 +64,7 @@ final class BulkFileDeleter implements AutoCloseable {
   private void drop() {
     List<Waiting> taken = new ArrayList<>();
     if (queue.drainTo(taken) == 0) {
-      return; // an earlier run took them along
+      return; // an earlier run drained the queue
     }
     try {
       Map<ChunkKey, List<BulkFamily>> left = dropFiles(taken.stream().map(Waiting::key).toList());
@@ -71,16 +72,17 @@ final class BulkFileDeleter implements AutoCloseable {
     } catch (ChunkRefusedException e) {
       taken.forEach(waiting -> waiting.refuse(e));
     } catch (RuntimeException e) {
-      // Somebody waits for each of them, and only so many may wait.
+      // Complete every future, or the callers would never release their permits.
       ChunkRefusedException failure =
-          new ChunkRefusedException(ErrorCode.INTERNAL, "files were not dropped: " + e, e);
+          new ChunkRefusedException(ErrorCode.INTERNAL, "cannot delete bulk files: " + e, e);
       taken.forEach(waiting -> waiting.refuse(failure));
     }
   }
 
-  /// A call for each family: all of them together may take as long as a disk that hangs.
+  /// Makes one disk call per family, because a single call for all of them could be mistaken for a
+  /// hung disk.
   ///
-  /// @return where blocks are left, in a file that holds others too
+  /// @return for each chunk, the families in which blocks remain in a shared file
   private Map<ChunkKey, List<BulkFamily>> dropFiles(List<ChunkKey> keys) {
     Map<ChunkKey, List<BulkFamily>> left = new HashMap<>();
     for (BulkFamily family : database.use(handles -> handles.bulk().holdersOfAny(keys))) {
@@ -118,7 +120,8 @@ final class BulkFileDeleter implements AutoCloseable {
                 });
   }
 
-  /// Drops what waits and ends. What comes later is refused; whoever ordered it does so again.
+  /// Finishes the queued deletes and stops. Later deletes are rejected, and the leader resends
+  /// them.
   @Override
   public void close() {
     executor.shutdown();

@@ -23,8 +23,8 @@ import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 import org.rocksdb.WriteOptions;
 
-/// The open database. Every use of native objects passes {@link #use}: none runs after closing,
-/// which would end the process, and each failure is judged at one place.
+/// The open RocksDB database. All access to native objects goes through {@link #use} and its
+/// variants, which prevent use after close (a JVM crash) and classify errors in one place.
 final class ChunkDatabase implements AutoCloseable {
   private static final byte[] SPACE_PROBE = "space-probe".getBytes(StandardCharsets.UTF_8);
 
@@ -85,36 +85,39 @@ final class ChunkDatabase implements AutoCloseable {
     return new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.UTF_8), options);
   }
 
-  /// How far a failure goes.
+  /// The kind of access, which determines the scope of an error.
   private enum Use {
-    /// Damage concerns what was looked for; a disk that does not answer, everything.
+    /// Corruption fails only this operation; an I/O error fails the disk.
     LOOK,
-    /// The same in the list of chunks, whose damage nothing but a person puts right.
+    /// Like `GENERAL`, but corruption of the chunk index is also recorded, because it needs
+    /// operator action.
     LIST,
-    /// Whatever cannot be read is the damage of one block.
+    /// Both corruption and I/O errors count as corruption of one block.
     BLOCK,
-    /// RocksDB takes no change any more once it has met damage where it merges or writes files.
+    /// Corruption fails the disk if it has put RocksDB into read-only mode, as it does during a
+    /// flush or compaction.
     CHANGE
   }
 
-  /// Runs one piece of work on the open database.
+  /// Runs an operation on the open database.
   ///
   /// @throws ChunkRefusedException if it fails or the database is closed
   <T> T use(Work<T> work) {
     return calls.call(() -> run(work, Use.LOOK));
   }
 
-  /// The same for work that takes as long as it likes, on a thread that only this disk needs.
+  /// Like [#use], but exempt from hang detection. The calling thread must be dedicated to this
+  /// disk.
   <T> T useAtLength(Work<T> work) {
     return run(work, Use.LOOK);
   }
 
-  /// Completes when the disk has synced a write.
+  /// Starts a synced write to test whether the disk is responsive.
   CompletableFuture<Boolean> probe() {
     return calls.begin(() -> run(ChunkDatabase::tryWrite, Use.LOOK));
   }
 
-  /// See {@link BulkFamilies#limit}. Touches neither the disk nor native objects.
+  /// See {@link BulkFamilies#setMaxFiles}. Accesses neither the disk nor native objects.
   void limitFamilies(int files) {
     handles.bulk().limit(files);
   }
@@ -123,20 +126,20 @@ final class ChunkDatabase implements AutoCloseable {
     return calls;
   }
 
-  /// Reads rows of the list of chunks.
+  /// Reads from the chunk index (the `chunks` column family).
   <T> T readList(Work<T> work) {
     return calls.call(() -> run(work, Use.LIST));
   }
 
-  /// Reads blocks of a chunk. A place of the disk that cannot be read damages that chunk and
-  /// nothing else; if all of the disk has gone, the next change tells.
+  /// Reads blocks of a chunk. An unreadable sector marks only that chunk as corrupt; failure of the
+  /// whole disk is detected by the next write.
   <T> T readBlock(Work<T> work) {
     try (var _ = transfers.begin()) {
       return calls.call(() -> run(work, Use.BLOCK));
     }
   }
 
-  /// Changes what is here.
+  /// Runs an operation that modifies the database.
   <T> T change(Work<T> work) {
     return calls.call(() -> run(work, Use.CHANGE));
   }
@@ -164,35 +167,36 @@ final class ChunkDatabase implements AutoCloseable {
             });
   }
 
-  /// Sees writes that wait until the disk has them.
+  /// Returns the stall detector for synced writes.
   DiskStallDetector syncs() {
     return syncs;
   }
 
-  /// Sees blocks that are read, or written to files. The system's memory answers for the disk now
-  /// and then.
+  /// Returns the stall detector for block reads and file writes. It is separate because the page
+  /// cache can complete some of these while the disk is hung.
   DiskStallDetector transfers() {
     return transfers;
   }
 
-  /// For how long the disk has not answered though somebody waits for it.
+  /// Returns how long operations have been pending without any completing.
   long silentNanos() {
     return Math.max(syncs.silentNanos(), transfers.silentNanos());
   }
 
-  /// Why the disk cannot be trusted with writes any more, if so.
+  /// Returns the failure that prevents further writes, if any.
   Optional<String> failure() {
     return failure.or(calls::givenUp);
   }
 
-  /// What is wrong with the list of chunks, if damage was met there since the start. That is no
-  /// failure: among the chunks that can still be read may be the last good copy of one (P6).
+  /// Describes any chunk index corruption seen since startup. It does not fail the disk, because a
+  /// readable chunk may be the last good replica (P6).
   Optional<String> listDamage() {
     return listDamage;
   }
 
-  /// Whether a write has found the disk full and none has gone through since. RocksDB then takes
-  /// none until it has flushed what it has, which it tries every few seconds; so one is tried here.
+  /// Returns whether a write failed for lack of space and none has succeeded since. RocksDB rejects
+  /// writes until a flush succeeds, which it retries every few seconds, so this method probes with
+  /// a write.
   boolean outOfSpace() {
     if (outOfSpace) {
       try {
@@ -205,7 +209,7 @@ final class ChunkDatabase implements AutoCloseable {
     return outOfSpace;
   }
 
-  /// Writes a row that nobody reads, in the family that is otherwise empty.
+  /// Writes a dummy key to the otherwise unused default column family.
   private static boolean tryWrite(Handles handles) throws RocksDBException {
     try (WriteOptions synced = new WriteOptions().setSync(true)) {
       handles.db().put(synced, SPACE_PROBE, new byte[0]);
@@ -218,8 +222,7 @@ final class ChunkDatabase implements AutoCloseable {
     Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
     String message = "the chunk store failed: " + String.valueOf(e.getMessage()).strip();
     if (ResourceExhaustion.ofDescriptors(message)) {
-      // Says nothing of the disk. But RocksDB takes no change any more if it was its own log or
-      // merge.
+      // Not a disk fault, but RocksDB becomes read-only if the error hit its log or a compaction.
       if (use == Use.CHANGE && !changeable()) {
         failure = Optional.of(message);
       }
@@ -235,7 +238,7 @@ final class ChunkDatabase implements AutoCloseable {
       }
       return new ChunkRefusedException(ErrorCode.CHECKSUM_MISMATCH, message, e);
     }
-    // Not every part of RocksDB says so by the code.
+    // RocksDB does not always set the subcode.
     if ((status != null && status.getSubCode() == Status.SubCode.NoSpace)
         || message.contains("No space left on device")) {
       outOfSpace = true;
@@ -247,7 +250,8 @@ final class ChunkDatabase implements AutoCloseable {
     return new ChunkRefusedException(ErrorCode.INTERNAL, message, e);
   }
 
-  /// Whether it takes changes at all. One file that is damaged on its way in is no reason not to.
+  /// Returns whether RocksDB still accepts writes, as it does after failing to ingest one corrupt
+  /// file.
   private boolean changeable() {
     try {
       return tryWrite(handles);
@@ -274,18 +278,18 @@ final class ChunkDatabase implements AutoCloseable {
       try {
         resource.close();
       } catch (Exception e) {
-        throw new IllegalStateException("closing the chunk store", e);
+        throw new IllegalStateException("cannot close the chunk store", e);
       }
     }
   }
 
-  /// Work that needs the open database.
+  /// An operation on the open database.
   @FunctionalInterface
   interface Work<T> {
     T with(Handles handles) throws RocksDBException;
   }
 
-  /// The native objects, valid inside {@link #use} only.
+  /// The native objects. Valid only within {@link #use} and its variants.
   record Handles(
       RocksDB db,
       ColumnFamilyHandle chunks,

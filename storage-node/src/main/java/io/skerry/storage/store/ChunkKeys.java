@@ -4,7 +4,7 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkKey;
 import java.nio.ByteBuffer;
 
-/// Keys of the column families, big-endian: placement group, chunk id, and block number for blocks.
+/// Encodes RocksDB keys, big-endian: placement group, chunk ID and, for blocks, the block number.
 final class ChunkKeys {
   static final int ROW_BYTES = 4 + ChunkId.BYTES;
   static final int BLOCK_BYTES = ROW_BYTES + 4;
@@ -15,7 +15,7 @@ final class ChunkKeys {
     return put(ByteBuffer.allocate(ROW_BYTES), key).array();
   }
 
-  /// The chunk of a row.
+  /// Decodes the key of a chunk row.
   static ChunkKey of(byte[] row) {
     ByteBuffer bytes = ByteBuffer.wrap(row);
     return new ChunkKey(bytes.getInt(), new ChunkId(bytes.getLong(), bytes.getLong()));
@@ -25,12 +25,12 @@ final class ChunkKeys {
     return put(ByteBuffer.allocate(BLOCK_BYTES), key).putInt(block).array();
   }
 
-  /// The same into a buffer, which is cleared before and flipped after.
+  /// Clears `target`, encodes the block's key into it and flips it.
   static ByteBuffer block(ByteBuffer target, ChunkKey key, int block) {
     return put(target.clear(), key).putInt(block).flip();
   }
 
-  /// Behind every block of the chunk: block numbers are far smaller.
+  /// Returns an exclusive upper bound for the chunk's block keys.
   static byte[] behindLastBlock(ChunkKey key) {
     return block(key, -1);
   }

@@ -10,14 +10,14 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/// Walks through the rows of chunks in the order of their keys.
+/// Ordered scans of the chunk index (the `chunks` column family).
 final class ChunkList {
-  /// Rows that are looked at for the next bulk chunk: a writer waits meanwhile.
+  /// Bounds the search for the next bulk chunk, because a writer is waiting.
   private static final int MAX_ROWS = 100_000;
 
   private ChunkList() {}
 
-  /// Keys of the chunks behind one.
+  /// Returns up to `max` keys greater than `last`.
   static List<ChunkKey> behind(ChunkDatabase.Handles handles, ChunkKey last, int max)
       throws RocksDBException {
     List<ChunkKey> keys = new ArrayList<>();
@@ -43,8 +43,8 @@ final class ChunkList {
     }
   }
 
-  /// The first chunk behind a key that has no row, of the family where new files go, unless it is
-  /// too far away.
+  /// Returns the first chunk after an absent key that is in the column family for new files,
+  /// scanning at most `MAX_ROWS` rows.
   static Optional<ChunkKey> bulkBehind(ChunkDatabase.Handles handles, ChunkKey absent)
       throws RocksDBException {
     try (ReadOptions options = new ReadOptions().setFillCache(false);

@@ -7,8 +7,8 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// Bytes of a row of `chunks`: version, flags, length, checksum, block size, epoch, time, and the
-/// family. Fields are only ever added behind.
+/// Encodes a row of the `chunks` column family: version, flags, length, checksum, block size,
+/// epoch, write time and bulk family. New fields may only be appended.
 final class ChunkRowCodec {
   private static final byte VERSION = 1;
   private static final int ENCRYPTED = 1;
@@ -30,8 +30,8 @@ final class ChunkRowCodec {
         .array();
   }
 
-  /// The chunk of a row; none if the row is damaged. Such a chunk cannot be read, so it does not
-  /// count as held.
+  /// Decodes a row, or returns empty if it is corrupt. Such a chunk is unreadable and counts as
+  /// missing.
   static Optional<ChunkRecord> readable(byte[] rowKey, byte[] row) {
     try {
       return Optional.of(decode(ChunkKeys.of(rowKey), row));
@@ -40,13 +40,13 @@ final class ChunkRowCodec {
     }
   }
 
-  /// @throws IllegalArgumentException if this version never wrote such bytes
+  /// @throws IllegalArgumentException if the row is truncated or has an unknown version
   static ChunkRecord decode(ChunkKey key, byte[] row) {
     try {
       ByteBuffer bytes = ByteBuffer.wrap(row);
       byte version = bytes.get();
       if (version != VERSION) {
-        throw new IllegalArgumentException("row version " + version + " of " + key);
+        throw new IllegalArgumentException("unknown row version " + version + " of " + key);
       }
       byte flags = bytes.get();
       int length = bytes.getInt();
@@ -58,7 +58,7 @@ final class ChunkRowCodec {
       OptionalInt family = (flags & BULK) == 0 ? OptionalInt.empty() : OptionalInt.of(number);
       return new ChunkRecord(key, length, checksum, blockBytes, epoch, family, writtenAtMillis);
     } catch (BufferUnderflowException e) {
-      throw new IllegalArgumentException("row of " + key + " is cut short", e);
+      throw new IllegalArgumentException("row of " + key + " is truncated", e);
     }
   }
 }

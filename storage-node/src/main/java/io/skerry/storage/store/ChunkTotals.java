@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Digests of all chunks by placement group and metadata group, kept up with every write. They are
-/// counted once after opening, from a snapshot, while writes go on: what changes meanwhile is noted
-/// and added. A write that may or may not have been done makes them be counted again.
+/// Digests of all chunks per placement group and metadata group, updated on every write. They are
+/// loaded from a snapshot at startup, and concurrent changes are accumulated and merged in. A write
+/// with an unknown outcome forces a reload.
 ///
-/// Every method but the first two is called by who holds the lock.
+/// The caller must hold the lock for all methods except [#lock].
 final class ChunkTotals {
   private final ReentrantLock lock = new ReentrantLock();
   private final Condition news = lock.newCondition();
@@ -28,11 +28,11 @@ final class ChunkTotals {
   }
 
   private enum State {
-    /// Nothing can be said.
+    /// The totals must be loaded.
     UNKNOWN,
-    /// Changes since the snapshot are here; what it shows is being counted.
+    /// A snapshot is being scanned; the totals contain only the changes made since.
     COUNTING,
-    /// These are the totals.
+    /// The totals are complete.
     KNOWN
   }
 
@@ -44,9 +44,9 @@ final class ChunkTotals {
     lock.unlock();
   }
 
-  /// Waits until something is to be counted.
+  /// Blocks until the totals need to be loaded.
   ///
-  /// @return whether something is; otherwise the store is closing
+  /// @return false if the store is closing
   boolean awaitUnknown() throws InterruptedException {
     while (state != State.UNKNOWN && !closed) {
       news.await();
@@ -54,14 +54,14 @@ final class ChunkTotals {
     return !closed;
   }
 
-  /// The snapshot of what is to be counted is taken now.
+  /// Starts a load. The caller must take its snapshot under the same lock hold.
   void begin() {
     totals = new HashMap<>();
     contentBytes = 0;
     state = State.COUNTING;
   }
 
-  /// Everything in the snapshot has been counted, unless the count is void meanwhile.
+  /// Merges in the snapshot's totals, unless they were invalidated during the scan.
   void counted(Map<Part, ChunkDigest> snapshot, long snapshotBytes) {
     if (state == State.COUNTING) {
       contentBytes += snapshotBytes;
@@ -93,13 +93,13 @@ final class ChunkTotals {
     }
   }
 
-  /// Nobody knows whether a write was done.
+  /// Forces a reload, for example after a write with an unknown outcome.
   void lost() {
     state = State.UNKNOWN;
     news.signalAll();
   }
 
-  /// Bytes of plaintext in all chunks; means nothing before they are counted.
+  /// Returns the total plaintext size of all chunks. Valid only if [#isLoaded].
   long contentBytes() {
     return contentBytes;
   }

@@ -17,8 +17,8 @@ import org.rocksdb.Snapshot;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Counts what {@link ChunkTotals} do not know, on a thread of its own, some rows at a time so that
-/// closing never waits for it.
+/// Loads {@link ChunkTotals} on a background thread. Scans in pages so that it does not delay
+/// shutdown.
 final class ChunkTotalsLoader implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ChunkTotalsLoader.class);
   private static final int ROWS = 8_192;
@@ -31,7 +31,7 @@ final class ChunkTotalsLoader implements AutoCloseable {
   ChunkTotalsLoader(ChunkDatabase database, ChunkTotals totals) {
     this.database = database;
     this.totals = totals;
-    this.thread = Thread.ofPlatform().name("chunk-count").daemon().unstarted(this::run);
+    this.thread = Thread.ofPlatform().name("chunk-totals-loader").daemon().unstarted(this::run);
   }
 
   void start() {
@@ -44,10 +44,10 @@ final class ChunkTotalsLoader implements AutoCloseable {
         try {
           count();
         } catch (ChunkRefusedException e) {
-          log.atWarn().addKeyValue("why", e.getMessage()).log("chunks-not-counted");
+          log.atWarn().addKeyValue("error", e.getMessage()).log("cannot load chunk totals");
           lost();
         }
-        Thread.sleep(AGAIN_MILLIS); // a disk that refuses every write must not be counted for each
+        Thread.sleep(AGAIN_MILLIS); // avoid one rescan per write if every write fails
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // closing
@@ -114,9 +114,9 @@ final class ChunkTotalsLoader implements AutoCloseable {
     }
   }
 
-  /// Counts the next rows.
+  /// Scans one page of rows.
   ///
-  /// @return where to go on, unless that was the end
+  /// @return the key at which to continue, or empty at the end
   private static Optional<byte[]> page(
       ChunkDatabase.Handles handles, Snapshot snapshot, byte[] from, Consumer<ChunkRecord> count)
       throws RocksDBException {
@@ -138,11 +138,11 @@ final class ChunkTotalsLoader implements AutoCloseable {
     try {
       database.release(snapshot);
     } catch (ChunkRefusedException e) {
-      log.atDebug().addKeyValue("why", e.getMessage()).log("snapshot-went-with-the-store");
+      log.atDebug().addKeyValue("error", e.getMessage()).log("cannot release snapshot");
     }
   }
 
-  /// Ends it; the database is still open.
+  /// Stops the thread. Must be called before the database is closed.
   @Override
   public void close() {
     totals.lock();

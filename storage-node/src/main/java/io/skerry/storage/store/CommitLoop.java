@@ -12,13 +12,12 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/// One thread that takes all waiting writes, makes one batch of them and syncs it once: the more
-/// wait, the cheaper each one is.
+/// Group commit: a single thread combines the queued writes into one batch and syncs it once.
 final class CommitLoop implements AutoCloseable {
   private static final int MAX_WAITING = 1_024;
   private static final int MAX_BATCH_BYTES = 8 << 20;
 
-  /// Wakes the thread at the end.
+  /// Sentinel that wakes the thread on close.
   private static final Waiting END =
       new Waiting((handles, batch) -> {}, totals -> {}, new CompletableFuture<>());
 
@@ -34,16 +33,17 @@ final class CommitLoop implements AutoCloseable {
     this.thread = Thread.ofPlatform().name("chunk-commit").start(this::run);
   }
 
-  /// Completes when the rows are durable, exceptionally with a {@link ChunkRefusedException}.
+  /// Queues a write. The future completes when it is durable, or fails with a {@link
+  /// ChunkRefusedException}.
   ///
-  /// @param effect what it does to the totals
+  /// @param effect applies the write to the totals
   CompletableFuture<Void> submit(Rows rows, Consumer<ChunkTotals> effect) {
     Waiting waiting = new Waiting(rows, effect, new CompletableFuture<>());
     if (stopping) {
       waiting.refuse(new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping"));
     } else if (!queue.offer(waiting)) {
       waiting.refuse(
-          new ChunkRefusedException(ErrorCode.BUSY, MAX_WAITING + " writes wait for the disk"));
+          new ChunkRefusedException(ErrorCode.BUSY, MAX_WAITING + " writes are already queued for this disk"));
     } else if (stopping && queue.remove(waiting)) {
       waiting.refuse(new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping"));
     }
@@ -65,7 +65,7 @@ final class CommitLoop implements AutoCloseable {
         taken.add(first);
         commit(taken);
       } catch (InterruptedException e) {
-        // nobody interrupts this thread on purpose: what waits is still to be written
+        // Interrupts are unexpected. Stop, but commit the queued writes first.
         stopping = true;
       } catch (ChunkRefusedException e) {
         refuse(taken, e);
@@ -95,7 +95,8 @@ final class CommitLoop implements AutoCloseable {
     taken.forEach(waiting -> waiting.done.complete(null));
   }
 
-  /// A deputy that has stayed behind takes nothing that nobody would answer.
+  /// Takes nothing once the disk is abandoned: an I/O thread that resumes later must not dequeue
+  /// writes whose futures would never complete.
   private synchronized boolean takeNext(List<Waiting> taken) {
     return database.calls().givenUp().isEmpty() && queue.drainTo(taken, 1) == 1;
   }
@@ -108,7 +109,7 @@ final class CommitLoop implements AutoCloseable {
     all.forEach(waiting -> waiting.refuse(reason));
   }
 
-  /// Rows and totals change together for whoever takes the lock.
+  /// Writes under the totals' lock, so that rows and totals change atomically.
   private void write(
       ChunkDatabase.Handles handles, WriteOptions synced, WriteBatch batch, List<Waiting> taken)
       throws RocksDBException {
@@ -126,11 +127,11 @@ final class CommitLoop implements AutoCloseable {
     }
   }
 
-  /// Writes what waits and ends.
+  /// Commits the queued writes and stops the thread.
   @Override
   public void close() {
     stopping = true;
-    boolean _ = queue.offer(END); // a full queue wakes it as well
+    boolean _ = queue.offer(END); // if the queue is full, the thread is awake anyway
     try {
       thread.join();
     } catch (InterruptedException e) {

@@ -20,11 +20,11 @@ import org.rocksdb.NativeLibraryLoader;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/// A node's data directory, opened and checked: `identity`, the database in `chunks`, files that
-/// are being written in `ingest`, RocksDB's native library in `native`, the {@link Ballast}.
+/// An open, validated data directory. It contains the `identity` file, the database in `chunks`,
+/// unfinished SST files in `ingest`, RocksDB's native library in `native`, and the {@link Ballast}.
 public final class DataDirectory implements IncarnationStore, AutoCloseable {
-  /// What a storage node itself makes here before it writes its identity; file systems of their own
-  /// have lost+found.
+  /// Entries that may exist before the identity file is written. A dedicated file system also has
+  /// `lost+found`.
   private static final Set<String> OWN_ENTRIES =
       Set.of("native", "chunks", "ingest", "identity.next", "lost+found");
 
@@ -61,9 +61,9 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     }
   }
 
-  /// Opens the directory, or makes a new one if there is none.
+  /// Opens the directory, initializing it if it is missing or empty.
   ///
-  /// @throws StartRefusedException if it belongs to somebody else or is damaged
+  /// @throws StartRefusedException if it belongs to another node or is corrupt
   public static DataDirectory open(Path directory, String cluster, String node, Clock clock)
       throws StartRefusedException {
     try {
@@ -113,8 +113,8 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     }
   }
 
-  /// A directory without an identity may hold what a first start that was cut short has left, and
-  /// nothing else.
+  /// A directory without an identity file may contain only the leftovers of an interrupted first
+  /// start.
   private static void refuseForeign(Path directory) throws StartRefusedException, IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       for (Path entry : entries) {
@@ -122,16 +122,16 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
           throw new StartRefusedException(
               "data directory "
                   + directory
-                  + " holds "
+                  + " contains "
                   + entry.getFileName()
-                  + " and is no storage node's: nothing was changed; use an empty directory");
+                  + " and is not a storage node directory: nothing was changed; use an empty directory");
         }
       }
     }
   }
 
-  /// Unpacked here and not to the temporary directory, where each killed process would leave a
-  /// copy.
+  /// Extracts the library here, because every killed process would leak a copy in the system's
+  /// temporary directory.
   private static void loadLibrary(Path directory) throws IOException {
     Path libraries = directory.resolve("native");
     Files.createDirectories(libraries);
@@ -146,7 +146,7 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
       throw new StartRefusedException(
           "data directory "
               + directory
-              + " has lost its chunk store: restore it, or begin with an empty data directory");
+              + " is missing its chunk store: restore it, or start with an empty data directory");
     }
     try {
       ChunkDatabase opened = ChunkDatabase.open(database, fresh);
@@ -156,7 +156,7 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     } catch (RocksDBException e) {
       if (e.getStatus() != null && e.getStatus().getSubCode() == Status.SubCode.NoSpace) {
         throw new StartRefusedException(
-            "the disk of " + directory + " is full; nothing was lost: free space there and start",
+            "the disk of " + directory + " is full; no data was lost: free some space and restart",
             e);
       }
       throw new StartRefusedException(
@@ -164,8 +164,7 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
               + database
               + " cannot be opened: "
               + String.valueOf(e.getMessage()).lines().findFirst().orElse("unknown failure")
-              + "; no data was touched. If the disk is damaged, replace it and start with an empty"
-              + " directory: the cluster copies the chunks again",
+              + "; no data was modified. If the disk is faulty, replace it and start with an empty directory; the cluster will replicate the chunks again",
           e);
     }
   }
@@ -178,7 +177,7 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     }
   }
 
-  /// Makes a new directory this node's own.
+  /// Writes this node's identity to a new directory.
   private void claim() throws StartRefusedException, IOException {
     boolean claimed = false;
     try {
@@ -186,7 +185,7 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
         throw new StartRefusedException(
             "data directory "
                 + directory
-                + " holds chunks but its identity file is missing: restore it");
+                + " contains chunks but its identity file is missing: restore it");
       }
       identityFile.write(identity);
       claimed = true;
@@ -208,10 +207,10 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     return directory;
   }
 
-  /// Has large chunks written past the page cache, if the file system can do that (ADR 0097). To be
-  /// called before the first one.
+  /// Enables direct I/O for large chunks if the file system supports it (ADR 0097). Must be called
+  /// before the first write.
   ///
-  /// @return whether it can
+  /// @return whether direct I/O was enabled
   public boolean tryDirectWrites() {
     return BulkFile.tryDirectWrites(store.database(), directory.resolve("ingest/trial.sst"));
   }
@@ -239,10 +238,10 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     }
   }
 
-  /// What the file system offers now. Room that the ballast holds counts as free, since it is a
-  /// part of the reserve.
+  /// Measures the file system and adjusts the ballast. The ballast counts as free space because it
+  /// is part of the reserve.
   ///
-  /// @param reserve bytes kept free, by the size of the disk
+  /// @param reserve computes the reserve in bytes from the disk's size
   public DiskSpace.Disk disk(LongUnaryOperator reserve) throws IOException {
     return onDisk(() -> measure(reserve));
   }
@@ -257,7 +256,7 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     return new DiskSpace.Disk(total, usable);
   }
 
-  /// Runs what writes a file here that the node can do without, unless the disk is given up.
+  /// Runs nonessential file I/O in this directory. Does nothing if the disk has been abandoned.
   public void note(Runnable write) {
     try {
       var _ =
@@ -269,7 +268,7 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
                     return true;
                   });
     } catch (ChunkRefusedException e) {
-      // health names the disk
+      // The health check already reports the disk.
     }
   }
 

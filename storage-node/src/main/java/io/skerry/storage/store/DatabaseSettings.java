@@ -12,8 +12,8 @@ import org.rocksdb.SstPartitionerFactory;
 import org.rocksdb.SstPartitionerFixedPrefixFactory;
 import org.rocksdb.WALRecoveryMode;
 
-/// How RocksDB is set up. Memory outside the heap: about 32 MiB of cache and at most 50 MiB of
-/// tables that are not flushed yet, whatever the load.
+/// RocksDB options. Regardless of load, native memory use is about 32 MiB of block cache plus at
+/// most 50 MiB of memtables.
 final class DatabaseSettings {
   private static final long MIB = 1L << 20;
   private static final long CACHE_BYTES = 32 * MIB;
@@ -22,10 +22,11 @@ final class DatabaseSettings {
   private static final long MAX_LOG_BYTES = 64 * MIB;
   private static final int MAX_OPEN_FILES = 512;
 
-  /// More than any chunk has.
+  /// Larger than any chunk.
   private static final long BULK_FILE_BYTES = 128 * MIB;
 
-  /// Unless there is no room.
+  /// Default blob garbage collection age cutoff. [SpaceReclaimer] overrides it when the disk is
+  /// full.
   static final double GATHERED_PART = 0.25;
 
   private DatabaseSettings() {}
@@ -35,10 +36,11 @@ final class DatabaseSettings {
         .setCreateIfMissing(mayCreate)
         .setCreateMissingColumnFamilies(mayCreate)
         .setParanoidChecks(true)
-        // Most reads go through whole chunks: the kernel may read ahead of them.
+        // Most reads are sequential, so allow kernel read-ahead.
         .setAdviseRandomOnOpen(false)
-        // A power cut may leave a hole in the last record, with more behind it: none of that was
-        // acknowledged. What damage further up cuts off, digests find, and others have it.
+        // A power failure can leave a hole in the log's unacknowledged tail, followed by more data.
+        // If earlier corruption truncates the log, anti-entropy detects the loss and repair
+        // restores it.
         .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
         .setMaxTotalWalSize(MAX_LOG_BYTES)
         .setMaxBackgroundJobs(2)
@@ -54,9 +56,9 @@ final class DatabaseSettings {
     return new LRUCache(CACHE_BYTES);
   }
 
-  /// Blocks of small chunks lie in files beside the tables, so that merging tables does not read
-  /// them: RocksDB would take no write any more once it met a single byte there that has flipped.
-  /// {@link #gathering} says when it may read them.
+  /// Stores small chunks' blocks in blob files so that compaction does not read them: one corrupt
+  /// byte would make RocksDB reject all further writes. {@link #blobGc} controls when it may read
+  /// them.
   static ColumnFamilyOptions blocks(LRUCache cache) {
     return family(cache, BLOCKS_BUFFER_BYTES)
         .setEnableBlobFiles(true)
@@ -65,12 +67,13 @@ final class DatabaseSettings {
         .setBlobGarbageCollectionAgeCutoff(GATHERED_PART);
   }
 
-  /// Whether blocks that are left over in old files are written to new ones, to free room.
+  /// Enables or disables blob garbage collection, which moves live blocks out of old blob files to
+  /// reclaim space.
   static MutableColumnFamilyOptions gathering(boolean allowed) {
     return MutableColumnFamilyOptions.builder().setEnableBlobGarbageCollection(allowed).build();
   }
 
-  /// How many of the files with blocks, oldest first, merging looks into for that.
+  /// Sets the fraction of blob files, oldest first, that garbage collection rewrites.
   static MutableColumnFamilyOptions gatheredPart(double part) {
     return MutableColumnFamilyOptions.builder().setBlobGarbageCollectionAgeCutoff(part).build();
   }
@@ -79,7 +82,8 @@ final class DatabaseSettings {
     return family(cache, ROWS_BUFFER_BYTES);
   }
 
-  /// Where RocksDB writes bulk chunks anew, each stays one file, and so is dropped whole.
+  /// Partitions compaction output by chunk, so that each bulk chunk stays in its own file and can
+  /// be dropped whole.
   static ColumnFamilyOptions bulk(LRUCache cache, SstPartitionerFactory byChunk) {
     return rows(cache).setSstPartitionerFactory(byChunk).setTargetFileSizeBase(BULK_FILE_BYTES);
   }
@@ -96,7 +100,7 @@ final class DatabaseSettings {
         .setTableFormatConfig(new BlockBasedTableConfig().setBlockCache(cache));
   }
 
-  /// Of the files that bulk chunks are written to.
+  /// Options for writing the SST file of a bulk chunk.
   static Options bulkFile() {
     return new Options()
         .setCompressionType(CompressionType.NO_COMPRESSION)

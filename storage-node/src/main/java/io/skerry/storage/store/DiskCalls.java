@@ -12,15 +12,16 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/// Calls that may wait for one disk. A thread that waits in the kernel cannot be called back, so
-/// where other disks need the caller, a deputy makes the call; if the disk is given up, only
-/// deputies stay behind (ADR 0076).
+/// Runs operations that may block on one disk. A thread blocked in the kernel cannot be
+/// interrupted, so on a node with several disks, operations run on separate I/O threads. If the
+/// disk is abandoned, callers are released and only the I/O threads stay blocked (ADR 0076).
+/// Thread-safe.
 public final class DiskCalls {
-  /// As many as callers wait at once, and those that have stayed behind.
+  /// Grows to the number of concurrent callers plus the threads stuck on abandoned disks.
   private static final Executor DEPUTIES =
       Executors.newCachedThreadPool(Thread.ofPlatform().name("disk-", 0).daemon().factory());
 
-  /// @param round in which it began
+  /// @param round the monitoring round in which the call started
   private record Call(CompletableFuture<?> result, long round) {}
 
   private final Set<Call> waiting = ConcurrentHashMap.newKeySet();
@@ -29,15 +30,16 @@ public final class DiskCalls {
   private volatile boolean delegated;
   private volatile Optional<String> givenUp = Optional.empty();
 
-  /// From now on deputies make the calls.
+  /// Runs all subsequent calls on I/O threads.
   void delegate() {
     delegated = true;
   }
 
-  /// Makes a call and waits for it.
+  /// Runs an operation and waits for its result.
   ///
-  /// @param work may go on after this has thrown: it must write to nothing that is used again then
-  /// @throws ChunkRefusedException NOT_SERVING if the disk is given up, before or meanwhile
+  /// @param work may keep running after this method throws, so it must not write to memory that is
+  ///   then reused
+  /// @throws ChunkRefusedException `NOT_SERVING` if the disk is abandoned before or during the call
   public <T> T call(Supplier<T> work) {
     if (!delegated) {
       return work.get();
@@ -49,7 +51,7 @@ public final class DiskCalls {
     }
   }
 
-  /// Has a deputy make a call.
+  /// Starts an operation on an I/O thread.
   <T> CompletableFuture<T> begin(Supplier<T> work) {
     CompletableFuture<T> result = new CompletableFuture<>();
     Call call = new Call(result, round.get());
@@ -58,29 +60,29 @@ public final class DiskCalls {
     givenUp.ifPresent(reason -> refuse(result, reason));
     try {
       return result.isDone() ? result : result.completeAsync(work, DEPUTIES);
-    } catch (OutOfMemoryError e) { // or the disk would be blamed for a call that nobody has made
+    } catch (OutOfMemoryError e) { // a call that never started must not look like a hang
       result.completeExceptionally(
-          new ChunkRefusedException(ErrorCode.BUSY, "no thread can be started", e));
+          new ChunkRefusedException(ErrorCode.BUSY, "cannot start a disk I/O thread", e));
       return result;
     }
   }
 
-  /// Begins the next round. Rounds are counted, not seconds: while the whole process stands still,
-  /// the disk is not to blame.
+  /// Starts the next monitoring round. Time is measured in rounds so that a pause of the whole
+  /// process is not attributed to the disk.
   ///
-  /// @return for how many the oldest call has waited
+  /// @return the age of the oldest pending call, in rounds
   public long nextRound() {
     long now = round.incrementAndGet();
     return now - waiting.stream().mapToLong(Call::round).reduce(now, Math::min);
   }
 
-  /// Lets all callers go, and refuses those who come.
+  /// Fails all pending and future calls.
   public void giveUp(String reason) {
     givenUp = Optional.of(reason);
     waiting.forEach(call -> refuse(call.result(), reason));
   }
 
-  /// Why it was given up, if it was.
+  /// Returns the reason if the disk has been abandoned.
   public Optional<String> givenUp() {
     return givenUp;
   }

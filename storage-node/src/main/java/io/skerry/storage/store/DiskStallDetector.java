@@ -2,19 +2,19 @@ package io.skerry.storage.store;
 
 import java.util.function.LongSupplier;
 
-/// Notices a disk that hangs: operations of one kind are under way, and none of them ends. A disk
-/// that is only slow ends one now and then.
+/// Detects a hung disk: operations are pending and none completes. A disk that is merely slow still
+/// completes some. Thread-safe.
 final class DiskStallDetector {
   private final LongSupplier nanoClock;
   private int underWay;
   private long heardNanos;
 
-  /// @param nanoClock monotonic
+  /// @param nanoClock a monotonic clock
   DiskStallDetector(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
   }
 
-  /// Begins an operation, which ends when the result is closed.
+  /// Starts tracking an operation, which ends when the result is closed.
   synchronized Operation begin() {
     if (underWay == 0) {
       heardNanos = nanoClock.getAsLong();
@@ -28,12 +28,12 @@ final class DiskStallDetector {
     heardNanos = nanoClock.getAsLong();
   }
 
-  /// For how long operations have been under way without the end of any; 0 if there are none.
+  /// Returns how long operations have been pending without any completing, or 0 if none is pending.
   synchronized long silentNanos() {
     return underWay == 0 ? 0 : nanoClock.getAsLong() - heardNanos;
   }
 
-  /// To be closed once.
+  /// Must be closed exactly once.
   interface Operation extends AutoCloseable {
     @Override
     void close();

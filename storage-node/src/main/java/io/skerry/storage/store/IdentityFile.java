@@ -12,7 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 
-/// Whose data this directory holds, in a text file beside the database. Replaced as a whole and
+/// A text file that records the cluster and node that own a data directory. Updates are atomic and
 /// synced.
 final class IdentityFile {
   private static final String PREFIX = "skerry-storage-identity-v";
@@ -35,7 +35,7 @@ final class IdentityFile {
     }
   }
 
-  /// @throws StartRefusedException if the file is not one of ours
+  /// @throws StartRefusedException if the file is unreadable or malformed
   Optional<Identity> read() throws StartRefusedException {
     try {
       if (!Files.exists(file)) {
@@ -66,7 +66,7 @@ final class IdentityFile {
 
   private StartRefusedException damaged() {
     return new StartRefusedException(
-        file + " is damaged: restore it, or begin with an empty data directory");
+        file + " is corrupt: restore it, or start with an empty data directory");
   }
 
   void write(Identity identity) throws IOException {
@@ -99,6 +99,6 @@ final class IdentityFile {
     }
   }
 
-  /// @param incarnation newest one that a metadata leader named; 0 before the first
+  /// @param incarnation the newest incarnation reported by a metadata leader, or 0 if none
   record Identity(String cluster, String node, long incarnation) {}
 }

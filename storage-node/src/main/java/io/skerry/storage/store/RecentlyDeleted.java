@@ -4,8 +4,8 @@ import io.skerry.storage.chunk.ChunkKey;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 
-/// The chunks that were deleted last. A writer whose capability outlives its session must not bring
-/// one of them back, for nobody would ever delete it again.
+/// The most recently deleted chunks. Prevents a writer whose capability outlives its session from
+/// recreating a chunk, which would then never be deleted. Thread-safe.
 final class RecentlyDeleted {
   private static final int MAX_KEPT = 65_536;
 
@@ -19,7 +19,7 @@ final class RecentlyDeleted {
     }
   }
 
-  /// The chunk is wanted here again.
+  /// Allows the chunk to be written again.
   synchronized void forget(ChunkKey key) {
     keys.remove(key);
   }

@@ -29,22 +29,23 @@ import org.rocksdb.WriteBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The chunks of one data directory.
+/// Stores the chunks of one data directory in RocksDB.
 public final class RocksChunkStore implements DiskStore {
-  /// Sealed bytes up to which a chunk goes through the write-ahead log.
+  /// Chunks up to this encrypted size go through the write-ahead log; larger ones are ingested as
+  /// SST files.
   static final int MAX_SMALL_ENCRYPTED_BYTES = 256 * 1024;
 
-  /// A busy disk may let everybody wait for some seconds.
+  /// Threshold for reporting a stall. A busy disk can block all I/O for several seconds.
   private static final long MAX_SILENT_SECONDS = 10;
 
   private static final long MAX_IDLE_RUNS_BYTES = 4 << 20;
 
   private static final Logger log = LoggerFactory.getLogger(RocksChunkStore.class);
 
-  /// Stands for a row that the disk does not give: there is one, and nothing is known of it.
+  /// Placeholder for a row that exists but cannot be read.
   private static final byte[] DAMAGED = {0};
 
-  /// Memory for reads goes by the threads at work, however many disks there are.
+  /// Shared by all disks, because demand depends on the number of reading threads.
   private static final ArrayPool RUNS = new ArrayPool(MAX_IDLE_RUNS_BYTES);
 
   private final ChunkDatabase database;
@@ -80,7 +81,7 @@ public final class RocksChunkStore implements DiskStore {
     try {
       return Optional.of(ChunkRowCodec.decode(key, row));
     } catch (IllegalArgumentException e) {
-      throw new ChunkRefusedException(ErrorCode.CHECKSUM_MISMATCH, "damaged: " + e.getMessage(), e);
+      throw new ChunkRefusedException(ErrorCode.CHECKSUM_MISMATCH, "corrupt chunk row: " + e.getMessage(), e);
     }
   }
 
@@ -94,7 +95,7 @@ public final class RocksChunkStore implements DiskStore {
     return database.readList(handles -> ChunkList.upTo(handles, end));
   }
 
-  /// Empty if there is none.
+  /// Returns the encoded row, or an empty array if there is none.
   private byte[] row(ChunkKey key) {
     return database.readList(h -> present(h.db().get(h.chunks(), ChunkKeys.row(key))));
   }
@@ -107,13 +108,13 @@ public final class RocksChunkStore implements DiskStore {
   public ChunkWrite write(ChunkKey key, int blockBytes, int epoch) {
     if (!underWay.add(key)) {
       throw new ChunkRefusedException(
-          ErrorCode.CHUNK_CONFLICT, key + " is being written by somebody else");
+          ErrorCode.CHUNK_CONFLICT, key + " is already being written");
     }
     boolean begun = false;
     try {
       if (deleted.contains(key) || find(key).isPresent()) {
         throw new ChunkRefusedException(
-            ErrorCode.CHUNK_CONFLICT, key + " was written or deleted meanwhile");
+            ErrorCode.CHUNK_CONFLICT, key + " already exists or was recently deleted");
       }
       begun = true;
       return new RocksChunkWrite(this, key, blockBytes, epoch);
@@ -171,9 +172,9 @@ public final class RocksChunkStore implements DiskStore {
     }
   }
 
-  /// Small blocks come and go in one write with their row. The file of a bulk chunk is there before
-  /// the row and goes after it, so that nobody ever finds a chunk without blocks: without a row
-  /// only such a file can be left, and a chunk that never came costs no write.
+  /// Small chunks' blocks are written and deleted atomically with their row. A bulk chunk's file is
+  /// added before its row and deleted after it, so a row never lacks its blocks. Without a row,
+  /// only an orphaned bulk file can remain, and deleting a chunk that never existed needs no write.
   private CompletableFuture<Void> drop(ChunkKey key) {
     byte[] row = rowOrDamage(key);
     if (row.length == 0) {
@@ -187,7 +188,7 @@ public final class RocksChunkStore implements DiskStore {
     return onlySmall ? rows.thenRun(room::deleted) : rows.thenCompose(gone -> drops.submit(key));
   }
 
-  /// A row that cannot be read is deleted all the same.
+  /// Returns a placeholder for an unreadable row so that it can still be deleted.
   private byte[] rowOrDamage(ChunkKey key) {
     try {
       return row(key);
@@ -213,7 +214,8 @@ public final class RocksChunkStore implements DiskStore {
         counted -> chunk.ifPresentOrElse(counted::removed, counted::lost));
   }
 
-  /// One by one: after each new range, the next read would sort all ranges in memory again.
+  /// Uses point deletes: after each range delete, the next read would sort all range tombstones in
+  /// the memtable again.
   private static void dropSmall(ChunkDatabase.Handles handles, WriteBatch batch, ChunkRecord chunk)
       throws RocksDBException {
     int blocks = chunk.bulk() ? 0 : BlockLayout.blocks(chunk.length(), chunk.blockBytes());
@@ -243,13 +245,14 @@ public final class RocksChunkStore implements DiskStore {
     suspect = listener;
   }
 
-  /// RocksDB takes no file without reading the first block of the one behind it.
+  /// Marks the next bulk chunk as suspect after a failed ingestion, because RocksDB reads that
+  /// chunk's first block when it ingests a file.
   void doubtBulkBehind(ChunkKey refused) {
     database.readList(handles -> ChunkList.bulkBehind(handles, refused)).ifPresent(suspect);
   }
 
-  /// To be called while there is no room for new chunks: frees what deleted ones still hold, in the
-  /// background.
+  /// Starts reclaiming the space of deleted chunks in the background. Called while the disk is
+  /// full.
   public void makeRoom() {
     room.begin();
   }
@@ -259,17 +262,17 @@ public final class RocksChunkStore implements DiskStore {
     return database.failure();
   }
 
-  /// What is wrong with the list of chunks, if something is. What can be read is served.
+  /// Describes any corruption in the chunk index. Readable chunks are still served.
   public Optional<String> listDamage() {
     return database.listDamage();
   }
 
-  /// That the disk hangs, if so: somebody waits for it, and it has not answered for a while.
+  /// Describes the stall if I/O has been pending without progress for too long.
   public Optional<String> silence() {
     long seconds = TimeUnit.NANOSECONDS.toSeconds(database.silentNanos());
     return seconds < MAX_SILENT_SECONDS || calls().givenUp().isPresent()
         ? Optional.empty()
-        : Optional.of("the disk has not answered for " + seconds + " s");
+        : Optional.of("the disk has been unresponsive for " + seconds + " s");
   }
 
   @Override
@@ -287,9 +290,9 @@ public final class RocksChunkStore implements DiskStore {
     return database.use(h -> h.db().getLongProperty(h.chunks(), "rocksdb.estimate-num-keys"));
   }
 
-  /// Bytes of plaintext in all chunks; 0 until they are counted.
+  /// Returns the total plaintext size of all chunks, or 0 until the totals are loaded.
   public long contentBytes() {
-    return calls().call(this::countedBytes); // who writes holds the lock
+    return calls().call(this::countedBytes); // the lock is held during disk writes
   }
 
   private long countedBytes() {
@@ -301,25 +304,25 @@ public final class RocksChunkStore implements DiskStore {
     }
   }
 
-  /// Whether the disk was full at the last write, and still is.
+  /// Returns whether the last write failed for lack of space and the disk is still full.
   public boolean outOfSpace() {
     return database.outOfSpace();
   }
 
-  /// Whether a chunk is being written or deleted.
+  /// Returns whether the chunk is being written or deleted.
   public boolean underWay(ChunkKey key) {
     return underWay.contains(key);
   }
 
-  /// Writes that wait for the disk.
+  /// Returns the number of writes queued for group commit.
   public int waitingCommits() {
     return commits.waiting();
   }
 
-  /// Makes sure that this disk holds up no thread that others need: callers get deputies, and
-  /// RocksDB, whose threads all databases of a process share, has some for each.
+  /// Prevents a hang of this disk from blocking threads that other disks need. Moves calls to I/O
+  /// threads and sizes RocksDB's process-wide background pools to one thread per disk.
   ///
-  /// @param disks of the node
+  /// @param disks number of disks in the node
   public void isolate(int disks) {
     calls().delegate();
     Env.getDefault()
@@ -327,12 +330,12 @@ public final class RocksChunkStore implements DiskStore {
         .incBackgroundThreadsIfNeeded(disks, Priority.LOW);
   }
 
-  /// The way of everything that may wait for this disk.
+  /// Returns the runner for all operations that may block on this disk.
   public DiskCalls calls() {
     return database.calls();
   }
 
-  /// Completes when the disk has synced a write, or has refused it.
+  /// Starts a synced write to test whether the disk is responsive.
   public CompletableFuture<?> probe() {
     return database.probe();
   }
@@ -358,7 +361,7 @@ public final class RocksChunkStore implements DiskStore {
   }
 
   void leftBehind(ChunkRefusedException reason) {
-    log.atWarn().addKeyValue("why", reason.getMessage()).log("temporary-file-left");
+    log.atWarn().addKeyValue("error", reason.getMessage()).log("cannot delete temporary file");
   }
 
   @Override
@@ -367,7 +370,7 @@ public final class RocksChunkStore implements DiskStore {
     if (calls().givenUp().isPresent()) {
       drops.close();
       commits.close();
-      return; // the database is in use by those who have stayed behind
+      return; // blocked I/O threads are still using the database
     }
     count.close();
     drops.close();

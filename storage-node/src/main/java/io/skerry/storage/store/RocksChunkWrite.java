@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
-/// One chunk being written: kept in memory while it is small, else in a {@link BulkFile}.
+/// A chunk write that buffers in memory while the chunk is small and spills to a {@link BulkFile}
+/// when it grows.
 final class RocksChunkWrite implements ChunkWrite {
   private final RocksChunkStore store;
   private final ChunkKey key;
@@ -35,7 +36,7 @@ final class RocksChunkWrite implements ChunkWrite {
   @Override
   public void append(EncryptedBlock block) {
     if (sealing || released) {
-      throw new IllegalStateException(key + " takes no more blocks");
+      throw new IllegalStateException(key + " is already committed or closed");
     }
     smallBytes += block.bytes().remaining();
     if (bulk.isEmpty() && smallBytes <= RocksChunkStore.MAX_SMALL_ENCRYPTED_BYTES) {
@@ -60,7 +61,7 @@ final class RocksChunkWrite implements ChunkWrite {
   @Override
   public CompletableFuture<ChunkRecord> encrypt(int length, int checksum) {
     if (sealing || released) {
-      throw new IllegalStateException(key + " is sealed");
+      throw new IllegalStateException(key + " is already committed or closed");
     }
     sealing = true;
     OptionalInt family =

@@ -17,7 +17,7 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
-/// The rows of one snapshot and the totals of the same moment.
+/// A RocksDB snapshot of the chunk index together with the matching totals.
 final class RocksInventory implements ChunkInventory {
   private final ChunkDatabase database;
   private final Snapshot snapshot;
@@ -32,7 +32,7 @@ final class RocksInventory implements ChunkInventory {
     this.counted = counted;
   }
 
-  /// Answers a question from this moment.
+  /// Runs a query on a new snapshot and releases it.
   static <T> T look(
       ChunkDatabase database, ChunkTotals totals, Function<ChunkInventory, T> question) {
     RocksInventory held =
@@ -95,8 +95,7 @@ final class RocksInventory implements ChunkInventory {
     int pg = part.pg();
     int group = part.group();
     List<ChunkRecord> chunks = new ArrayList<>();
-    // The bound is for RocksDB: without it, looking for the next row behind the last one steps over
-    // everything that was ever deleted behind it.
+    // Without an upper bound, advancing past the last row would scan all tombstones that follow it.
     try (Slice end = new Slice(ChunkKeys.row(new ChunkKey(pg, to)));
         ReadOptions bounded = new ReadOptions().setSnapshot(snapshot).setIterateUpperBound(end);
         RocksIterator rows = handles.db().newIterator(handles.chunks(), bounded)) {
@@ -118,7 +117,7 @@ final class RocksInventory implements ChunkInventory {
     }
   }
 
-  /// The first id behind this one, which is of another group, that can be of the group: ids sort by
+  /// Returns the smallest ID of `group` after `chunk`, which belongs to another group. IDs sort by
   /// incarnation first.
   private static ChunkId nextOf(ChunkId chunk, int group) {
     long incarnation = chunk.incarnation() + (chunk.group() < group ? 0 : 1);

@@ -15,9 +15,9 @@ import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/// Reads consecutive blocks of a chunk into one array. Each value goes to where the one before it
-/// ends: its header lands on the end of that block, which is put back afterwards. So the blocks lie
-/// one behind the other and are copied once.
+/// Reads consecutive blocks of a chunk into one contiguous array with a single copy. Each value is
+/// read so that its header overlaps the end of the previous block, and the overwritten bytes are
+/// then restored.
 final class RunReader {
   private final ChunkDatabase database;
   private final ChunkRecord chunk;
@@ -26,10 +26,10 @@ final class RunReader {
   private final List<Integer> checksums = new ArrayList<>();
   private final List<Integer> lengths = new ArrayList<>();
 
-  /// Where the header of the next value goes.
+  /// Offset at which the next value's header is written.
   private int at;
 
-  /// @param bytes as many as a header and all blocks have, if none was compressed
+  /// @param bytes sized for one header plus all blocks uncompressed
   RunReader(ChunkDatabase database, ChunkRecord chunk, byte[] bytes) {
     this.database = database;
     this.chunk = chunk;
@@ -37,7 +37,7 @@ final class RunReader {
     this.bytes = bytes;
   }
 
-  /// @throws ChunkRefusedException CHECKSUM_MISMATCH if a block is not what was written
+  /// @throws ChunkRefusedException `CHECKSUM_MISMATCH` if a block is missing or corrupt
   EncryptedRun read(int firstBlock, int blocks) {
     return database.readBlock(handles -> read(handles, firstBlock, blocks));
   }
@@ -83,7 +83,7 @@ final class RunReader {
       throw new ChunkRefusedException(
           ErrorCode.CHECKSUM_MISMATCH, "block " + block + " of " + chunk.key() + ": " + e, e);
     }
-    throw mismatch("block " + block + " of " + chunk.key() + " is not what was written");
+    throw mismatch("block " + block + " of " + chunk.key() + " does not match its checksum");
   }
 
   private static ChunkRefusedException mismatch(String what) {

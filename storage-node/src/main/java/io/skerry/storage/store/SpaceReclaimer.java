@@ -17,13 +17,14 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Frees the room of small chunks that were deleted. RocksDB does so by itself in the course of
-/// later writes, and a full node takes none.
+/// Reclaims the space of deleted small chunks with manual compactions. RocksDB normally does this
+/// as a side effect of writes, but a full node receives none.
 final class SpaceReclaimer implements AutoCloseable {
-  /// Of the files with blocks, what must be left over in them before the rest is moved.
+  /// Live blocks are relocated only when more than 1/8 of the blob files' bytes are garbage.
   private static final int MIN_GARBAGE_PART = 8;
 
-  /// Merging reads and writes all keys, so a node that stays full does it a fifth of the time.
+  /// A compaction rewrites all keys, so a node that stays full compacts at most a fifth of the
+  /// time.
   private static final int REST_FACTOR = 4;
 
   private static final long MIN_REST_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -32,7 +33,7 @@ final class SpaceReclaimer implements AutoCloseable {
   private final ChunkDatabase database;
   private final Path files;
 
-  /// Takes one pass at a time and keeps none waiting.
+  /// Runs one pass at a time, without a queue.
   private final ThreadPoolExecutor executor =
       new ThreadPoolExecutor(
           0,
@@ -40,12 +41,12 @@ final class SpaceReclaimer implements AutoCloseable {
           1,
           TimeUnit.SECONDS,
           new SynchronousQueue<>(),
-          Thread.ofPlatform().name("chunk-room").factory());
+          Thread.ofPlatform().name("space-reclaimer").factory());
 
-  /// After a start nobody knows.
+  /// Initially true, because deletes from before the restart are unknown.
   private volatile boolean deleted = true;
 
-  /// Whether the last pass was of the first kind.
+  /// Whether the last pass only dropped fully dead blob files.
   private volatile boolean dropping;
 
   private volatile boolean mayMove;
@@ -54,23 +55,23 @@ final class SpaceReclaimer implements AutoCloseable {
   private Optional<CompactRangeOptions> merging = Optional.empty();
   private boolean stopping;
 
-  /// @param files folder of the database
+  /// @param directory the database directory
   SpaceReclaimer(ChunkDatabase database, Path files) {
     this.database = database;
     this.files = files;
   }
 
-  /// A small chunk was deleted.
+  /// Records that a small chunk was deleted.
   void deleted() {
     deleted = true;
   }
 
-  /// Whether blocks may be read and written elsewhere.
+  /// Sets whether live blocks may be relocated, which requires reading them.
   void mayMove(boolean allowed) {
     mayMove = allowed;
   }
 
-  /// Begins to free room in the background, if there is any to free and nobody does.
+  /// Starts a background pass if there is space to reclaim and none is running or cooling down.
   void begin() {
     boolean rested = System.nanoTime() - endedNanos >= restNanos;
     if (!rested || (!deleted && !(mayMove && leftOver()))) {
@@ -79,7 +80,7 @@ final class SpaceReclaimer implements AutoCloseable {
     try {
       executor.execute(this::pass);
     } catch (RejectedExecutionException e) {
-      // one is under way, or the node is stopping
+      // A pass is already running, or the node is stopping.
     }
   }
 
@@ -93,8 +94,8 @@ final class SpaceReclaimer implements AutoCloseable {
         });
   }
 
-  /// First drops the files of which nothing is left, which costs no room; then, the next time,
-  /// moves what is left in others, even if deletions go on.
+  /// Runs one pass. After deletes, it drops fully dead blob files, which needs no free space. The
+  /// next pass relocates live blocks from the other files, even if deletes continue.
   void pass() {
     long began = System.nanoTime();
     try {
@@ -109,15 +110,15 @@ final class SpaceReclaimer implements AutoCloseable {
         }
       }
     } catch (ChunkRefusedException | IOException e) {
-      log.atWarn().addKeyValue("why", e.getMessage()).log("no-room-made");
+      log.atWarn().addKeyValue("error", e.getMessage()).log("space reclamation failed");
     } finally {
       endedNanos = System.nanoTime();
       restNanos = Math.max(MIN_REST_NANOS, REST_FACTOR * (endedNanos - began));
     }
   }
 
-  /// The part of the files, oldest first, whose blocks fit twice into what is free now: they are
-  /// there twice until all of them have been moved.
+  /// Returns the fraction of blob files, oldest first, that fits into half of the free space.
+  /// Relocated blocks exist twice until the compaction ends.
   private double movable() throws IOException {
     List<Path> oldestFirst;
     try (Stream<Path> all = Files.list(files)) {
@@ -135,9 +136,9 @@ final class SpaceReclaimer implements AutoCloseable {
     return oldestFirst.isEmpty() ? 0 : (double) fitting / oldestFirst.size();
   }
 
-  /// Merges all tables of small blocks.
+  /// Compacts the column family of small chunks.
   ///
-  /// @param moved part of the files whose blocks are moved to new ones
+  /// @param cutoff fraction of blob files whose live blocks are relocated
   private void merge(double moved, BottommostLevelCompaction bottom) {
     long before = System.nanoTime();
     var _ =
@@ -146,7 +147,8 @@ final class SpaceReclaimer implements AutoCloseable {
               handles.db().setOptions(handles.blocks(), DatabaseSettings.gatheredPart(moved));
               try (CompactRangeOptions options =
                   new CompactRangeOptions()
-                      .setCanceled(false) // RocksDB looks only at a flag that was there
+                      // creates the flag, which must exist before the start
+                      .setCanceled(false) 
                       .setExclusiveManualCompaction(false)
                       .setBottommostLevelCompaction(bottom)) {
                 merge(handles, options);
@@ -160,9 +162,9 @@ final class SpaceReclaimer implements AutoCloseable {
               return true;
             });
     log.atInfo()
-        .addKeyValue("movedPart", moved)
+        .addKeyValue("blobGcCutoff", moved)
         .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - before))
-        .log("room-made");
+        .log("space reclamation finished");
   }
 
   private void merge(ChunkDatabase.Handles handles, CompactRangeOptions options)
@@ -182,7 +184,7 @@ final class SpaceReclaimer implements AutoCloseable {
     }
   }
 
-  /// Ends what is under way; the database is still open.
+  /// Cancels a running compaction. Must be called before the database is closed.
   @Override
   public void close() {
     synchronized (this) {

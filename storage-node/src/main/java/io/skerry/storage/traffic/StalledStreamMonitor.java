@@ -7,7 +7,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Looks once a second for streams whose other end has been silent for too long, and cuts them.
+/// Checks once per second for streams that have waited too long for their peer, and aborts them.
+/// Thread-safe.
 public final class StalledStreamMonitor {
   private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -20,7 +21,7 @@ public final class StalledStreamMonitor {
     this.nanoClock = nanoClock;
   }
 
-  /// Begins to look.
+  /// Schedules the periodic check.
   public void start(ScheduledExecutorService timer) {
     var _ = timer.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.SECONDS);
   }
@@ -48,24 +49,25 @@ public final class StalledStreamMonitor {
     }
   }
 
-  /// A stream that waits for its other end now and then.
+  /// A monitored stream.
   public interface Stream {
-    /// The stream waits for nobody.
+    /// Indicates that the stream is not waiting for its peer.
     long NOT_WAITING = Long.MIN_VALUE;
 
-    /// Since when it waits for the other end, or {@link #NOT_WAITING}.
+    /// Returns when the stream started waiting for its peer, or {@link #NOT_WAITING}.
     long silentSinceNanos();
 
-    /// How much of that time is the line's fault.
+    /// Returns the part of the wait caused by network congestion, which does not count toward the
+    /// timeout.
     default long congestedNanos() {
       return 0;
     }
 
-    /// Its other end is slow. Called again and again on the watch's thread; must not block or
-    /// throw.
+    /// Called on every check after the stream has waited for a second. Runs on the timer thread;
+    /// must not block or throw.
     default void rest() {}
 
-    /// Ends the stream. Called on the watch's thread; must not block or throw.
+    /// Aborts the stream. Runs on the timer thread; must not block or throw.
     void cut();
   }
 }

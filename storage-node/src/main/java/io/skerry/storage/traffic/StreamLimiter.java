@@ -16,12 +16,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Admits so many streams at once; a few more wait their turn for a short time, the rest are
-/// refused at once. No thread is held by a stream that waits. Streams that rest do not count, up to
-/// twice as many as are admitted.
+/// Limits concurrent streams. Excess streams wait briefly in a bounded queue, without blocking a
+/// thread, or are rejected. Idle streams can be suspended and then do not count, up to twice the
+/// limit. Thread-safe.
 ///
-/// One user may have all places, but keeps nobody out: there is a quarter more for those who have
-/// few, and who has fewer is the first to be admitted and the last to be refused (ADR 0086).
+/// One user may hold all regular permits but cannot starve others: an extra 25% is reserved for
+/// users with few streams, and users with fewer streams are admitted first and rejected last
+/// (ADR 0086).
 public final class StreamLimiter {
   private static final int RESTING_FACTOR = 2;
 
@@ -33,7 +34,7 @@ public final class StreamLimiter {
   private final ScheduledExecutorService timer;
   private final Deque<Entry> waiting = new ArrayDeque<>();
 
-  /// Of those who have streams that are admitted or rest.
+  /// Usage of each user with admitted or suspended streams.
   private final Map<String, Usage> users = new HashMap<>();
 
   private int admitted;
@@ -47,10 +48,10 @@ public final class StreamLimiter {
     this.timer = timer;
   }
 
-  /// Asks for admission. Exactly one of the two is run, at once on this thread or later on another
-  /// one, unless the entry leaves before.
+  /// Requests a permit. Exactly one callback runs, immediately on this thread or later on the timer
+  /// thread, unless the permit is released first.
   ///
-  /// @param user the principal whose stream it is
+  /// @param user the principal that the stream is charged to
   public Entry enter(String user, Runnable proceed, Runnable refuse) {
     Entry entry = new Entry(user, proceed, refuse);
     Runnable now = decide(entry);
@@ -70,7 +71,7 @@ public final class StreamLimiter {
     }
     waiting.remove(out);
     out.state = State.GONE;
-    // The caller has the lock of his own stream, and must not wait for that of another.
+    // The caller holds its own stream's lock, so reject another stream on the timer thread.
     return out == entry ? entry.refuse : () -> timer.execute(out.refuse);
   }
 
@@ -84,7 +85,7 @@ public final class StreamLimiter {
     return users.getOrDefault(entry.user, Usage.NONE);
   }
 
-  /// @param streams those that rest among them
+  /// @param streams admitted plus suspended streams
   private record Usage(int admitted, int streams) {
     static final Usage NONE = new Usage(0, 0);
   }
@@ -101,7 +102,8 @@ public final class StreamLimiter {
     entry.state = State.ADMITTED;
   }
 
-  /// If too many wait: the last one of the user of whom most do.
+  /// If the queue is over its limit, returns the newest request of the user with the most queued
+  /// requests.
   private @Nullable Entry surplus() {
     if (waiting.size() <= maxWaiting) {
       return null;
@@ -111,7 +113,7 @@ public final class StreamLimiter {
         waiting.reversed(), Comparator.comparing(it -> counts.getOrDefault(it.user, 0L)));
   }
 
-  /// A place has become free.
+  /// Admits the next eligible stream. The returned action must run outside the lock.
   private Runnable handOver() {
     Optional<Entry> next =
         waiting.stream().filter(this::fits).min(Comparator.comparingInt(it -> usage(it).admitted));
@@ -128,7 +130,7 @@ public final class StreamLimiter {
       var _ = timer.schedule(entry::giveUp, timeout.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (RejectedExecutionException e) {
-      return false; // the node is stopping: nobody waits any more
+      return false; // the node is stopping
     }
   }
 
@@ -147,7 +149,7 @@ public final class StreamLimiter {
     GONE
   }
 
-  /// One stream's place.
+  /// One stream's permit, which may still be pending.
   public final class Entry {
     private final String user;
     private final Runnable proceed;
@@ -160,7 +162,7 @@ public final class StreamLimiter {
       this.refuse = refuse;
     }
 
-    /// Gives the place up; any number of times.
+    /// Releases the permit or cancels the request. Idempotent.
     public void leave() {
       Runnable next = () -> {};
       synchronized (StreamLimiter.this) {
@@ -175,7 +177,7 @@ public final class StreamLimiter {
       next.run();
     }
 
-    /// Lends the place to somebody else while its other end is silent.
+    /// Makes the permit available to other streams while this one is idle.
     public void rest() {
       Runnable next = () -> {};
       synchronized (StreamLimiter.this) {
@@ -188,7 +190,7 @@ public final class StreamLimiter {
       next.run();
     }
 
-    /// Goes on at once, even if its place is taken: what has begun is not refused.
+    /// Resumes immediately, even above the limit: a stream that has started is never rejected.
     public void resume() {
       synchronized (StreamLimiter.this) {
         if (state == State.RESTING) {

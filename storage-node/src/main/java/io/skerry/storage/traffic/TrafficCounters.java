@@ -2,7 +2,7 @@ package io.skerry.storage.traffic;
 
 import java.util.concurrent.atomic.LongAdder;
 
-/// What the node has served since it started.
+/// Traffic counters since the node started.
 public final class TrafficCounters {
   private final LongAdder bytesWritten = new LongAdder();
   private final LongAdder bytesRead = new LongAdder();
@@ -13,22 +13,22 @@ public final class TrafficCounters {
   private final LongAdder checksumMismatches = new LongAdder();
   private final LongAdder refusals = new LongAdder();
 
-  /// Sealed bytes received from writers.
+  /// Encrypted bytes received from writers.
   public LongAdder bytesWritten() {
     return bytesWritten;
   }
 
-  /// Sealed bytes sent to readers.
+  /// Encrypted bytes sent to readers.
   public LongAdder bytesRead() {
     return bytesRead;
   }
 
-  /// Sealed bytes sent to other members for writers at other sites.
+  /// Encrypted bytes forwarded to other members for relayed writes.
   public LongAdder bytesPassedOn() {
     return bytesPassedOn;
   }
 
-  /// Chunks for which a writer got a receipt.
+  /// Chunks stored for writers.
   public LongAdder chunksWritten() {
     return chunksWritten;
   }
@@ -42,12 +42,12 @@ public final class TrafficCounters {
     return chunksDeleted;
   }
 
-  /// Blocks of the own disk that were not what had been written.
+  /// Local reads that failed checksum verification.
   public LongAdder checksumMismatches() {
     return checksumMismatches;
   }
 
-  /// Calls that were refused.
+  /// Calls that ended with an error.
   public LongAdder refusals() {
     return refusals;
   }

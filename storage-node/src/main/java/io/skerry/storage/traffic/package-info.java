@@ -1,5 +1,4 @@
-/// How much flows through the node and how much may flow at once: counters, the limit on streams,
-/// and the watch that cuts streams whose other end says nothing. Knows neither gRPC nor RocksDB.
+/// Stream admission control, stall detection and traffic counters. Independent of gRPC and RocksDB.
 @NullMarked
 package io.skerry.storage.traffic;
 

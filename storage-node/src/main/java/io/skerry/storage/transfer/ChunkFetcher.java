@@ -29,12 +29,12 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Carries out one order to fetch a chunk: asks one source after the other until one delivers what
-/// the order describes. Blocks.
+/// Executes a [ReplicationTask]: tries each source until one delivers the expected chunk, then
+/// falls back to rebuilding a shard. Blocking and thread-safe.
 public final class ChunkFetcher {
   private static final Logger log = LoggerFactory.getLogger(ChunkFetcher.class);
 
-  /// Each holds a fragment in memory, and a stream from each of its sources.
+  /// Each rebuild holds a whole shard in memory and one stream per source.
   private static final int MAX_REBUILDS = 2;
 
   private final ChunkStore store;
@@ -46,10 +46,10 @@ public final class ChunkFetcher {
   private final SourceLatencies distances = new SourceLatencies();
   private final Semaphore rebuilds = new Semaphore(MAX_REBUILDS, true);
 
-  /// @param lineNanos how much of the time that it took was the distance of its source
+  /// @param networkNanos the part of the fetch's duration caused by link latency
   public record Fetched(ChunkRecord chunk, long lineNanos) {}
 
-  /// @param stalls cuts sources that are silent, so that the next one is asked
+  /// @param stalls aborts a stalled source so that the next one is tried
   public ChunkFetcher(
       ChunkStore store,
       PeerChannels channels,
@@ -64,9 +64,9 @@ public final class ChunkFetcher {
     this.maker = new ShardRebuilder(channels, stalls);
   }
 
-  /// The chunk, durable on this node.
+  /// Returns once the chunk is durable on this node.
   ///
-  /// @throws ChunkRefusedException if no source delivers it
+  /// @throws ChunkRefusedException if no source can provide it
   public Fetched fetch(ReplicationTask given) {
     ReplicationTask order = holdsOther(given) ? given.replacing() : given;
     Optional<ChunkRecord> good = order.replace() ? undamaged(order) : present(order);
@@ -95,11 +95,12 @@ public final class ChunkFetcher {
       }
     }
     throw new ChunkRefusedException(
-        ErrorCode.CHUNK_NOT_FOUND, "no source delivered " + order.key() + ": " + reasons);
+        ErrorCode.CHUNK_NOT_FOUND, "no source could provide " + order.key() + ": " + reasons);
   }
 
-  /// Whether what is here is not what was committed: a writer may send each member other bytes.
-  /// Nobody else would ever tell, since what a node owes is not compared.
+  /// Returns whether the local replica differs from the committed chunk, as happens if a writer
+  /// sends different data to each member. Anti-entropy would not notice, because it skips replicas
+  /// recorded as missing.
   private boolean holdsOther(ReplicationTask order) {
     return holds(order, chunk -> !chunk.same(order.length(), order.checksum()));
   }
@@ -108,14 +109,14 @@ public final class ChunkFetcher {
     Optional<ChunkRecord> present =
         store.find(order.key()).filter(chunk -> chunk.same(order.length(), order.checksum()));
     if (present.isPresent() && damaged.known(order.key())) {
-      // The leader is being told, and will order a replacement.
+      // The corruption is being reported, and the leader will schedule a replacement.
       throw new ChunkRefusedException(
-          ErrorCode.CHECKSUM_MISMATCH, order.key() + " is here already and damaged");
+          ErrorCode.CHECKSUM_MISMATCH, order.key() + " exists on this node but is corrupt");
     }
     return present;
   }
 
-  /// The own copy, if it is what the order describes to the last byte.
+  /// Returns the local replica if it matches the task and passes full verification.
   private Optional<ChunkRecord> undamaged(ReplicationTask order) {
     if (damaged.known(order.key())) {
       return Optional.empty();
@@ -134,12 +135,12 @@ public final class ChunkFetcher {
     }
   }
 
-  /// Whether anything is stored under the order's key, good or not.
+  /// Returns whether this node has a replica under the task's key, intact or not.
   public boolean occupied(ReplicationTask order) {
     return holds(order, chunk -> true);
   }
 
-  /// True, too, if what is here cannot be read.
+  /// Also returns true if the local replica's row is corrupt.
   private boolean holds(ReplicationTask order, Predicate<ChunkRecord> such) {
     try {
       return store.find(order.key()).filter(such).isPresent();
@@ -153,7 +154,7 @@ public final class ChunkFetcher {
 
   private ChunkRecord rebuilt(ReplicationTask order, ReplicationTask.Rebuild from) {
     try {
-      rebuilds.acquire(); // those before it have deadlines
+      rebuilds.acquire(); // bounded, because running rebuilds have deadlines
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping", e);
@@ -165,11 +166,11 @@ public final class ChunkFetcher {
     }
   }
 
-  /// Stores a fragment that was made of others. Another copy here goes first: a good one is in
-  /// memory.
+  /// Stores a rebuilt shard. Deleting a bad local replica first is safe because a verified one is
+  /// in memory (P6).
   private ChunkRecord made(ReplicationTask order, ShardRebuilder.Made shard) {
     if (order.replace() && occupied(order)) {
-      drop(order, "other fragments", shard.blocks().size());
+      drop(order, "rebuilt from shards", shard.blocks().size());
     }
     try (ChunkWrite write = store.restore(order.key(), shard.blockBytes(), order.epoch())) {
       shard.blocks().forEach(write::append);
@@ -181,7 +182,7 @@ public final class ChunkFetcher {
     }
   }
 
-  /// Deletes what is here of the chunk, but not before the source has shown all of a good copy.
+  /// Deletes the local replica, but only after verifying the source's entire replica (P6).
   private void makeRoom(ReplicationTask order, ReplicationTask.Source source) {
     drop(order, source.name(), from(source, order, frames -> shown(order, frames)));
   }
@@ -191,7 +192,7 @@ public final class ChunkFetcher {
         .addKeyValue("chunk", order.key())
         .addKeyValue("source", source)
         .addKeyValue("blocks", blocks)
-        .log("bad-copy-dropped");
+        .log("deleting bad replica before replacement");
     try {
       var _ = store.delete(order.key()).join();
     } catch (CompletionException e) {
@@ -199,10 +200,10 @@ public final class ChunkFetcher {
     }
   }
 
-  /// Reads a whole chunk and keeps nothing.
+  /// Reads and validates a whole chunk without storing it.
   ///
-  /// @return its blocks
-  /// @throws ChunkRefusedException if it is not what the order describes
+  /// @return the number of blocks
+  /// @throws ChunkRefusedException if it does not match the task
   private static int shown(ReplicationTask order, Iterator<BulkMessage<ReadFrame>> frames) {
     BulkMessage<ReadFrame> frame = first(order, frames);
     IncomingChunkValidator assembly = new IncomingChunkValidator(frame.envelope().getBlockBytes());
@@ -227,16 +228,16 @@ public final class ChunkFetcher {
     }
   }
 
-  /// The first frame, which describes the chunk.
+  /// Reads the first frame and checks its chunk length and checksum against the task.
   private static BulkMessage<ReadFrame> first(
       ReplicationTask order, Iterator<BulkMessage<ReadFrame>> frames) {
     if (!frames.hasNext()) {
-      throw different(order, "no frame");
+      throw different(order, "no data");
     }
     BulkMessage<ReadFrame> begin = frames.next();
     ReadFrame first = begin.envelope();
     if (first.getChunkLength() != order.length() || first.getChunkChecksum() != order.checksum()) {
-      throw different(order, "another chunk");
+      throw different(order, "a different length or checksum");
     }
     return begin;
   }
@@ -272,6 +273,6 @@ public final class ChunkFetcher {
 
   static ChunkRefusedException different(ReplicationTask order, String what) {
     return new ChunkRefusedException(
-        ErrorCode.CHECKSUM_MISMATCH, "the source answered " + what + " for " + order.key());
+        ErrorCode.CHECKSUM_MISMATCH, "the source returned " + what + " for " + order.key());
   }
 }

@@ -20,13 +20,13 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
-/// The node's own connections to other servers, a bounded number, on one thread of their own: what
-/// callers make the node send and receive does not delay what the node has to say.
+/// A bounded LRU cache of outgoing channels to other servers. It has its own event loop, so that
+/// client traffic does not delay the node's own requests. Thread-safe.
 public final class PeerChannels implements AutoCloseable {
   private static final int MAX_CHANNELS = 64;
   private static final int MAX_MESSAGE_BYTES = 4 << 20;
 
-  /// For long lines. Each fetch may hold so much.
+  /// Flow control window, sized for high-latency links. Each fetch may buffer this much.
   static final int WINDOW_BYTES = 4 << 20;
 
   private static final long IDLE_SECONDS = 60;
@@ -38,7 +38,7 @@ public final class PeerChannels implements AutoCloseable {
   private final EventLoopGroup loop;
   private final Map<Peer, Link> channels = new LinkedHashMap<>(16, 0.75f, true);
 
-  /// @param name of the thread
+  /// @param name the name of the event loop thread
   public PeerChannels(MutualTls tls, String name) throws SSLException {
     this.context = Sockets.tls(tls.clientContext());
     this.loop =
@@ -46,9 +46,9 @@ public final class PeerChannels implements AutoCloseable {
             1, Thread.ofPlatform().daemon().name(name).factory(), Sockets.loops());
   }
 
-  /// A channel to host:port whose certificate must carry the name.
+  /// Returns a channel to `host:port` whose server certificate must match `serverName`.
   ///
-  /// @throws IllegalArgumentException if the address is not host:port
+  /// @throws IllegalArgumentException if the address is malformed
   public ManagedChannel channel(String address, String serverName) {
     return link(address, serverName).channel();
   }
@@ -62,14 +62,14 @@ public final class PeerChannels implements AutoCloseable {
     return silent;
   }
 
-  /// A channel and what its line loses.
+  /// A channel and its congestion state.
   record Link(ManagedChannel channel, Congestion congestion) {}
 
   synchronized Link link(String address, String serverName) {
     Link link = channels.computeIfAbsent(new Peer(address, serverName), this::open);
     ManagedChannel channel = link.channel();
     if (channel.getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-      channel.resetConnectBackoff(); // the pause is the caller's; gRPC's own grows to minutes
+      channel.resetConnectBackoff(); // callers pace retries; gRPC's backoff grows to minutes
     }
     if (channels.size() > MAX_CHANNELS) {
       Iterator<Link> oldest = channels.values().iterator();

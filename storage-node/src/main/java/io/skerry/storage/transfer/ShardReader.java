@@ -12,7 +12,7 @@ import java.util.ArrayDeque;
 import java.util.Optional;
 import java.util.Queue;
 
-/// The blocks of one fragment, one after the other, from the node that has it.
+/// Reads and validates the blocks of one shard, in order, from its first source.
 final class ShardReader implements AutoCloseable {
   private final ReplicationTask.Fragment shard;
   private final PeerChannels channels;
@@ -34,19 +34,19 @@ final class ShardReader implements AutoCloseable {
     return shard;
   }
 
-  /// Plaintext bytes of a block, once there was one.
+  /// Returns the plaintext block size. Valid after the first block has been read.
   int blockBytes() {
     return blockBytes;
   }
 
-  /// Whether it could not be read.
+  /// Returns whether the last call to [#next] threw.
   boolean failed() {
     return failed;
   }
 
-  /// The next block; without bytes behind the last.
+  /// Returns the next block, or an empty buffer after the last one.
   ///
-  /// @throws RuntimeException if the fragment cannot be read or is not what it should be
+  /// @throws RuntimeException if the shard is unreadable or fails validation
   ByteBuffer next() {
     failed = true;
     while (here.isEmpty() && !ended) {
@@ -57,7 +57,7 @@ final class ShardReader implements AutoCloseable {
         ended = true;
         ReplicationTask order = shard.order();
         assembly
-            .orElseThrow(() -> ChunkFetcher.different(order, "no frame"))
+            .orElseThrow(() -> ChunkFetcher.different(order, "no data"))
             .finish(order.length(), order.checksum());
       }
     }

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Makes a fragment that nobody has any more of others of the same chunk, row by row.
+/// Reconstructs a lost shard from the other shards of its stripe, one row of blocks at a time.
 final class ShardRebuilder {
   private final PeerChannels channels;
   private final StalledStreamMonitor stalls;
@@ -25,13 +25,13 @@ final class ShardRebuilder {
     this.stalls = stalls;
   }
 
-  /// A whole fragment, in memory: at most half a chunk.
+  /// A complete shard in memory, at most half the size of a chunk.
   record Made(int blockBytes, List<EncryptedBlock> blocks) {}
 
-  /// The fragment exactly as the order describes it. Another one that cannot be read is left out,
-  /// as long as there are enough.
+  /// Rebuilds the shard and verifies it against the task. Skips unreadable source shards while
+  /// enough remain.
   ///
-  /// @throws ChunkRefusedException if there are not
+  /// @throws ChunkRefusedException if too few shards are readable
   Made make(ReplicationTask order, ReplicationTask.Rebuild from) {
     int needed = from.coding().data();
     List<ReplicationTask.Fragment> left =
@@ -50,14 +50,14 @@ final class ShardRebuilder {
             streams.stream().filter(ShardReader::failed).findFirst().orElseThrow(() -> e);
         left.remove(failed.shard());
         failed.shard().elsewhere().ifPresent(left::add);
-        reasons.add("fragment " + failed.shard().number() + ": " + ErrorTrailer.reason(e));
+        reasons.add("shard " + failed.shard().number() + ": " + ErrorTrailer.reason(e));
       } finally {
         streams.forEach(ShardReader::close);
       }
     }
     throw new ChunkRefusedException(
         ErrorCode.CHUNK_NOT_FOUND,
-        "%s can be made of %d fragments, and %d can be read: %s"
+        "rebuilding %s requires %d shards, but only %d are readable: %s"
             .formatted(order.key(), needed, left.size(), reasons));
   }
 
@@ -95,7 +95,7 @@ final class ShardRebuilder {
       return row.block(parts).map(ByteBuffer::wrap);
     } catch (IllegalArgumentException e) {
       throw new ChunkRefusedException(
-          ErrorCode.CHECKSUM_MISMATCH, "the fragments do not belong together", e);
+          ErrorCode.CHECKSUM_MISMATCH, "the shards are inconsistent", e);
     }
   }
 

@@ -18,11 +18,12 @@ import io.skerry.transport.security.ServerNames;
 import java.util.Iterator;
 import java.util.concurrent.TimeUnit;
 
-/// A whole chunk on its way from a source. One that is silent is cut.
+/// Streams a whole chunk from a source node, aborting if the source stalls.
 final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoCloseable {
   private static final long DEADLINE_SECONDS = 30;
 
-  /// All fetches of a site share its line, and what is given up begins anew.
+  /// Rate used to compute the deadline. Very low, because all fetches of a site share one link and
+  /// an aborted fetch starts over.
   private static final long SLOWEST_BYTES_PER_SECOND = 8 * 1024;
 
   private final Context.CancellableContext context;
@@ -45,7 +46,7 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
     stalls.add(frames);
   }
 
-  /// Asks the source; a connection that cannot be had shows with the first frame.
+  /// Starts the read. A connection failure surfaces when the first frame is requested.
   static SourceFrames open(
       ReplicationTask order,
       ReplicationTask.Source source,
@@ -89,7 +90,7 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
         throw e;
       }
       silent.silent(source);
-      throw new ChunkRefusedException(ErrorCode.UNAVAILABLE, "it has stalled", e);
+      throw new ChunkRefusedException(ErrorCode.UNAVAILABLE, "the source has stalled", e);
     }
   }
 

@@ -4,24 +4,25 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// How far away other storage nodes are: as far as their quickest answer ever took. A node that has
-/// moved away seems nearer than it is, which only makes fetching from it slower.
+/// Estimates the round-trip time to other storage nodes as the minimum response time ever observed.
+/// If a link's latency later grows, the estimate is too low, which only slows down fetching.
+/// Thread-safe.
 final class SourceLatencies {
-  /// Less is the work of a source near by.
+  /// Shorter times are the processing time of a nearby source.
   private static final long MIN_FAR_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
-  /// More is a queue or a thin line.
+  /// Longer times indicate queuing or low bandwidth.
   private static final long MAX_FAR_NANOS = TimeUnit.MILLISECONDS.toNanos(400);
 
-  /// By name, so one for each node of the cluster at most.
+  /// Keyed by node name, so bounded by the cluster's size.
   private final Map<String, Long> quickestNanos = new ConcurrentHashMap<>();
 
-  /// @param nanos from the question to the first frame
+  /// @param nanos time from the request to the first frame
   void answered(String source, long nanos) {
     quickestNanos.merge(source, nanos, Math::min);
   }
 
-  /// The least that so many bytes take from there: a round trip for each window of a stream.
+  /// Returns the minimum time to fetch this many bytes: one round trip per flow control window.
   long lineNanos(String source, int bytes) {
     long nanos = Math.min(quickestNanos.getOrDefault(source, 0L), MAX_FAR_NANOS);
     return nanos < MIN_FAR_NANOS ? 0 : nanos * Math.ceilDiv(bytes, PeerChannels.WINDOW_BYTES);

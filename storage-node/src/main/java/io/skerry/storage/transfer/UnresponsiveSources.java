@@ -8,21 +8,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-/// Storage nodes that have kept a fetch waiting in vain. The leader may well hear them while their
-/// line to this one is broken, so they are asked last (ADR 0130).
+/// Tracks storage nodes that stalled a fetch, so that they are tried last. The leader may consider
+/// a node up although its link to this node has failed (ADR 0130). Thread-safe.
 final class UnresponsiveSources {
   private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final LongSupplier nanoClock;
 
-  /// By name, so one for each node of the cluster at most.
+  /// Keyed by node name, so bounded by the cluster's size.
   private final Map<String, Long> triedNanos = new HashMap<>();
 
   UnresponsiveSources(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
   }
 
-  /// The same, those last that were silent. Now and then one caller tries such a one in its place.
+  /// Returns the sources with the unresponsive ones last. Once per retry interval, such a source
+  /// keeps its position so that one caller probes it.
   synchronized <T> List<T> last(List<T> sources, Function<T, String> name) {
     List<T> ordered = new ArrayList<>();
     List<T> avoided = new ArrayList<>();

@@ -9,7 +9,8 @@ import java.util.Iterator;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongSupplier;
 
-/// What a source sends. Only the time counts in which it is waited for, not that of the own disk.
+/// Monitors a source's frames for stalls. Counts only the time spent waiting for the source, not
+/// for the local disk.
 final class WatchedFrames implements Iterator<BulkMessage<ReadFrame>>, StalledStreamMonitor.Stream {
   private final Iterator<BulkMessage<ReadFrame>> frames;
   private final Context.CancellableContext call;
@@ -59,7 +60,7 @@ final class WatchedFrames implements Iterator<BulkMessage<ReadFrame>>, StalledSt
   @Override
   public void cut() {
     cut = true;
-    call.cancel(new TimeoutException("the source is silent"));
+    call.cancel(new TimeoutException("the source has stalled"));
   }
 
   boolean wasCut() {

@@ -21,13 +21,13 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Start-up caches of Java for the processes of a run of tests, which halve what a start costs.
-/// They are made once, by a small cluster that writes down what it loaded, and kept in the build
-/// folder until a jar changes. Without them everything works, only slower.
+/// JVM ahead-of-time caches for test subprocesses, which halve their startup time. The caches are
+/// recorded once with a small training cluster and reused from the build directory until a jar
+/// changes. They are optional.
 final class AotCaches {
   private static final Logger LOG = LoggerFactory.getLogger(AotCaches.class);
 
-  /// Set by the build; a single test is done sooner without.
+  /// Set by the full build. For a single test, training takes longer than it saves.
   private static final String WANTED = "skerry.test.startCaches";
 
   private static final Path DIR = Path.of("target", "start-caches").toAbsolutePath();
@@ -43,8 +43,8 @@ final class AotCaches {
 
   private AotCaches() {}
 
-  /// Java's options for a process of this main class. Java itself would take a cache that was made
-  /// for other jars of the same names, and run what they were.
+  /// Returns the JVM options for a main class. Checks that the cache is current, because the JVM
+  /// would accept one built from older jars with the same names and run stale code.
   static List<String> options(String mainClass) {
     Path cache = cache(DIR, TestJvm.isClient(mainClass) ? TestJvm.COMMAND_LINE : mainClass);
     return fit() && Files.exists(cache)
@@ -52,7 +52,7 @@ final class AotCaches {
         : List.of();
   }
 
-  /// Makes the caches if they are wanted and not there; at most one attempt in this JVM.
+  /// Builds the caches if they are enabled and missing or stale. Tries at most once per JVM.
   static synchronized void make() {
     if (asked || !Boolean.getBoolean(WANTED)) {
       return;
@@ -63,11 +63,11 @@ final class AotCaches {
       Path lock = DIR.resolve("lock");
       try (FileChannel file =
               FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-          FileLock _ = file.lock()) { // another process that runs tests may be making them
+          FileLock _ = file.lock()) { // another test JVM may be building them
         makeUnlessFit();
       }
     } catch (IOException | RuntimeException e) {
-      LOG.warn("servers of this run start without caches", e);
+      LOG.warn("cannot build AOT caches; continuing without them", e);
     }
   }
 
@@ -85,7 +85,7 @@ final class AotCaches {
     Files.writeString(MADE_FOR, jars);
   }
 
-  /// Whether the caches were made for the jars of now.
+  /// Returns whether the caches were built from the current jars.
   private static boolean fit() {
     try {
       return Files.exists(MADE_FOR) && Files.readString(MADE_FOR).equals(jars());
@@ -110,7 +110,7 @@ final class AotCaches {
     }
   }
 
-  /// A copy needs most of what any client does.
+  /// Trains the client cache with `cp`, which loads most client classes.
   private static void recordClient(LocalCluster cluster, Path home) throws IOException {
     Path config = Files.createDirectories(home.resolve(".config/skerry")).resolve("config.yaml");
     Files.writeString(config, ClusterProcess.config(cluster, List.of()));
@@ -145,7 +145,7 @@ final class AotCaches {
     }
   }
 
-  /// Names, sizes and times of all jars; empty if something else than a jar is among them.
+  /// Returns the path, size and mtime of each jar, or an empty string if an entry is not a file.
   private static String jars() throws IOException {
     StringBuilder text = new StringBuilder();
     for (Path jar : Libraries.OF_TESTS.jars()) {

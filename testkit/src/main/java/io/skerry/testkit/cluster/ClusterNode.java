@@ -47,13 +47,13 @@ public final class ClusterNode {
     return name;
   }
 
-  /// Id of the process that was started last.
+  /// Returns the pid of the most recently started process.
   public long pid() {
     requireSeparate();
     return pid;
   }
 
-  /// Returns its role and addresses.
+  /// Returns the node's role and addresses.
   public LocalNode node() {
     return process.node();
   }
@@ -63,13 +63,13 @@ public final class ClusterNode {
     unchecked(() -> process.layout().configure(node(), key, value));
   }
 
-  /// What its next start finds in its environment besides what this JVM has.
+  /// Sets additional environment variables for the next start.
   public void environment(Map<String, String> variables) {
     requireSeparate();
     environment = Map.copyOf(variables);
   }
 
-  /// The node's folder: conf, data, log.
+  /// Returns the directory that contains the node's `conf`, `data` and `log`.
   public Path directory() {
     return directory;
   }
@@ -83,19 +83,19 @@ public final class ClusterNode {
     return separate ? process.alive() : inProcess.filter(InProcessServer::alive).isPresent();
   }
 
-  /// Lets its next end, if it is an orderly one, write a start-up cache.
+  /// Makes the next process write an AOT cache when it exits gracefully.
   void recordCache() {
     recording = true;
   }
 
-  /// Where that cache is then.
+  /// Returns the path of the cache requested with [#recordCache].
   Path recordedCache() {
     return directory.resolve("start.aot");
   }
 
   void start() {
     if (alive()) {
-      throw new IllegalStateException(name + " is running");
+      throw new IllegalStateException(name + " is already running");
     }
     if (separate) {
       unchecked(() -> pid = process.start(builder()));
@@ -106,21 +106,21 @@ public final class ClusterNode {
     }
   }
 
-  /// How a process ended by itself.
+  /// The result of a process that exited on its own.
   ///
-  /// @param error what it said on standard error, by lines
+  /// @param stderr the lines written to standard error
   public record Ended(int exitCode, List<String> error) {
     public Ended {
       error = List.copyOf(error);
     }
   }
 
-  /// Starts the server as a separate process that is expected to refuse, and waits for its exit.
+  /// Starts the server as a separate process that is expected to fail, and waits for it to exit.
   ///
-  /// @throws IllegalStateException if it still runs after a minute
+  /// @throws IllegalStateException if it is still running after one minute
   public Ended startRefused() {
     if (alive()) {
-      throw new IllegalStateException(name + " is running");
+      throw new IllegalStateException(name + " is already running");
     }
     Path error = directory.resolve("log").resolve("refusal.err");
     try {
@@ -132,14 +132,14 @@ public final class ClusterNode {
               .start();
       if (!refused.waitFor(REFUSAL_DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
         refused.destroyForcibly().waitFor();
-        throw new IllegalStateException(name + " did not refuse to run: " + logTail());
+        throw new IllegalStateException(name + " was expected to exit but kept running: " + logTail());
       }
       return new Ended(refused.exitValue(), Files.readAllLines(error));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while a server refused to run", e);
+      throw new IllegalStateException("interrupted while waiting for the server to exit", e);
     }
   }
 
@@ -151,7 +151,7 @@ public final class ClusterNode {
     unchecked(() -> ClusterStop.kill(List.of(process)));
   }
 
-  /// SIGTERM, and SIGKILL if that does not end it in time.
+  /// Sends SIGTERM, followed by SIGKILL after a timeout.
   void stop() {
     stop(STOP_DEADLINE);
   }
@@ -167,17 +167,17 @@ public final class ClusterNode {
     unchecked(() -> ClusterStop.stop(List.of(process), deadline));
   }
 
-  /// SIGSTOP: the process is there and says nothing.
+  /// Sends SIGSTOP.
   void pause() {
     signal("STOP");
   }
 
-  /// SIGCONT.
+  /// Sends SIGCONT.
   void resume() {
     signal("CONT");
   }
 
-  /// The end of the log, for the message of a failed test.
+  /// Returns the last lines of the log, for failure messages.
   public String logTail() {
     if (!separate) {
       return "(runs in the test JVM; see the test output)";

@@ -8,19 +8,20 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
 
-/// A cluster for tests that run on an older Java than the servers: a process of its own. When it
-/// can be used, the configuration file of a client appears in its folder; it ends with its standard
-/// input. `ClusterProcess FOLDER NAMESPACE...` makes namespaces of alice's beside /demo; each is
-/// the name of a profile, too, as is `test`.
+/// Runs a cluster in a separate process, for tests that use an older JDK than the servers need.
+///
+/// Usage: `ClusterProcess DIR NAMESPACE...`. Creates the namespaces, owned by alice, in addition to
+/// `/demo`. When the cluster is ready, writes a client configuration to `DIR` with the profile
+/// `test` and one profile per namespace.
 public final class ClusterProcess {
-  /// The configuration file in the folder.
+  /// Name of the client configuration file in `DIR`.
   public static final String CONFIG = "client.yaml";
 
   private static final List<String> USERS = List.of("alice", "bob", "admin");
 
   private ClusterProcess() {}
 
-  /// Runs until standard input ends.
+  /// Runs until standard input is closed.
   public static void main(String[] arguments) throws IOException {
     Path dir = Path.of(arguments[0]).toAbsolutePath();
     List<String> namespaces = List.of(arguments).subList(1, arguments.length);
@@ -34,7 +35,7 @@ public final class ClusterProcess {
       Files.writeString(draft, config(cluster, namespaces));
       Files.move(draft, dir.resolve(CONFIG), StandardCopyOption.ATOMIC_MOVE);
       while (System.in.read() >= 0) {
-        // Whatever is said: only the end counts.
+        // Discard input until end of file.
       }
     }
   }

@@ -5,12 +5,12 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What a test cluster consists of.
+/// The topology and settings of a test cluster.
 ///
-/// @param sites nodes are spread over sites a, b, ... in turn
-/// @param heap maximum heap of every separate process, as -Xmx takes it
-/// @param settings what the metadata servers' configuration says other than by default
-/// @param capacityBytes what each storage node may use of the disk; 0: all of it
+/// @param sites number of sites; nodes are assigned round-robin to sites a, b, ...
+/// @param heap maximum heap of each separate process, in -Xmx syntax
+/// @param settings configuration overrides for the metadata servers
+/// @param capacityBytes capacity of each storage node, or 0 for the whole disk
 /// @param processes regular expression for the names of the nodes that run as separate processes;
 ///   all others run in the test JVM
 public record ClusterSpec(
@@ -23,12 +23,12 @@ public record ClusterSpec(
     String processes) {
   public ClusterSpec {
     if (metadata < 1 || storage < 0 || sites < 1) {
-      throw new IllegalArgumentException("metadata " + metadata + ", storage " + storage);
+      throw new IllegalArgumentException("invalid cluster size: metadata " + metadata + ", storage " + storage);
     }
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
   }
 
-  /// A cluster whose servers have the settings that `init` gives them.
+  /// Describes an in-process cluster with default settings.
   public ClusterSpec(int metadata, int storage, int sites, String heap) {
     this(metadata, storage, sites, heap, new TreeMap<>(), 0, "");
   }
@@ -50,15 +50,15 @@ public record ClusterSpec(
     return new ClusterSpec(metadata, storage, sites, size, settings, capacityBytes, processes);
   }
 
-  /// The same with one setting of the metadata servers, which `init` writes with its default.
+  /// Returns a copy that overrides one setting of the metadata servers.
   public ClusterSpec withSetting(String key, String value) {
     SortedMap<String, String> more = new TreeMap<>(settings);
     more.put(key, value);
     return new ClusterSpec(metadata, storage, sites, heap, more, capacityBytes, processes);
   }
 
-  /// The same with storage nodes that offer only so much, so that they fill although they share a
-  /// disk.
+  /// Returns a copy that limits each storage node's capacity, so that nodes on a shared disk can be
+  /// filled.
   public ClusterSpec withCapacity(long bytes) {
     return new ClusterSpec(metadata, storage, sites, heap, settings, bytes, processes);
   }

@@ -8,20 +8,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Other programs, run to their end.
+/// Runs external commands to completion.
 public final class Commands {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private Commands() {}
 
-  /// @throws IllegalStateException with what it said, if it fails or takes more than two minutes
+  /// @throws IllegalStateException with the command's output, if it fails or exceeds two minutes
   public static void run(String... command) {
     run(List.of(command), TIMEOUT);
   }
 
   static void run(List<String> command, Duration timeout) {
     try {
-      // Who reads a pipe to its end waits without a deadline.
+      // Redirect to a file, because reading a pipe would block without a timeout.
       Path said = Files.createTempFile("skerry-command", ".out");
       try {
         Process process =
@@ -34,7 +34,7 @@ public final class Commands {
         if (!ended || process.exitValue() != 0) {
           process.destroyForcibly();
           throw new IllegalStateException(
-              command + (ended ? " failed: " : " hangs: ") + Files.readString(said));
+              command + (ended ? " failed: " : " timed out: ") + Files.readString(said));
         }
       } finally {
         Files.delete(said);

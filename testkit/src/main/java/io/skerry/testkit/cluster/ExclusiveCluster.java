@@ -17,6 +17,6 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 @ExtendWith(ExclusiveClusterResolver.class)
 @ResourceLock("io.skerry.testkit.cluster.ExclusiveCluster")
 public @interface ExclusiveCluster {
-  /// s1 to s4. They and the metadata servers stand at sites a, b and c in turn.
+  /// The storage nodes are s1 to s4. All servers are assigned round-robin to sites a, b and c.
   int STORAGE_NODES = 4;
 }

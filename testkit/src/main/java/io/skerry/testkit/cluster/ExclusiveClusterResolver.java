@@ -9,9 +9,10 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/// Keeps the cluster of [ExclusiveCluster] and tidies it between two classes.
+/// Owns the cluster of [ExclusiveCluster] and resets it between test classes.
 final class ExclusiveClusterResolver implements ParameterResolver {
-  /// A new leader takes every file as open for so long; what is deleted meanwhile still counts.
+  /// Shortened because a new leader treats all files as open for this long, so that deleted files
+  /// still count toward usage.
   private static final int HOLD_MILLIS = 5_000;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
@@ -43,8 +44,8 @@ final class ExclusiveClusterResolver implements ParameterResolver {
         .withSetting("openFileLease", HOLD_MILLIS + "ms");
   }
 
-  /// One that the last class has started again may still be on its way: with the next kill there
-  /// would be no majority.
+  /// Waits until all servers are up. A server restarted by the previous test class may still be
+  /// starting, and killing another one would then lose the quorum.
   static void awaitAllUp(LocalCluster cluster) {
     long since = System.nanoTime();
     try (Skerry admin = cluster.connect("admin")) {

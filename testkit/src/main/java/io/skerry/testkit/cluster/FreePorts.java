@@ -13,16 +13,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// Ports of the loopback address that were free a moment ago, kept for one cluster until this is
-/// closed: a server that starts late or is down for a while finds its port again. Each process that
-/// runs tests has a range of its own as long as it lives. The ranges lie below the ports that the
-/// system gives to outgoing connections.
+/// Reserves free loopback ports for one cluster until closed, so that a server can start late or
+/// restart on its port. Each test JVM has an exclusive port range below the ephemeral ports.
 public final class FreePorts implements AutoCloseable {
   private static final int FIRST = 20_000;
   private static final int RANGE = 1_000;
   private static final int RANGES = 12;
 
-  /// Keeps this process's range; released when the process ends.
+  /// The lock on this process's range, released when the process exits.
   private static @Nullable FileLock claim;
 
   private static final PortRange OF_PROCESS = claimRange();
@@ -30,18 +28,18 @@ public final class FreePorts implements AutoCloseable {
   private final List<Integer> all;
   private final Iterator<Integer> ports;
 
-  /// @param count so many
+  /// Reserves `count` ports.
   public FreePorts(int count) {
     all = Stream.generate(OF_PROCESS::allocate).limit(count).toList();
     ports = all.iterator();
   }
 
-  /// One that was not given yet.
+  /// Returns the next unused port of this reservation.
   public int next() {
     return ports.next();
   }
 
-  /// Others may have them from now on.
+  /// Releases all ports of this reservation.
   @Override
   public void close() {
     all.forEach(OF_PROCESS::release);
@@ -69,6 +67,6 @@ public final class FreePorts implements AutoCloseable {
       throw new UncheckedIOException(e);
     }
     throw new IllegalStateException(
-        "all ranges of ports for tests are taken; their claims are in " + dir);
+        "all test port ranges are in use; see the lock files in " + dir);
   }
 }

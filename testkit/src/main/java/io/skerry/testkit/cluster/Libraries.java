@@ -19,17 +19,19 @@ import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
-/// The jars of this JVM, prepared for further processes as the distribution's are. Otherwise each
-/// start checks signatures and unpacks native libraries.
+/// The class path for test subprocesses. As in the distribution, jar signatures are stripped and
+/// native libraries are extracted in advance to speed up startup.
 ///
-/// @param jars all of the class path but for this module's folders, which caches do not allow
-/// @param dirs those
+/// @param jars the class path without this module's class directories, which AOT caches do not
+///   support
+/// @param dirs this module's class directories
+/// @param natives the directory of extracted native libraries
 record Libraries(List<Path> jars, List<Path> dirs, Path natives) {
   private static final Path BUILD = Path.of("target").toAbsolutePath();
   private static final Path DIR = BUILD.resolve("libraries");
   private static final Pattern SIGNATURE = Pattern.compile("META-INF/[^/]*[.](SF|DSA|RSA)");
 
-  /// On other machines the libraries unpack themselves.
+  /// Matches Linux x86-64 only. On other platforms the libraries are extracted at run time.
   private static final Pattern NATIVE =
       Pattern.compile("librocksdbjni-linux64[.]so|META-INF/native/libnetty_[^/]*x86_64[.]so");
 
@@ -39,7 +41,7 @@ record Libraries(List<Path> jars, List<Path> dirs, Path natives) {
     List<Path> own = List.of(BUILD.resolve("classes"), BUILD.resolve("test-classes"));
     String all =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
-    // Native libraries have no version in their names; their jars do.
+    // Native library names have no version, so key the directory by the versioned jar names.
     Path natives = DIR.resolve("native-" + Integer.toHexString(all.hashCode()));
     List<Path> jars = new ArrayList<>();
     try {

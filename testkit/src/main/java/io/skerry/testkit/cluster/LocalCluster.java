@@ -38,7 +38,7 @@ import org.awaitility.core.ConditionTimeoutException;
 public final class LocalCluster implements AutoCloseable {
   private static final Duration START_DEADLINE = Duration.ofSeconds(90);
   private static final String PROBE = "/demo/.probe";
-  private static final int PROBE_BYTES = 100_000; // too large to be kept with the metadata
+  private static final int PROBE_BYTES = 100_000; // too large to be stored inline
   private static final Duration POLL = Duration.ofMillis(100);
 
   private final ClusterSpec spec;
@@ -65,16 +65,16 @@ public final class LocalCluster implements AutoCloseable {
     return start(spec, directory, server -> {});
   }
 
-  /// The same.
+  /// Starts a cluster with a hook for customizing its servers.
   ///
-  /// @param preparation told of each server before it is started for the first time
+  /// @param beforeStart called for each server before its first start
   public static LocalCluster start(
       ClusterSpec spec, Path directory, Consumer<ClusterNode> preparation) {
     AotCaches.make();
     return start(new LocalCluster(spec, directory, preparation));
   }
 
-  /// The same with servers of these names that write start-up caches when they are stopped.
+  /// Starts a cluster in which the named servers write AOT caches when they stop.
   static LocalCluster startRecording(ClusterSpec spec, Path directory, Set<String> servers) {
     return start(
         new LocalCluster(
@@ -98,33 +98,33 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /// How a client of this user connects, standing at a site.
+  /// Returns the client configuration for a user at a site.
   public ClientConfig config(String user, String site) {
     MutualTls tls = Identity.in(identity(user)).load();
     return ClientConfig.of(Identity.cluster(tls), metadataServers(), tls).withSite(site);
   }
 
-  /// A client of this user at site a.
+  /// Connects as a user at site a.
   public Skerry connect(String user) {
     return Skerry.connect(config(user, "a"));
   }
 
-  /// Addresses of the metadata servers, host:port.
+  /// Returns the host:port of each initial metadata server.
   public List<String> metadataServers() {
     return founders.stream().map(LocalNode::address).toList();
   }
 
-  /// The address where a metadata server lets others join, host:port.
+  /// Returns the host:port of a metadata server's join port.
   public String joinAddress(String metadataServer) {
     return server(metadataServer).node().joinAddress();
   }
 
-  /// Where a server shows its health and metrics, host:port.
+  /// Returns the host:port of a server's health and metrics endpoints.
   public String statusAddress(String node) {
     return server(node).node().statusAddress();
   }
 
-  /// The folder with certificate.pem, key.pem and authority.pem of a user.
+  /// Returns the directory with a user's certificate.pem, key.pem and authority.pem.
   public Path identity(String user) {
     return layout.identityDir(user);
   }
@@ -134,13 +134,12 @@ public final class LocalCluster implements AutoCloseable {
         .orElseThrow(() -> new IllegalArgumentException("no server " + name));
   }
 
-  /// Every server, metadata servers first.
+  /// Returns all servers, starting with the initial metadata servers.
   public List<ClusterNode> servers() {
     return List.copyOf(servers.values());
   }
 
-  /// The name of the metadata server that leads a group, as soon as the servers agree on one that
-  /// runs.
+  /// Waits until a metadata group has a running leader and returns its name.
   public String awaitLeader(int group) {
     try {
       return await()
@@ -150,7 +149,7 @@ public final class LocalCluster implements AutoCloseable {
           .until(() -> leaderOf(group), Optional::isPresent)
           .orElseThrow();
     } catch (ConditionTimeoutException e) {
-      throw new IllegalStateException("nobody leads group " + group + logTails(), e);
+      throw new IllegalStateException("no leader elected for group " + group + logTails(), e);
     }
   }
 
@@ -165,7 +164,7 @@ public final class LocalCluster implements AutoCloseable {
     servers.values().parallelStream().filter(ClusterNode::alive).forEach(ClusterNode::kill);
   }
 
-  /// SIGTERM, awaited.
+  /// Stops a server gracefully and waits for it to exit.
   public void stop(String name) {
     server(name).stop();
   }
@@ -183,7 +182,7 @@ public final class LocalCluster implements AutoCloseable {
     server(name).start();
   }
 
-  /// Waits until this many storage nodes are up, as group 0 sees it.
+  /// Waits until the root group reports exactly this many storage nodes as up.
   public void awaitStorageNodesUp(int count) {
     try (Skerry admin = connect("admin")) {
       await()
@@ -192,16 +191,16 @@ public final class LocalCluster implements AutoCloseable {
           .ignoreExceptions()
           .until(() -> upStorageNodes(admin.cluster().describe()) == count);
     } catch (ConditionTimeoutException e) {
-      throw new IllegalStateException(count + " storage nodes are not up" + logTails(), e);
+      throw new IllegalStateException("timed out waiting for " + count + " storage nodes to be up" + logTails(), e);
     }
   }
 
-  /// The last lines of every log, for the message of a failed test.
+  /// Returns the last lines of every server's log, for failure messages.
   public String logTails() {
     return logTails(servers.keySet());
   }
 
-  /// The same of these servers.
+  /// Returns the last lines of the named servers' logs.
   public String logTails(Collection<String> names) {
     StringBuilder text = new StringBuilder();
     names.forEach(name -> text.append("\n--- " + name + '\n').append(server(name).logTail()));
@@ -214,7 +213,7 @@ public final class LocalCluster implements AutoCloseable {
     return add(ServerRole.STORAGE, "s" + (index + 1), spec.siteOf(index));
   }
 
-  /// Starts a worker; a cluster has none by itself.
+  /// Starts a worker. A cluster has none by default.
   public ClusterNode addWorker(String name) {
     return add(ServerRole.WORKER, name, "a");
   }
@@ -249,8 +248,8 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /// Kills all metadata servers, destroys their folders, and makes and starts new ones at the same
-  /// addresses from a backup.
+  /// Kills all metadata servers, deletes their directories and restores them from a backup at the
+  /// same addresses.
   public void restoreMetadata(Path backup) {
     List<ClusterNode> lost = servers().stream().filter(it -> it.name().startsWith("m")).toList();
     lost.forEach(
@@ -263,9 +262,9 @@ public final class LocalCluster implements AutoCloseable {
     awaitLeader(0);
   }
 
-  /// Prepares one more metadata server, not started: a port that was free, and its folder.
+  /// Assigns ports and a directory to an additional metadata server without starting it.
   ///
-  /// @return what `join` has to be told besides the token
+  /// @return the arguments for `skerry join`, except for the token
   public List<String> newMetadataServer(String name) {
     LocalNode node = node(ServerRole.METADATA, name, ""); // the token determines the site
     servers.put(name, new ClusterNode(layout, node, spec));
@@ -277,7 +276,7 @@ public final class LocalCluster implements AutoCloseable {
         "--master-key=" + layout.masterKey());
   }
 
-  /// Starts what does not run, waits until files can be stored, and empties `/demo`.
+  /// Restarts stopped servers, waits until files can be written, and empties `/demo`.
   void tidy() {
     List<ClusterNode> dead = servers().stream().filter(server -> !server.alive()).toList();
     dead.forEach(ClusterNode::start);
@@ -286,7 +285,7 @@ public final class LocalCluster implements AutoCloseable {
       awaitStorageNodesUp(storageNodes);
       awaitFirstFile();
     }
-    try (Skerry admin = connect("admin")) { // tests close doors to others
+    try (Skerry admin = connect("admin")) { // tests may have restricted permissions
       for (FileStatus file : admin.files().list("/demo")) {
         admin.files().deleteTreeForGood("/demo/" + file.name());
       }
@@ -333,7 +332,7 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /// The group of the namespace learns of nodes a moment after group 0, and refuses until then.
+  /// Waits until a write succeeds. Data groups learn of storage nodes shortly after the root group.
   private void awaitFirstFile() {
     try (Skerry alice = connect("alice")) {
       await()
@@ -352,8 +351,8 @@ public final class LocalCluster implements AutoCloseable {
     }
   }
 
-  /// Whether founders at several sites have told theirs, and files can be stored on as many nodes
-  /// as they want: groups of the first nodes alone may come before those of all.
+  /// Returns whether all servers have reported their sites and a placement group has the full
+  /// replica count. Smaller placement groups may be created while nodes are still joining.
   private boolean placed(ClusterDescription description) {
     int wanted = Math.min(Members.REPLICAS, spec.storage());
     return (spec.sites() == 1 || description.nodes().stream().noneMatch(it -> it.site().isEmpty()))

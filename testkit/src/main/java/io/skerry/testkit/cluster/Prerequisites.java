@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.UncheckedIOException;
 
-/// Skips an end-to-end test if the machine lacks something that it needs, and names what.
+/// Skips an end-to-end test if the machine lacks a prerequisite, and reports which one.
 public final class Prerequisites {
   private Prerequisites() {}
 

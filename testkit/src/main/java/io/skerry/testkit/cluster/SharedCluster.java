@@ -4,9 +4,8 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
-/// Gives tests one standard cluster as a parameter: the same to all classes of a run, started for
-/// the first and closed after the last. Only for tests that disturb no server and put their files
-/// under names of their own.
+/// Injects a standard cluster that all test classes in a JVM share. It starts on first use and
+/// stops at the end of the run. Tests must not inject faults and must use unique paths.
 public final class SharedCluster implements ParameterResolver {
   private static final ExtensionContext.Namespace OURS =
       ExtensionContext.Namespace.create(SharedCluster.class);

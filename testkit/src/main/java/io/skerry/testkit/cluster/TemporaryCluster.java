@@ -6,7 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// A cluster in a folder that goes with it.
+/// A cluster in a temporary directory that is deleted on close.
 record TemporaryCluster(LocalCluster cluster, Path directory) implements AutoCloseable {
   static TemporaryCluster start(ClusterSpec spec) {
     try {

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Command lines of the JVMs that tests start. There are hundreds, and most live for seconds.
+/// Builds the command lines of test subprocesses. They are tuned for fast startup, because a test
+/// run starts hundreds of short-lived JVMs.
 public final class TestJvm {
   static final String COMMAND_LINE = "io.skerry.cli.Main";
 
@@ -20,13 +21,13 @@ public final class TestJvm {
           "-Dio.netty.jfr.enabled=false",
           "-Dio.netty.leakDetection.level=disabled",
           "-XX:+UseSerialGC",
-          "-XX:+IgnoreUnrecognizedVMOptions", // only Linux knows the next one
+          "-XX:+IgnoreUnrecognizedVMOptions", // the next option is Linux-only
           "-XX:+UseTransparentHugePages",
           "-Xlog:pagesize=off");
 
   private static final List<String> QUICK_COMPILER = List.of("-XX:TieredStopAtLevel=1");
 
-  /// Only the optimising compiler uses the processor's instructions for ciphers.
+  /// Compiles cipher code early with C2, the only compiler that uses the CPU's AES instructions.
   private static final List<String> CIPHERS_FIRST =
       List.of(
           "-XX:Tier4InvocationThreshold=50000",
@@ -39,18 +40,18 @@ public final class TestJvm {
 
   private TestJvm() {}
 
-  /// The command line of a program that uses the library, to which its arguments may be added.
+  /// Returns a mutable command line for a client program, to which the caller may add arguments.
   ///
-  /// @param options Java's, such as the size of the heap
+  /// @param options JVM options, such as the heap size
   public static List<String> client(Class<?> main, String... options) {
     List<String> all = new ArrayList<>(AotCaches.options(main.getName()));
     all.addAll(List.of(options));
     return command(main.getName(), all, Libraries.OF_TESTS.dirs());
   }
 
-  /// The same for any main class.
+  /// Returns a mutable command line for any main class.
   ///
-  /// @param dirs come behind the jars, where caches do not mind them
+  /// @param dirs class directories, appended after the jars so that the AOT cache remains valid
   static List<String> command(String mainClass, List<String> options, List<Path> dirs) {
     if (System.getProperty("skerry.test.tier", "").equals("default")) {
       throw new IllegalStateException("a test that starts a JVM needs @Tag(\"e2e\")");
@@ -70,7 +71,7 @@ public final class TestJvm {
     return command;
   }
 
-  /// Workers are, too.
+  /// Returns whether the program uses the client library, which includes workers.
   static boolean isClient(String mainClass) {
     return !mainClass.equals(ServerRole.METADATA.mainClass())
         && !mainClass.equals(ServerRole.STORAGE.mainClass());

@@ -1,5 +1,7 @@
-/// A real cluster for tests: servers as processes with real Raft, RocksDB, TLS and sockets, and
-/// verbs to disturb them. Start with {@link io.skerry.testkit.cluster.LocalCluster}. Never ships.
+/// Test clusters with real Raft, RocksDB, TLS and sockets, and the JUnit extensions that provide
+/// them. Servers run in the test JVM or as separate processes and can be stopped, killed and
+/// restarted. Start with {@link io.skerry.testkit.cluster.LocalCluster}. Not part of the
+/// distribution.
 @NullMarked
 package io.skerry.testkit.cluster;
 

@@ -2,19 +2,19 @@ package io.skerry.testkit.contract;
 
 import java.util.Map;
 
-/// Access control lists, as far as they name users. Rights are read 4, write 2, execute 1.
+/// Access to the named-user entries of POSIX ACLs. Permission bits are read 4, write 2, execute 1.
 public interface AclAdapter {
-  /// Replaces a list by one that gives the owner everything, these users their rights, and nobody
-  /// else anything.
+  /// Replaces an ACL with one that grants full access to the owner, the given permissions to the
+  /// named users, and nothing to others.
   void setUsers(String path, Scope scope, Map<String, Integer> rights) throws AdapterException;
 
   Map<String, Integer> users(String path, Scope scope) throws AdapterException;
 
-  /// Which list is meant.
+  /// The type of ACL.
   enum Scope {
-    /// Who may do what.
+    /// Controls access to the file or directory itself.
     ACCESS,
-    /// What new entries of a directory start with.
+    /// Inherited by new entries of a directory.
     DEFAULT
   }
 }

@@ -2,7 +2,7 @@ package io.skerry.testkit.contract;
 
 import java.io.IOException;
 
-/// A refused operation, in words that all doors share.
+/// A failed operation, with a reason that is independent of the front end.
 public final class AdapterException extends IOException {
   private static final long serialVersionUID = 1L;
 
@@ -17,7 +17,7 @@ public final class AdapterException extends IOException {
     return trouble;
   }
 
-  /// Why something was refused.
+  /// The reason for a failure.
   public enum Trouble {
     MISSING,
     EXISTS,
@@ -33,7 +33,7 @@ public final class AdapterException extends IOException {
     NO_DATA,
     OVER_QUOTA,
     OTHER_NAMESPACE,
-    /// Nothing that the contract knows.
+    /// A failure that the contract does not specify.
     OTHER
   }
 }

@@ -3,20 +3,21 @@ package io.skerry.testkit.contract;
 import java.time.Instant;
 import java.util.List;
 
-/// What stands beside contents. All but `status` follow links.
+/// Access to file attributes and extended attributes. Methods follow symbolic links, except that
+/// `status` lets the caller choose.
 public interface AttributeAdapter {
   Status status(String path, boolean follow) throws AdapterException;
 
   void setMode(String path, int mode) throws AdapterException;
 
-  /// By a name or number that means the same for every user of this kind of door.
+  /// Returns the owner's name or uid, in a form that is the same for all users of the front end.
   String owner(String path) throws AdapterException;
 
   void setOwner(String path, String owner) throws AdapterException;
 
   void setModified(String path, Instant time) throws AdapterException;
 
-  /// Names of extended attributes, without "user.".
+  /// Lists extended attribute names without the `user.` prefix.
   List<String> names(String path) throws AdapterException;
 
   byte[] get(String path, String name) throws AdapterException;
@@ -25,7 +26,7 @@ public interface AttributeAdapter {
 
   void remove(String path, String name) throws AdapterException;
 
-  /// What a name stands for.
+  /// The file type.
   enum Kind {
     FILE,
     DIRECTORY,
@@ -33,9 +34,9 @@ public interface AttributeAdapter {
     OTHER
   }
 
-  /// What is known of one name.
+  /// The attributes of a file.
   ///
-  /// @param mode permission bits, 0777
-  /// @param links names of the file
+  /// @param mode the permission bits (mask 0777)
+  /// @param links the hard link count
   record Status(Kind kind, long size, int mode, int links, Instant modified) {}
 }

@@ -23,16 +23,16 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.function.Executable;
 
-/// Contents, and what all parts of the contract have in common.
+/// Contract tests for file data and attributes, plus helpers shared by the other contract suites.
 public abstract class FileContract {
   private static final Set<Trouble> STRAYED = EnumSet.of(Trouble.NOT_A_DIRECTORY, Trouble.MISSING);
 
   private Optional<FileSystemAdapter> opened = Optional.empty();
 
-  /// The door to a new, empty directory of this name, which everybody may enter.
+  /// Creates an empty directory that all users can traverse and returns an adapter rooted at it.
   protected abstract FileSystemAdapter make(String directory) throws Exception;
 
-  /// Whether names may have any characters, and not only those of this machine's locale.
+  /// Returns whether file names may contain any Unicode character, regardless of the system locale.
   protected boolean takesAllNames() {
     return true;
   }
@@ -118,7 +118,7 @@ public abstract class FileContract {
     write("file", bytes(1));
     refused(Trouble.NOT_A_DIRECTORY, () -> read("file/below"));
     AdapterException unknown = assertThrows(AdapterException.class, () -> status("file/below"));
-    // The JDK's provider says one or the other, depending on its version.
+    // The JDK's provider reports either error, depending on its version.
     assertTrue(STRAYED.contains(unknown.trouble()), unknown::toString);
     refused(Trouble.NOT_A_DIRECTORY, () -> write("file/below", bytes(1)));
     refused(Trouble.NOT_A_DIRECTORY, () -> door().makeDirectory("file/below"));
@@ -174,7 +174,8 @@ public abstract class FileContract {
     reporter.publishEntry("seed", String.valueOf(seed));
     try {
       writeAtRandom(new Random(seed));
-    } catch (AssertionError | AdapterException e) { // a door may end the test with one of its own
+    // let an adapter's assumption failures propagate
+    } catch (AssertionError | AdapterException e) { 
       throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
     }
   }
@@ -278,7 +279,7 @@ public abstract class FileContract {
     try {
       attributes.set("file", "colour", bytes(20));
     } catch (AdapterException e) {
-      assumeTrue(e.trouble() != Trouble.OTHER, "this file system has none: " + e);
+      assumeTrue(e.trouble() != Trouble.OTHER, "extended attributes are not supported: " + e);
       throw e;
     }
     attributes.set("file", "empty", new byte[0]);

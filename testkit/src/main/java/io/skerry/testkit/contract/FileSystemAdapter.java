@@ -2,23 +2,23 @@ package io.skerry.testkit.contract;
 
 import java.util.List;
 
-/// A way to the files of one directory. Paths are relative to it, "a/b", unless they begin with a
-/// slash. Every failure is a {@link AdapterException}.
+/// Adapts a front end to the contract tests. Paths are relative to the test directory unless they
+/// start with a slash. All failures are reported as {@link AdapterException}.
 public interface FileSystemAdapter {
   OpenFile open(String path, Mode mode) throws AdapterException;
 
   void makeDirectory(String path) throws AdapterException;
 
-  /// Names in any order.
+  /// Returns the names in a directory, in any order.
   List<String> list(String path) throws AdapterException;
 
   /// Removes a file, a link or an empty directory.
   void delete(String path) throws AdapterException;
 
-  /// @param replace whether something that has the new name gives way
+  /// @param replace whether to replace an existing target
   void rename(String source, String target, boolean replace) throws AdapterException;
 
-  /// Renames in one step or not at all, also where the door would otherwise copy; replaces.
+  /// Renames atomically, replacing any existing target. Never falls back to copying.
   void renameAtOnce(String source, String target) throws AdapterException;
 
   /// Copies a file with its permission bits.
@@ -32,17 +32,17 @@ public interface FileSystemAdapter {
 
   /// How a file is opened.
   enum Mode {
-    /// What is there, for reading.
+    /// Opens an existing file for reading.
     READ,
-    /// What is there, for reading and writing.
+    /// Opens an existing file for reading and writing.
     UPDATE,
-    /// What is there or a new file, for reading and writing.
+    /// Opens or creates a file for reading and writing.
     CREATE,
-    /// A new file, for reading and writing.
+    /// Creates a file for reading and writing, and fails if it exists.
     CREATE_NEW,
-    /// What is there or a new file, without its content, for reading and writing.
+    /// Creates or truncates a file for reading and writing.
     REPLACE,
-    /// What is there or a new file, for writing at its end.
+    /// Opens or creates a file for appending.
     APPEND
   }
 }

@@ -2,7 +2,7 @@ package io.skerry.testkit.contract;
 
 /// Symbolic and hard links.
 public interface LinkAdapter {
-  /// @param target as the link shall have it: from the link's directory
+  /// @param target stored verbatim and resolved relative to the link's directory
   void makeSymbolic(String link, String target) throws AdapterException;
 
   String target(String link) throws AdapterException;

@@ -15,20 +15,21 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 
-/// The whole contract of a door through which more than one user can come.
+/// The full contract for front ends that support multiple users. Adds permissions, ACLs, quotas,
+/// locks and cross-namespace operations.
 public abstract class MultiUserContract extends NameContract {
   private static final String STRANGER = "bob";
   private static final long TIMEOUT_SECONDS = 60;
 
-  /// Bob's door to a directory that was made.
+  /// Returns an adapter through which the user bob accesses an existing test directory.
   protected abstract FileSystemAdapter stranger(String directory);
 
-  /// Has an administrator give a directory that was made a quota.
+  /// Sets a quota on an existing test directory, as an administrator.
   ///
-  /// @param inodes with the directory itself
+  /// @param inodes the inode limit, including the directory itself
   protected abstract void limit(String directory, long bytes, long inodes) throws Exception;
 
-  /// The absolute path of a directory in another namespace, where the door's user may write.
+  /// Returns the absolute path of a directory in another namespace that the primary user can write.
   protected abstract String elsewhere() throws Exception;
 
   @Test
@@ -95,7 +96,7 @@ public abstract class MultiUserContract extends NameContract {
     write("file", bytes(10));
     acls.setUsers("file", Scope.ACCESS, Map.of(STRANGER, 4));
     assertEquals(Map.of(STRANGER, 4), acls.users("file", Scope.ACCESS));
-    assertEquals(0740, status("file").mode(), "the bits of the group show the mask");
+    assertEquals(0740, status("file").mode(), "the group bits must reflect the ACL mask");
     assertArrayEquals(bytes(10), read(stranger, "file"));
     refused(Trouble.DENIED, () -> stranger.open("file", Mode.APPEND));
     Map<String, Integer> more = Map.of(STRANGER, 6);

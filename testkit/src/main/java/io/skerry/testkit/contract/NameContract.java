@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
-/// The contract of one user: names, directories and links beside contents.
+/// The single-user contract. Adds file names, directories and links to [FileContract].
 public abstract class NameContract extends FileContract {
   @Test
   void aDirectoryShowsItsEntries() throws Exception {
@@ -31,7 +31,7 @@ public abstract class NameContract extends FileContract {
 
   @Test
   void namesAreBytesOfUnicode() throws Exception {
-    assumeTrue(takesAllNames(), "this machine's locale allows fewer names");
+    assumeTrue(takesAllNames(), "the system locale does not support Unicode file names");
     List<String> names =
         List.of(" ", "a b", "ä", "a\u0308", "日本語", "😀", "%41", "a:b?*[x]\"<>|\\", ".hidden", "-r");
     for (String name : names) {

@@ -2,29 +2,28 @@ package io.skerry.testkit.contract;
 
 import java.util.Optional;
 
-/// A file that is open.
+/// An open file handle.
 public interface OpenFile extends AutoCloseable {
-  /// As many bytes from a position on as there are, at most this many.
+  /// Reads `length` bytes at a position, or fewer at the end of the file.
   byte[] read(long position, int length) throws AdapterException;
 
-  /// Writes all; to the end if the file was opened to append.
+  /// Writes all bytes at a position, or at the end of the file in append mode.
   void write(long position, byte[] bytes) throws AdapterException;
 
   long size() throws AdapterException;
 
-  /// Cuts the file.
   void truncate(long size) throws AdapterException;
 
-  /// Makes what was written durable and visible to everybody.
+  /// Makes earlier writes durable and visible to other clients.
   void sync() throws AdapterException;
 
-  /// Locks bytes; empty if somebody else's lock stands against it.
+  /// Locks a byte range. Returns empty if another owner holds a conflicting lock.
   Optional<Lock> tryLock(long position, long length, boolean shared) throws AdapterException;
 
-  /// Locks all bytes for this file alone, and waits for that.
+  /// Locks the whole file exclusively, blocking until the lock is granted.
   Lock lock() throws AdapterException;
 
-  /// Ends its locks, too.
+  /// Closes the handle and releases its locks.
   @Override
   void close() throws AdapterException;
 

@@ -1,6 +1,7 @@
-/// What every door to a cluster must do alike: {@link io.skerry.testkit.contract.FileContract} has
-/// each operation and error once, against {@link io.skerry.testkit.contract.Door}. A door's test
-/// extends it and says how the door is opened. Must not know how a door works.
+/// Contract tests that every front end must pass. {@link io.skerry.testkit.contract.FileContract}
+/// and its subclasses exercise each operation and error through a {@link
+/// io.skerry.testkit.contract.FileSystemAdapter}. A front end's test extends one of them and
+/// supplies the adapter. The contracts must not depend on any front end's implementation.
 @NullMarked
 package io.skerry.testkit.contract;
 

@@ -9,9 +9,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
-/// A wall clock that is off by what a test says, for one server process, whose monotonic clock goes
-/// on as it should. Debian's libfaketime stands between the process and the system; it looks into a
-/// file for the difference every second.
+/// Skews the wall clock of one server process without affecting its monotonic clock. Uses
+/// libfaketime, which rereads the offset from a file every second.
 public final class FakeClock {
   private static final List<Path> LIBRARIES =
       List.of(
@@ -25,7 +24,7 @@ public final class FakeClock {
     this.file = file;
   }
 
-  /// A clock that is right until it is set.
+  /// Creates a clock with a zero offset, stored in the given directory.
   public static FakeClock in(Path directory) {
     try {
       Files.createDirectories(directory);
@@ -37,7 +36,7 @@ public final class FakeClock {
     return clock;
   }
 
-  /// Sets it ahead, or behind if negative, within a second.
+  /// Sets the offset from real time, which may be negative. Takes effect within one second.
   public void set(Duration ahead) {
     try {
       Path next = file.resolveSibling("clock-offset.next");
@@ -48,19 +47,19 @@ public final class FakeClock {
     }
   }
 
-  /// What the process needs in its environment.
+  /// Returns the environment variables that make a process use this clock.
   public Map<String, String> environment() {
     Path library =
         LIBRARIES.stream()
             .filter(Files::exists)
             .findFirst()
-            .orElseThrow(() -> new IllegalStateException("install faketime: none in " + LIBRARIES));
+            .orElseThrow(() -> new IllegalStateException("install faketime: library not found at " + LIBRARIES));
     return Map.of(
         "LD_PRELOAD", library.toString(),
         "FAKETIME_TIMESTAMP_FILE", file.toString(),
         "FAKETIME_CACHE_DURATION", "1",
         "FAKETIME_DONT_FAKE_MONOTONIC", "1",
-        // With it, waits of the JVM end early again and again.
+        // This workaround would make the JVM's timed waits return early.
         "FAKETIME_FORCE_MONOTONIC_FIX", "0",
         "NO_FAKE_STAT", "1");
   }

@@ -6,24 +6,24 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// A clock of its own for each server of a cluster.
+/// Provides an independent [FakeClock] for each server of a cluster.
 public final class FakeClocks {
   private final Path directory;
   private final Map<String, FakeClock> clocks = new ConcurrentHashMap<>();
 
-  /// @param directory where they keep what they say
+  /// @param directory where the clock offset files are stored
   public FakeClocks(Path directory) {
     this.directory = directory;
   }
 
-  /// Gives one to a server that has not started yet.
+  /// Assigns a clock to a server that has not started yet.
   public void give(ClusterNode server) {
     FakeClock clock = FakeClock.in(directory.resolve(server.name()));
     clocks.put(server.name(), clock);
     server.environment(clock.environment());
   }
 
-  /// That of the server of this name.
+  /// Returns the clock of the named server.
   public FakeClock of(String server) {
     return Optional.ofNullable(clocks.get(server))
         .orElseThrow(() -> new IllegalArgumentException("no fake clock for " + server));

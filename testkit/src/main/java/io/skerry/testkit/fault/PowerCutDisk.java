@@ -7,24 +7,23 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// A disk of its own whose power can be cut: whatever was written to it and not synced is gone
-/// then, names of files included, as after the loss of a whole machine. An ext4 file system in a
-/// file, mounted over a folder. Needs root and a free loop device.
+/// A disk that can simulate a power failure, which loses all unsynced data and directory entries.
+/// It is an ext4 image mounted over a directory. Requires root and a free loop device.
 public final class PowerCutDisk implements AutoCloseable {
-  /// Ends an ext4 file system at once, its journal as it is on the disk (EXT4_IOC_SHUTDOWN with
+  /// Shuts down ext4 without flushing its journal (EXT4_IOC_SHUTDOWN with
   /// EXT4_GOING_FLAGS_NOLOGFLUSH).
   private static final String CUT =
       "open my $disk, '<', $ARGV[0] or die $!; my $how = pack('L', 2);"
           + " ioctl $disk, 0x8004587d, $how or die $!";
 
-  /// Goes on by itself when nobody holds the other end of its input any more.
+  /// Freezes the file system until standard input closes, so it thaws even if the test JVM dies.
   private static final String HANG =
       "fsfreeze -f \"$0\" && echo hangs; read -r _; fsfreeze -u \"$0\"";
 
-  /// Keeps what it could get, and then fails.
+  /// `fallocate` fails, but keeps the space that it managed to allocate.
   private static final String FILL = "fallocate -l 1T \"$0\"; test -s \"$0\"";
 
-  /// Servers take no notice of what is in this folder.
+  /// Servers ignore files in `lost+found`.
   private static final String FILLING = "lost+found/filling";
 
   private final Path directory;
@@ -37,7 +36,7 @@ public final class PowerCutDisk implements AutoCloseable {
     this.image = image;
   }
 
-  /// Puts a disk under a folder that no process uses now, with all that is in it.
+  /// Mounts a new disk over a directory, preserving its files. The directory must not be in use.
   public static PowerCutDisk under(Path directory, int mebibytes) {
     Path image = directory.resolveSibling(directory.getFileName() + ".disk");
     try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
@@ -58,12 +57,12 @@ public final class PowerCutDisk implements AutoCloseable {
     return disk;
   }
 
-  /// From now on nothing reaches the disk, and whoever uses it gets errors.
+  /// Simulates a power failure. No further writes reach the disk, and I/O fails.
   public void cut() {
     Commands.run("perl", "-e", CUT, directory.toString());
   }
 
-  /// From now on every write waits, until {@link #goOn}: what a disk does that is about to fail.
+  /// Simulates a hung disk by blocking all writes until {@link #resume}.
   public void hang() {
     try {
       Process process =
@@ -79,7 +78,7 @@ public final class PowerCutDisk implements AutoCloseable {
     }
   }
 
-  /// Lets all that has waited through.
+  /// Unblocks the writes blocked by [#hang].
   public void goOn() {
     hanging.ifPresent(
         process -> {
@@ -93,7 +92,7 @@ public final class PowerCutDisk implements AutoCloseable {
     hanging = Optional.empty();
   }
 
-  /// Takes all room that is left, until {@link #free}.
+  /// Consumes all free space until {@link #free} is called.
   public void fill() {
     Commands.run("bash", "-c", FILL, directory.resolve(FILLING).toString());
   }
@@ -102,7 +101,7 @@ public final class PowerCutDisk implements AutoCloseable {
     Commands.run("rm", directory.resolve(FILLING).toString());
   }
 
-  /// Brings the disk back as it was when its power was cut. No process may use it any more.
+  /// Remounts the disk in its state at the power failure. It must not be in use.
   public void plugIn() {
     if (mounted) {
       Commands.run("umount", directory.toString());
@@ -111,7 +110,7 @@ public final class PowerCutDisk implements AutoCloseable {
     mounted = true;
   }
 
-  /// Detaches it at once, so that no process that a failed test has left behind keeps it.
+  /// Unmounts lazily, so that a process leaked by a failed test cannot block the cleanup.
   @Override
   public void close() {
     goOn();

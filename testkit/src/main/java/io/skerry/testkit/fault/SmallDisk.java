@@ -8,10 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
-/// A disk of its own, so small that a test can fill it: a file system in memory, mounted over a
-/// folder. Needs root. Closing it takes it away again, whoever still has files open there.
+/// An in-memory file system that is small enough for a test to fill. Requires root. Closing it
+/// unmounts it even if files are still open.
 public final class SmallDisk implements AutoCloseable {
-  /// Servers take no notice of what is in this folder, which file systems of their own have.
+  /// Servers ignore files in `lost+found`.
   private static final String FILLING = "lost+found/filling";
 
   private static final int PIECE_BYTES = 1 << 16;
@@ -22,12 +22,12 @@ public final class SmallDisk implements AutoCloseable {
     this.directory = directory;
   }
 
-  /// Mounts one of this size over a folder, which is made if there is none.
+  /// Mounts a tmpfs of the given size over a directory, creating the directory if necessary.
   public static SmallDisk mount(Path directory, int mebibytes) {
     return mount(directory, "tmpfs", "size=" + mebibytes + "m");
   }
 
-  /// Mounts one that refuses `O_DIRECT`, and has no size.
+  /// Mounts a ramfs, which rejects `O_DIRECT` and has no size limit.
   public static SmallDisk mountWithoutDirectWrites(Path directory) {
     return mount(directory, "ramfs", "rw");
   }
@@ -43,7 +43,7 @@ public final class SmallDisk implements AutoCloseable {
     return new SmallDisk(directory);
   }
 
-  /// Mounts one over a folder that no server uses now, with all that is in it.
+  /// Mounts a tmpfs over a directory, preserving its files. The directory must not be in use.
   public static SmallDisk mountUnder(Path directory, int mebibytes) {
     if (!Files.exists(directory)) {
       return mount(directory, mebibytes);
@@ -60,7 +60,7 @@ public final class SmallDisk implements AutoCloseable {
     return directory;
   }
 
-  /// Takes room, as somebody else's file would, until this much is left.
+  /// Grows a filler file until only `freeBytes` remain free.
   public void fillUpTo(long leftBytes) {
     try (OutputStream out =
         Files.newOutputStream(
@@ -79,7 +79,7 @@ public final class SmallDisk implements AutoCloseable {
     }
   }
 
-  /// Gives back what was taken.
+  /// Deletes the filler file.
   public void free() {
     try {
       Files.deleteIfExists(directory.resolve(FILLING));
@@ -96,7 +96,7 @@ public final class SmallDisk implements AutoCloseable {
     }
   }
 
-  /// Detaches it at once, so that no process that a failed test has left behind keeps it.
+  /// Unmounts lazily, so that a process leaked by a failed test cannot block the cleanup.
   @Override
   public void close() {
     Commands.run("umount", "-l", directory.toString());

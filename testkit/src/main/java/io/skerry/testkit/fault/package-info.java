@@ -1,4 +1,4 @@
-/// Faults between processes: a TCP proxy that delays, holds back or cuts what passes through it.
+/// Operating-system-level fault injection: clock skew, power failures, and hung or full disks.
 @NullMarked
 package io.skerry.testkit.fault;
 

@@ -5,26 +5,26 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The content of one file, which gets whole pieces: the numbers of those that it consists of.
-/// Close-to-open consistency of whole contents is linearizability of this.
+/// Models a file as a list of numbered records that are written whole. Each operation spans from
+/// open to close, so linearizability of this model is close-to-open consistency.
 public final class ContentModel
     implements SequentialModel<List<Long>, ContentModel.Access, ContentModel.Content> {
-  /// What clients do to a file.
+  /// An operation on the file.
   public sealed interface Access {
-    /// Replaces the content, from opening to closing.
+    /// Replaces the file's data with one record.
     record Replace(long number) implements Access {}
 
-    /// Adds to its end, from opening to closing.
+    /// Appends one record.
     record Append(long number) implements Access {}
 
-    /// Writes over the piece at this place, counted from 0, from opening to closing.
+    /// Overwrites the record at a zero-based index.
     record Overwrite(int place, long number) implements Access {}
 
-    /// Reads the content, from opening to closing.
+    /// Reads the whole file.
     record Read() implements Access {}
   }
 
-  /// What was read, or what was written when that is confirmed.
+  /// The record numbers returned by a read or acknowledged by a write.
   public record Content(List<Long> numbers) {
     public Content {
       numbers = List.copyOf(numbers);
@@ -33,7 +33,7 @@ public final class ContentModel
 
   private final List<Long> initial;
 
-  /// Of a file that is empty at first.
+  /// Creates the model of an initially empty file.
   public ContentModel() {
     this(List.of());
   }

@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// One directory: names and the inodes behind them. Of what was made by a call without an answer
-/// the inode is not known until somebody sees it.
+/// Models one directory as a map from names to inode IDs. If a create has an unknown outcome, its
+/// inode ID remains unknown until another operation observes it.
 public final class DirectoryModel
     implements SequentialModel<SortedMap<String, Long>, NameOperation, NameResult> {
   private static final long NOT_SEEN_YET = 0;

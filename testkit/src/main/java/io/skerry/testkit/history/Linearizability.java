@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Searches the order that explains the history of one object: each call takes effect at one moment
-/// between its invocation and its answer.
+/// Checks whether the history of one object is linearizable, that is, whether each operation can be
+/// assigned a point between its invocation and its response at which it takes effect.
 ///
-/// The search of Wing and Gong (Testing and verifying concurrent objects, 1993), with Lowe's memory
-/// of configurations seen (Testing for linearizability, 2017). Calls without an answer may take
-/// effect at any time after they were made, or never. A call that fits and changes nothing is put
-/// next at once and stays there: no order needs it later.
+/// Uses the search of Wing and Gong (Testing and verifying concurrent objects, 1993) with Lowe's
+/// memoization (Testing for linearizability, 2017). Operations without a response may take effect
+/// at any time after their invocation, or never. A valid operation that leaves the state unchanged
+/// is linearized greedily, and later positions for it are not explored.
 public final class Linearizability<S, O, R> {
-  /// Above any history of a test, below what exhausts a heap.
+  /// More than any test history needs, but too few to exhaust the heap.
   private static final int MAX_CONFIGURATIONS = 5_000_000;
 
   private final SequentialModel<S, O, R> model;
@@ -38,10 +38,10 @@ public final class Linearizability<S, O, R> {
     this.state = model.initial();
   }
 
-  /// Whether some order explains the events.
+  /// Searches for a linearization of a history.
   ///
-  /// @return nothing if so; else the event that no order could reach, and what happened around it
-  /// @throws IllegalStateException if the search is too large to be decided
+  /// @return empty if one exists, otherwise a description of the offending event and its neighbors
+  /// @throws IllegalStateException if the search space is too large
   public static <S, O, R> Optional<String> violation(
       SequentialModel<S, O, R> model, List<Event<O, R>> history) {
     List<Event<O, R>> sorted = new ArrayList<>(history);
@@ -49,13 +49,14 @@ public final class Linearizability<S, O, R> {
     return new Linearizability<>(model, sorted).search();
   }
 
-  /// All calls made and the state that they led to.
+  /// The set of linearized operations and the resulting state.
   private record Configuration<S>(BitSet chosen, S state) {}
 
-  /// A call that was put next in the order, the state before it, and whether that changed.
+  /// A backtracking stack entry: a linearized call, the prior state and whether the call changed
+  /// it.
   private record Choice<S, O, R>(Point<O, R> call, S before, boolean change) {}
 
-  /// Invocation or answer of an event, in a list ordered by time.
+  /// An invocation or response, as a node of a linked list in time order.
   private static final class Point<O, R> {
     private final Optional<Event<O, R>> event;
     private final int number;
@@ -120,7 +121,7 @@ public final class Linearizability<S, O, R> {
         responsesLeft++;
       }
     }
-    // At the same instant calls come before answers: they may have overlapped.
+    // On equal timestamps invocations sort first, because the operations may have overlapped.
     points.sort(Comparator.<Point<O, R>>comparingLong(Point::time).thenComparing(p -> p.response));
     Point<O, R> last = head;
     for (Point<O, R> point : points) {
@@ -130,7 +131,7 @@ public final class Linearizability<S, O, R> {
     }
   }
 
-  /// Puts the call next in the order if the model allows it and that was not tried before.
+  /// Linearizes the call next if the model allows it and the resulting configuration is new.
   private boolean choose(Point<O, R> call) {
     Event<O, R> event = call.event.orElseThrow();
     Optional<S> after = model.step(state, event.operation(), event.result());
@@ -180,16 +181,17 @@ public final class Linearizability<S, O, R> {
     }
   }
 
-  /// The calls that overlap the one where every order ended, and those before it.
+  /// Describes the event at which the longest partial linearization failed, with the preceding and
+  /// overlapping events.
   private String explanation() {
     Event<O, R> stuck = events.get(stuckAt);
-    StringBuilder text = new StringBuilder("no order explains the answer of ").append(stuck);
+    StringBuilder text = new StringBuilder("history is not linearizable at ").append(stuck);
     for (int i = Math.max(0, stuckAt - 12); i < events.size(); i++) {
       Event<O, R> event = events.get(i);
       if (event.invoked() > stuck.answered()) {
         break;
       }
-      text.append(furthest.get(i) ? "\n  in order  " : "\n  left over ").append(event);
+      text.append(furthest.get(i) ? "\n  linearized  " : "\n  pending     ").append(event);
     }
     return text.toString();
   }

@@ -8,8 +8,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/// Histories of one directory as text, to be kept and to be read: one event a line, `client invoked
-/// answered operation -> result`, with `-` for an answer that never came.
+/// The text format of a directory history. Each line is one event, `client invoked completed
+/// operation -> result`, with `-` as the completion time if the outcome is unknown.
 public final class NameHistory {
   private NameHistory() {}
 
@@ -17,7 +17,7 @@ public final class NameHistory {
     return events.stream().map(NameHistory::line).collect(Collectors.joining("\n", "", "\n"));
   }
 
-  /// @throws IllegalArgumentException with the line that cannot be read
+  /// @throws IllegalArgumentException if a line is malformed
   public static List<Event<NameOperation, NameResult>> parse(String text) {
     List<Event<NameOperation, NameResult>> events = new ArrayList<>();
     text.lines()

@@ -1,8 +1,8 @@
 package io.skerry.testkit.history;
 
-/// What clients do to the names of one directory.
+/// An operation on the entries of one directory.
 public sealed interface NameOperation {
-  /// Makes an empty directory.
+  /// Creates an empty directory.
   record Make(String name) implements NameOperation {}
 
   /// Removes an empty directory.
@@ -12,12 +12,12 @@ public sealed interface NameOperation {
   record Move(String source, String target) implements NameOperation {
     public Move {
       if (source.equals(target)) {
-        throw new IllegalArgumentException(source + " onto itself");
+        throw new IllegalArgumentException("cannot rename " + source + " to itself");
       }
     }
   }
 
-  /// Asks for the inode behind a name.
+  /// Looks up the inode ID of a name.
   record Look(String name) implements NameOperation {}
 
   /// Lists the directory.

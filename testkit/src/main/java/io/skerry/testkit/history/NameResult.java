@@ -5,15 +5,15 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// What a client was answered about names.
+/// The result of a [NameOperation].
 public sealed interface NameResult {
-  /// It is done, and the answer says no more.
+  /// Success without a value.
   record Done() implements NameResult {}
 
-  /// The inode that was made or found.
+  /// The ID of the created or looked-up inode.
   record Found(long inode) implements NameResult {}
 
-  /// The inode behind each name.
+  /// A directory listing that maps names to inode IDs.
   record Listed(SortedMap<String, Long> inodes) implements NameResult {
     public Listed {
       inodes = Collections.unmodifiableSortedMap(new TreeMap<>(inodes));

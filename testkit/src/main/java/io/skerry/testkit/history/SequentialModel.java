@@ -2,16 +2,16 @@ package io.skerry.testkit.history;
 
 import java.util.Optional;
 
-/// What an object does when operations are applied to it one after the other.
+/// The sequential specification of an object, against which concurrent histories are checked.
 ///
-/// @param <S> state: immutable, with equals and hashCode
-/// @param <O> operation
-/// @param <R> result of an operation
+/// @param <S> the state; must be immutable and implement `equals` and `hashCode`
+/// @param <O> an operation
+/// @param <R> the result of an operation
 public interface SequentialModel<S, O, R> {
   S initial();
 
-  /// The state after an operation that had this result, or nothing if it cannot have had it.
+  /// Returns the state after an operation, or empty if the result is impossible in the given state.
   ///
-  /// @param result empty when it is not known; then the operation succeeds if the state allows it
+  /// @param result empty if unknown, in which case the operation succeeds whenever the state allows
   Optional<S> step(S state, O operation, Optional<R> result);
 }

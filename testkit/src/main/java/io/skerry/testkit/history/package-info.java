@@ -1,6 +1,5 @@
-/// Histories of concurrent clients and the proof that one order explains them: events, models of
-/// what one operation after the other does, the search for an order. Start with {@code
-/// Linearizability}.
+/// Linearizability checking: histories of concurrent operations, sequential models of files and
+/// directories, and the checker. Start with {@code Linearizability}.
 @NullMarked
 package io.skerry.testkit.history;
 

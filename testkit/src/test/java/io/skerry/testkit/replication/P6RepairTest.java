@@ -275,7 +275,7 @@ class P6RepairTest {
 
   private static boolean filling(Skerry admin) throws SkerryException {
     return admin.cluster().describe().placementGroups().stream()
-        .anyMatch(group -> group.states().contains("filling"));
+        .anyMatch(group -> group.states().contains("backfilling"));
   }
 
   /// What a node is in the placement groups that still need it.

@@ -12,14 +12,15 @@ import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.List;
 
-/// Runs administration commands and adds to a refusal what the user can do about it.
+/// Connects and runs an administrative action. On a local cluster, suggests `--as admin` if the
+/// default identity is denied permission.
 public final class AsAdmin {
-  /// What to do.
+  /// An action that needs only the admin API.
   public interface Action {
     void run(ClusterAdmin cluster) throws IOException;
   }
 
-  /// What to do with files, too.
+  /// An action that also needs the file API.
   interface ClientAction {
     void run(Skerry skerry) throws IOException;
   }
@@ -30,7 +31,7 @@ public final class AsAdmin {
     return run(shell, List.of(), skerry -> action.run(skerry.cluster()));
   }
 
-  /// @param paths may name the cluster
+  /// Runs the action on the cluster that any URIs in `paths` name, or else on the selected one.
   static int run(CommandContext shell, List<RemotePath> paths, ClientAction action)
       throws IOException {
     try (Skerry skerry = new Connections(shell).open(paths)) {

@@ -34,33 +34,32 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Says in plain words how something is and what, if anything, a person must do.
+/// Describes the state of one part of the cluster and any action the operator must take (P7).
 @Command(
     name = "explain",
-    header = "Say how something is, and what to do if it is not well.",
+    header = "Diagnose a server, namespace or file and suggest what to do.",
     description =
-        "Whatever skerry health names can be explained: a server of any role, a group of metadata"
-            + " servers, a placement group, a namespace; a file and a user too.",
+        "Accepts any subject that skerry health reports (a server, metadata group, placement group or namespace), a file or a user.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry explain s1",
       "  skerry explain node s1",
-      "  skerry explain group 1",
+      "  skerry explain metadata group 1",
       "  skerry explain pg/7",
       "  skerry explain namespace demo",
       "  skerry explain file /demo/report.pdf"
     })
 public final class ExplainCommand implements Callable<Integer> {
-  private static final Pattern NUMBERED = Pattern.compile("(pg|group)[/ ][0-9]{1,9}");
+  private static final Pattern NUMBERED = Pattern.compile("(pg|(metadata )?group)[/ ][0-9]{1,9}");
   private static final String ANY_SERVER = "node ";
 
-  @Option(names = "--json", description = "One JSON object: subject, lines and problems.")
+  @Option(names = "--json", description = "Print a JSON object with the keys subject, lines and problems.")
   private boolean json;
 
   @Parameters(
       paramLabel = "SUBJECT",
       arity = "1..*",
-      description = "As skerry health prints it, the bare name, group/N, pg/N, or a path.")
+      description = "A subject from skerry health, a name, a path, group/N (metadata group) or pg/N (placement group).")
   private List<String> words = List.of();
 
   private final CommandContext shell;
@@ -109,8 +108,8 @@ public final class ExplainCommand implements Callable<Integer> {
     return subject.length() - 1 - Math.max(subject.lastIndexOf('/'), subject.lastIndexOf(' '));
   }
 
-  /// A name, bare or behind the words for its kind. Two kinds may have the same name: all that have
-  /// it are explained.
+  /// Explains a name, optionally prefixed with its kind. Without a prefix, explains every server,
+  /// namespace and user that has the name.
   private void named(Skerry skerry, String subject) throws IOException {
     Optional<Kind> kind =
         Arrays.stream(Kind.values()).filter(k -> subject.startsWith(k.words + ' ')).findFirst();
@@ -132,12 +131,11 @@ public final class ExplainCommand implements Callable<Integer> {
     if (!found && !printed(skerry, subject)) {
       throw CommandException.of(
           subject
-              + ": no server, namespace or user of that name (nor group/N, pg/N or path);"
-              + " see: skerry node list");
+              + ": not a known server, namespace or user, nor group/N, pg/N or a path; see: skerry node list");
     }
   }
 
-  /// What can be explained by name, in the words of `skerry health`.
+  /// The kinds of named subject, labeled as in `skerry health`.
   private enum Kind {
     METADATA("metadata server"),
     STORAGE("storage node"),
@@ -177,17 +175,17 @@ public final class ExplainCommand implements Callable<Integer> {
               .collect(Collectors.joining(", "));
       say(
           node.duty().equals("learner")
-              ? "  follows all groups without a vote; nobody waits for it"
-              : "  votes in " + (votes.isEmpty() ? "no group" : "groups " + votes));
+              ? "  learner (non-voting replica) in all metadata groups"
+              : "  voter in " + (votes.isEmpty() ? "no metadata group" : "metadata groups " + votes));
       description.groups().stream()
           .filter(group -> group.leader().filter(name::equals).isPresent())
-          .forEach(group -> say("  leads group " + group.group()));
+          .forEach(group -> say("  leader of metadata group " + group.group()));
     }
     problems(skerry, kind.words + ' ' + name, node.state().equals("up"));
     return true;
   }
 
-  /// In how many placement groups a node is what.
+  /// Summarizes a node's placement group memberships by state.
   private static String membership(ClusterDescription description, int node) {
     Map<String, Integer> states = new TreeMap<>();
     for (ClusterDescription.PlacementGroup group : description.placementGroups()) {
@@ -214,8 +212,7 @@ public final class ExplainCommand implements Callable<Integer> {
     NamespaceStatus namespace = known.get();
     say(
         String.format(
-            "/%s: namespace of %s, %d copies, at least %d before a write ends; metadata in"
-                + " group %d",
+            "/%s: namespace, owner %s, replicas %d, min-replicas %d, metadata group %d",
             name,
             namespace.owner(),
             namespace.replicas(),
@@ -229,7 +226,7 @@ public final class ExplainCommand implements Callable<Integer> {
     return true;
   }
 
-  /// What the service does with a namespace, or what was done to it.
+  /// Prints the background activities that the health report lists for a namespace.
   private void activities(Skerry skerry, String namespace) throws IOException {
     skerry.cluster().health().activities().stream()
         .filter(line -> line.startsWith("/" + namespace + ' '))
@@ -240,7 +237,7 @@ public final class ExplainCommand implements Callable<Integer> {
     Optional<UserAccount> known =
         skerry.cluster().users().stream().filter(user -> user.name().equals(name)).findFirst();
     known.ifPresent(
-        user -> say(String.format("%s: user, uid %d, group %s", name, user.uid(), user.group())));
+        user -> say(String.format("%s: user, uid %d, primary group %s", name, user.uid(), user.group())));
     if (known.isPresent()) {
       problems(skerry, "user " + name, true);
     }
@@ -253,15 +250,15 @@ public final class ExplainCommand implements Callable<Integer> {
             .filter(candidate -> candidate.group() == number)
             .findFirst()
             .orElseThrow(
-                () -> CommandException.of("group/" + number + ": no such group of metadata"));
+                () -> CommandException.of("group/" + number + ": no such metadata group"));
     say(
-        "group "
+        "metadata group "
             + number
-            + ": on "
+            + ": voters "
             + String.join(", ", group.members())
-            + ", led by "
-            + group.leader().orElse("nobody"));
-    problems(skerry, "group " + number, group.leader().isPresent());
+            + "; leader "
+            + group.leader().orElse("none"));
+    problems(skerry, "metadata group " + number, group.leader().isPresent());
   }
 
   private void group(Skerry skerry, int number) throws IOException {
@@ -273,8 +270,8 @@ public final class ExplainCommand implements Callable<Integer> {
             .orElseThrow(() -> CommandException.of("pg/" + number + ": no such placement group"));
     String keeps =
         group.stripe() == 0
-            ? group.replicas() + " copies"
-            : "a fragment of each chunk in the stripe of pg/" + group.stripe();
+            ? group.replicas() + " replicas"
+            : "one shard of each chunk in the stripe of pg/" + group.stripe();
     say("pg/" + number + ": " + keeps + ", epoch " + group.epoch());
     Set<String> members = new TreeSet<>();
     Set<String> down = new TreeSet<>();
@@ -294,7 +291,8 @@ public final class ExplainCommand implements Callable<Integer> {
     conclude(found, whole >= group.replicas());
   }
 
-  /// Whether a problem names a placement group, or is one of a member whose list is cut short.
+  /// Returns whether a problem names the placement group, or concerns one of its members and has a
+  /// truncated list of placement groups.
   static boolean mayName(HealthReport.Problem problem, int group, Set<String> members) {
     return Pattern.compile("pg/" + group + "\\b").matcher(problem.what()).find()
         || (problem.what().endsWith(", ...") && concerns(problem, members));
@@ -302,7 +300,7 @@ public final class ExplainCommand implements Callable<Integer> {
 
   private void file(Skerry skerry, RemotePath path) throws IOException {
     if (path.isRoot()) {
-      throw CommandException.of("/: name a namespace, for example /demo");
+      throw CommandException.of("/: specify a namespace, for example /demo");
     }
     FileStatus status = skerry.files().stat(path.path());
     NamespaceStatus namespace =
@@ -318,14 +316,13 @@ public final class ExplainCommand implements Callable<Integer> {
             path, type, status.size(), status.owner(), status.version()));
     say(
         String.format(
-            "  sealed in chunks of up to %d bytes, written in %d copies, at least %d before a"
-                + " write ends; metadata in group %d%s",
+            "  encrypted in chunks of up to %d bytes; replicas %d, min-replicas %d, metadata group %d%s",
             namespace.chunkBytes(),
             namespace.replicas(),
             namespace.minReplicas(),
             namespace.metadataGroup(),
             status.isRegular() && status.size() <= namespace.inlineBytes()
-                ? ", which keeps files of this size itself"
+                ? " (stores files of this size inline)"
                 : ""));
     if (namespace.coding().isPresent()) {
       say("  " + NamespaceSetting.ERASURE_CODING.line(namespace));
@@ -341,13 +338,13 @@ public final class ExplainCommand implements Callable<Integer> {
     conclude(found, replicas.isPresent() ? down.isEmpty() : healthy(skerry));
   }
 
-  /// Empty for who may not read the file.
+  /// Returns the availability of a file's replicas, or empty if the file cannot be opened.
   private Optional<FileReplicas> replicas(Skerry skerry, RemotePath path) throws IOException {
     ClusterDescription description = skerry.cluster().describe();
     try (FileReader reader = skerry.files().open(path.path())) {
       return Optional.of(FileReplicas.of(reader.locations(0, Long.MAX_VALUE), description.nodes()));
     } catch (SkerryException e) {
-      say("  where its copies are cannot be seen: " + e.getMessage());
+      say("  cannot locate replicas: " + e.getMessage());
       return Optional.empty();
     }
   }
@@ -366,16 +363,17 @@ public final class ExplainCommand implements Callable<Integer> {
 
   private void conclude(boolean problemsFound, boolean well) {
     if (!problemsFound) {
-      say(well ? "  nothing is to be done" : "  not well, see: skerry health");
+      say(well ? "  no action needed" : "  unhealthy; see: skerry health");
     }
   }
 
-  /// Prints what health says of a subject; answers whether it says anything.
+  /// Prints the health problems of a subject and returns whether there were any.
   private boolean printed(Skerry skerry, String about) throws IOException {
     return printed(skerry, about, problem -> problem.subject().equals(about));
   }
 
-  /// @param about the subject that need not be named again
+  /// Prints the matching health problems and returns whether there were any. Omits the subject of
+  /// those that concern `currentSubject`.
   private boolean printed(Skerry skerry, String about, Predicate<HealthReport.Problem> which)
       throws IOException {
     boolean found = false;
@@ -385,7 +383,7 @@ public final class ExplainCommand implements Callable<Integer> {
         problems.add(HealthCommand.json(problem));
         String subject = problem.subject().equals(about) ? "" : problem.subject() + ": ";
         say("  " + subject + problem.what() + "; " + problem.doing());
-        say("  you: " + (problem.todo().isEmpty() ? "nothing" : problem.todo()));
+        say("  operator action: " + (problem.todo().isEmpty() ? "none" : problem.todo()));
       }
     }
     return found;

@@ -8,10 +8,10 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/// What of a file lies on storage nodes that are down.
+/// Summarizes how unavailable storage nodes affect a file.
 ///
-/// @param down names of these nodes
-/// @param bytes that lie on no other
+/// @param down names of the nodes that store part of the file and are down
+/// @param bytes number of bytes stored only on those nodes
 record FileReplicas(Set<String> down, long bytes) {
   static final FileReplicas NONE = new FileReplicas(Set.of(), 0);
 
@@ -35,20 +35,19 @@ record FileReplicas(Set<String> down, long bytes) {
     return new FileReplicas(down, bytes);
   }
 
-  /// Empty if all are up. A node that is up need not have its copy: it may still be filled.
+  /// Returns a warning, or empty if all nodes are up. A node that is up may still be backfilling,
+  /// so the warning cannot promise that the file is readable.
   Optional<String> words() {
     String names = String.join(", ", down);
     if (bytes > 0) {
       return Optional.of(
-          ("%d bytes lie only on storage nodes that are down (%s), and cannot be read unless other"
-                  + " fragments make up for them: skerry fsck --contents")
+          ("%d bytes are stored only on nodes that are down (%s) and are unreadable unless they can be reconstructed from other shards; run: skerry fsck --data")
               .formatted(bytes, names));
     }
     return down.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            ("some of its copies are on storage nodes that are down (%s); if the others lack"
-                    + " theirs, it may be unreadable: skerry fsck --contents")
+            ("some replicas are on storage nodes that are down (%s); to check that the file is still readable, run: skerry fsck --data")
                 .formatted(names));
   }
 }

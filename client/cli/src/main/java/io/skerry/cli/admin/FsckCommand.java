@@ -19,45 +19,41 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Examines the metadata.
+/// Checks metadata consistency and data availability.
 @Command(
     name = "fsck",
-    header = "Examine all metadata while the cluster goes on; exit code 1 if anything is wrong.",
+    header = "Check metadata consistency online; exit with 1 if problems are found.",
     description =
-        "Every name must lead to a file that knows it, every file to the chunks it has, and every"
-            + " count must be right. Changes nothing. Copies on storage nodes are compared all the"
-            + " time: see skerry health.",
+        "Verifies directory entries, inodes, chunk references and counters without changing anything. Replicas are verified continuously in the background; see skerry health.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin fsck",
-      "  skerry --as admin fsck /demo/photos        is all well with these?",
-      "  skerry --as admin fsck --contents          which files cannot be read now",
-      "  skerry --as admin fsck --without site/b    which could not if that site were lost"
+      "  skerry --as admin fsck /demo/photos        report on one directory tree",
+      "  skerry --as admin fsck --data              list files that are unreadable now",
+      "  skerry --as admin fsck --without site/b    list files that depend on site b"
     })
 public final class FsckCommand implements Callable<Integer> {
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   @Option(
-      names = "--contents",
+      names = "--data",
       description =
-          "Instead, name the files with bytes that lie only on storage nodes that are down, of"
-              + " which no good copy is known, or whose key was erased.")
+          "List unreadable files instead: their data is only on nodes that are down, has no known good replica, or its key was erased.")
   private boolean contents;
 
   @Option(
       names = "--without",
       paramLabel = "NODE",
       split = ",",
-      description = "As --contents, if these were down, too: storage nodes, or site/SITE.")
+      description = "Like --data, but assume that these storage nodes or sites (site/SITE) are also down.")
   private List<String> without = new ArrayList<>();
 
   @Parameters(
       paramLabel = "PATH",
       arity = "0..1",
       description =
-          "Tell only of this file or tree, and of faults that have no path; also of its contents,"
-              + " as with --contents. It takes as long as for all files.")
+          "Report only on this file or tree, including its data, and on problems that have no path. Takes as long as a full check.")
   private String path = "";
 
   private final CommandContext shell;
@@ -84,7 +80,7 @@ public final class FsckCommand implements Callable<Integer> {
     boolean contentsOnly = contents || !without.isEmpty();
     long rows = 0;
     if (!contentsOnly) {
-      // What has lost its path may have had one in the tree.
+      // Include findings without a path: an orphan may have belonged to the tree.
       rows += skerry.cluster().examine(told(inside.or(it -> !it.subject().startsWith("/"))));
     }
     if (contentsOnly || tree.isPresent()) {
@@ -93,17 +89,17 @@ public final class FsckCommand implements Callable<Integer> {
     if (json) {
       shell.terminal().line(Json.text(Json.object("rows", rows, "findings", kept)));
     } else {
-      shell.terminal().line(rows + " rows examined, " + findings + " findings");
+      shell.terminal().line(rows + " rows checked, " + findings + " problems found");
     }
   }
 
-  /// Findings name files without symbolic links, so behind one all would seem well.
+  /// Rejects a path through a symbolic link. Findings use resolved paths, so none would match it.
   private static void requireOwnName(FileSystem files, RemotePath tree) throws IOException {
     String way = "";
     for (String name : tree.names()) {
       way += '/' + name;
       if (files.stat(way).isSymbolicLink()) {
-        throw CommandException.of(way + ": is a symbolic link; name what it leads to");
+        throw CommandException.of(way + ": is a symbolic link; specify its target instead");
       }
     }
   }
@@ -119,7 +115,7 @@ public final class FsckCommand implements Callable<Integer> {
       }
       findings++;
       if (json) {
-        kept.add(Json.object("subject", finding.subject(), "what", finding.what()));
+        kept.add(Json.object("subject", finding.subject(), "description", finding.what()));
       } else {
         shell.terminal().line(finding.subject() + ": " + finding.what());
       }

@@ -12,14 +12,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Says whether the cluster keeps its promises now.
+/// Prints the cluster's health report.
 @Command(
     name = "health",
-    header = "Say whether all is well; exit code 1 when the cluster has failed.",
+    header = "Show cluster health; exit with 1 if the status is failed.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry health", "  skerry health --json"})
 public final class HealthCommand implements Callable<Integer> {
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;
@@ -48,9 +48,9 @@ public final class HealthCommand implements Callable<Integer> {
         report.status(),
         "problems",
         report.problems().stream().map(HealthCommand::json).toList(),
-        "debts",
+        "missingReplicas",
         report.missingReplicas(),
-        "divergent",
+        "inconsistent",
         report.inconsistent(),
         "activities",
         report.activities(),
@@ -61,23 +61,23 @@ public final class HealthCommand implements Callable<Integer> {
   static Object json(HealthReport.Problem problem) {
     return Json.object(
         "subject", problem.subject(),
-        "what", problem.what(),
-        "doing", problem.doing(),
-        "todo", problem.todo());
+        "description", problem.what(),
+        "automaticAction", problem.doing(),
+        "operatorAction", problem.todo());
   }
 
   private void print(HealthReport report) {
     Terminal terminal = shell.terminal();
     terminal.line("status: " + report.status());
-    terminal.line("copies still to be made: " + report.missingReplicas());
-    terminal.line("divergent replicas: " + report.inconsistent());
+    terminal.line("missing replicas: " + report.missingReplicas());
+    terminal.line("inconsistent replicas: " + report.inconsistent());
     report.warnings().forEach(warning -> terminal.line("warning: " + warning));
     report.activities().forEach(terminal::line);
     for (HealthReport.Problem problem : report.problems()) {
       terminal.line("");
       terminal.line(problem.subject() + ": " + problem.what());
-      line("the cluster", problem.doing());
-      line("you", problem.todo());
+      line("automatic action", problem.doing());
+      line("operator action", problem.todo());
     }
   }
 

@@ -2,15 +2,15 @@ package io.skerry.cli.admin;
 
 import picocli.CommandLine.Command;
 
-/// Commands about what the cluster does by itself.
+/// Parent of the background job commands.
 @Command(
     name = "job",
-    header = "List what runs in the background, and pause it.",
+    header = "List, pause and resume background jobs.",
     subcommands = {JobList.class, JobPause.class, JobResume.class},
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry job list",
-      "  skerry --as admin job pause balance 8h",
-      "  skerry --as admin job resume balance"
+      "  skerry --as admin job pause rebalance 8h",
+      "  skerry --as admin job resume rebalance"
     })
 public final class JobCommand {}

@@ -16,12 +16,12 @@ import picocli.CommandLine.Option;
 /// Lists the background jobs.
 @Command(
     name = "list",
-    header = "List what runs in the background.",
-    description = "skerry health says what each has to do at the moment.",
+    header = "List background jobs.",
+    description = "Use skerry health to see their progress.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry job list", "  skerry job list --json"})
 public final class JobList implements Callable<Integer> {
-  @Option(names = "--json", description = "A JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
   private final CommandContext shell;
@@ -41,17 +41,17 @@ public final class JobList implements Callable<Integer> {
       shell.terminal().line(Json.text(jobs.stream().map(JobList::json).toList()));
       return;
     }
-    Table table = new Table("JOB", "STATE", "WHAT IT DOES");
+    Table table = new Table("JOB", "STATE", "DESCRIPTION");
     jobs.forEach(job -> table.row(job.name(), state(job.paused()), job.what()));
     table.print(shell.terminal());
   }
 
   private static String state(Duration paused) {
-    return paused.isZero() ? "on" : "paused for " + paused.plusMinutes(1).toMinutes() + " min";
+    return paused.isZero() ? "enabled" : "paused for " + paused.plusMinutes(1).toMinutes() + " min";
   }
 
   private static Map<String, Object> json(BackgroundJob job) {
     return Json.object(
-        "name", job.name(), "what", job.what(), "pausedSeconds", job.paused().toSeconds());
+        "name", job.name(), "description", job.what(), "pausedSeconds", job.paused().toSeconds());
   }
 }

@@ -7,23 +7,22 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Stops a background job for a while.
+/// Pauses a background job.
 @Command(
     name = "pause",
-    header = "Stop a background job for a while.",
+    header = "Pause a background job.",
     description =
-        "It goes on by itself when the time is over. Without repair, copies that are missing stay"
-            + " missing; without reclaim, deleted files keep their room.",
+        "The job resumes automatically after DURATION. While repair is paused, missing replicas are not restored; while gc is paused, the space of deleted files is not freed.",
     footerHeading = "%nExamples:%n",
     footer = {
-      "  skerry --as admin job pause balance 8h   no data moves until the evening",
-      "  skerry --as admin job pause scrub 12h    nor are disks read beside a large job"
+      "  skerry --as admin job pause rebalance 8h",
+      "  skerry --as admin job pause scrub 12h"
     })
 public final class JobPause implements Callable<Integer> {
-  @Parameters(index = "0", paramLabel = "JOB", description = "As skerry job list names it.")
+  @Parameters(index = "0", paramLabel = "JOB", description = "Job name, as shown by skerry job list.")
   private String name = "";
 
-  @Parameters(index = "1", paramLabel = "TIME", description = "Like 30m or 8h, at most 7d.")
+  @Parameters(index = "1", paramLabel = "DURATION", description = "Length of the pause, such as 30m or 8h (maximum: 7d).")
   private String time = "";
 
   private final CommandContext shell;

@@ -7,14 +7,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Lets a paused background job go on.
+/// Resumes a paused background job.
 @Command(
     name = "resume",
-    header = "Let a paused background job go on.",
+    header = "Resume a paused background job.",
     footerHeading = "%nExamples:%n",
-    footer = {"  skerry --as admin job resume balance"})
+    footer = {"  skerry --as admin job resume rebalance"})
 public final class JobResume implements Callable<Integer> {
-  @Parameters(paramLabel = "JOB", description = "As skerry job list names it.")
+  @Parameters(paramLabel = "JOB", description = "Job name, as shown by skerry job list.")
   private String name = "";
 
   private final CommandContext shell;
@@ -29,7 +29,7 @@ public final class JobResume implements Callable<Integer> {
         shell,
         cluster -> {
           cluster.pauseJob(name, Duration.ZERO);
-          shell.terminal().line(name + " goes on");
+          shell.terminal().line("resumed " + name);
         });
   }
 }

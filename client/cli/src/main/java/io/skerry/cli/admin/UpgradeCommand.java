@@ -10,21 +10,21 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Shows how far an upgrade is, or ends it.
+/// Shows the status of a rolling upgrade, or finalizes it.
 @Command(
     name = "upgrade",
-    header = "Show how far an upgrade is, or finalize it.",
+    header = "Show the status of a rolling upgrade, or finalize it.",
     description = {
-      "Servers are upgraded one after the other, and can go back, until it is finalized.",
-      "Then what the new version brings can be used, and older ones are kept out."
+      "Upgrade servers one at a time. You can roll back until the upgrade is finalized.",
+      "Finalizing enables the new version's features and locks out older versions."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  skerry upgrade", "  skerry --as admin upgrade --finalize"})
 public final class UpgradeCommand implements Callable<Integer> {
-  @Option(names = "--finalize", description = "Raise the cluster's format level, for good.")
+  @Option(names = "--finalize", description = "Raise the cluster's format level. Cannot be undone.")
   private boolean raise;
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;
@@ -50,17 +50,17 @@ public final class UpgradeCommand implements Callable<Integer> {
     Table table = new Table("SERVER", "SUPPORTS");
     status
         .supported()
-        .forEach((server, level) -> table.row(server, level == 0 ? "no answer" : "level " + level));
+        .forEach((server, level) -> table.row(server, level == 0 ? "no response" : "level " + level));
     table.print(terminal);
     terminal.line("The cluster has format level " + status.formatLevel() + ". " + next(status));
   }
 
   private static String next(UpgradeStatus status) {
     if (status.newest() == status.formatLevel()) {
-      return "Nothing is to be finalized.";
+      return "Nothing to finalize.";
     }
     return status.behind().isEmpty()
-        ? "All support more: skerry --as admin upgrade --finalize"
-        : "Upgrade, start or remove: " + String.join(", ", status.behind());
+        ? "All servers support a newer level; run: skerry --as admin upgrade --finalize"
+        : "Before finalizing, upgrade, start or remove: " + String.join(", ", status.behind());
   }
 }

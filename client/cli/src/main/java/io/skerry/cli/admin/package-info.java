@@ -1,4 +1,4 @@
-/// Administration: namespaces, users, groups, tokens, nodes, health.
+/// Cluster-wide administrative commands: `health`, `explain`, `fsck`, `job` and `upgrade`.
 @NullMarked
 package io.skerry.cli.admin;
 

@@ -2,10 +2,10 @@ package io.skerry.cli.bench;
 
 import picocli.CommandLine.Command;
 
-/// Benchmarks.
+/// Parent of the benchmark commands.
 @Command(
     name = "bench",
-    header = "Measure a cluster: metadata operations, streams, small files.",
+    header = "Benchmark metadata operations, large-file I/O and small files.",
     subcommands = {BenchMeta.class, BenchIo.class, BenchSmall.class},
     footerHeading = "%nExamples:%n",
     footer = {

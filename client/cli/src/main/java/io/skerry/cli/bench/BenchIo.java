@@ -18,10 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Measures streams of content and, with --random, reads at random places.
+/// Benchmarks sequential I/O or, with `--random`, random reads.
 @Command(
     name = "io",
-    header = "Measure writing and reading one large file per thread.",
+    header = "Benchmark sequential writes and reads of one large file per thread.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry bench io --rounds 3 --cold",
@@ -45,23 +45,23 @@ public final class BenchIo implements Callable<Integer> {
   @Option(
       names = "--size",
       paramLabel = "MIB",
-      description = "Size of all streams together (default: 1024).")
+      description = "Total size of all files in MiB (default: 1024).")
   private int size = SIZE;
 
   @Option(
       names = "--random",
-      description = "Read 4 KiB and 128 KiB at random places of one file instead.")
+      description = "Benchmark random 4 KiB and 128 KiB reads of one file instead.")
   private boolean random;
 
   @Option(
       names = "--text",
-      description = "Write text, which a namespace may compress, and not random bytes.")
+      description = "Write compressible text instead of random bytes.")
   private boolean text;
 
   @Option(
       names = "--files",
       paramLabel = "N",
-      description = "Files that each thread has open and writes to in turn (default: 1).")
+      description = "Number of files that each thread writes round-robin (default: 1).")
   private int open = 1;
 
   @Mixin private final BenchOptions options = new BenchOptions();
@@ -81,7 +81,7 @@ public final class BenchIo implements Callable<Integer> {
     }
     if (open < 1 || open > MAX_FILES || (random && open != 1)) {
       throw CommandException.usage(
-          "--files must be between 1 and " + MAX_FILES + ", and is not for --random");
+          "--files must be between 1 and " + MAX_FILES + " and cannot be combined with --random");
     }
     content.check();
     int[] counts = options.threadCounts(random ? READERS : STREAMS);
@@ -157,13 +157,13 @@ public final class BenchIo implements Callable<Integer> {
       for (int i = 0; i < mebibytes; i++) {
         long begin = System.nanoTime();
         if (in.readNBytes(block, 0, MIB) != MIB) {
-          throw CommandException.of(path + ": ends after " + i + " MiB");
+          throw CommandException.of(path + ": unexpected end of file after " + i + " MiB");
         }
         run.called(begin);
         DataPattern.check(block, MIB, (long) i * PIECES);
       }
       if (in.read() >= 0) {
-        throw CommandException.of(path + ": goes on after " + mebibytes + " MiB");
+        throw CommandException.of(path + ": longer than the expected " + mebibytes + " MiB");
       }
     }
   }
@@ -172,7 +172,7 @@ public final class BenchIo implements Callable<Integer> {
     int threads = turn.threads();
     String path = run.at(turn.dir() + "/random");
     write(run, List.of(path), size(turn));
-    turn.beforeWriting(); // nor do these reads pay for that write
+    turn.beforeWriting(); // keep writeback out of the read measurements
     for (int bytes : RANDOM_BYTES) {
       List<FileReader> readers = new ArrayList<>();
       List<SplittableRandom> places = new ArrayList<>();
@@ -190,7 +190,7 @@ public final class BenchIo implements Callable<Integer> {
           (t, i) -> {
             long position = places.get(t).nextLong(slots) * bytes;
             if (readers.get(t).read(position, buffers[t], 0, bytes) != bytes) {
-              throw new EOFException(path + ": ends before byte " + (position + bytes));
+              throw new EOFException(path + ": unexpected end of file before byte " + (position + bytes));
             }
             DataPattern.check(buffers[t], bytes, position / DataPattern.STEP);
             return true;

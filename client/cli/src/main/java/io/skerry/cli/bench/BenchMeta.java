@@ -17,11 +17,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Measures metadata operations: the same ones, in the same way, as the program that measures other
-/// file systems beside this one (docs/benchmarks.md).
+/// Benchmarks metadata operations. The workload matches the one used for comparisons with other
+/// file systems (docs/benchmarks.md).
 @Command(
     name = "meta",
-    header = "Measure mkdir, create, stat, rename, delete and listing.",
+    header = "Benchmark mkdir, create, stat, rename, delete and list.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry bench meta --threads 1,16,64",
@@ -42,40 +42,40 @@ public final class BenchMeta implements Callable<Integer> {
   private static final int MAX_CACHE_MEBIBYTES = 65_536;
   private static final int CACHED_FILES = 1_000;
 
-  /// What has just been made is kept after a second of rest.
+  /// New files become cacheable only after they have been unchanged for a second.
   private static final double CACHE_FILL_SECONDS = 3;
 
   @Option(
       names = "--warm-up",
       paramLabel = "S",
-      description = "Run each phase this long before, uncounted (default: 3; 0: do not).")
+      description = "Warm-up seconds per phase; 0 disables warm-up (default: 3).")
   private int warmUp = 3;
 
-  @Option(names = "--delete", description = "Delete files of 4 KiB, too.")
+  @Option(names = "--delete", description = "Also benchmark deleting 4 KiB files.")
   private boolean delete;
 
   @Option(
       names = "--cache",
       paramLabel = "MIB",
-      description = "Measure stat by a client that keeps answers in so much memory, too.")
+      description = "Also benchmark stat with a client metadata cache of this size.")
   private int cacheMebibytes;
 
-  @Option(names = "--list", paramLabel = "N", description = "List a directory of N entries, too.")
+  @Option(names = "--list", paramLabel = "N", description = "Also benchmark listing a directory of N entries.")
   private int entries;
 
-  @Option(names = "--hot", description = "Let all threads create files in one directory, too.")
+  @Option(names = "--hot", description = "Also benchmark creating files in one shared directory.")
   private boolean hot;
 
   @Option(
       names = "--fill",
       paramLabel = "N",
-      description = "Instead: make N empty files, in thousands, and leave them in DIR/fill.")
+      description = "Only create N empty files (a multiple of 1000) and leave them in DIR/fill.")
   private Optional<Integer> fill = Optional.empty();
 
   @Option(
       names = "--large",
       paramLabel = "N",
-      description = "Instead: fill one directory with N files; list, rename, empty and list it.")
+      description = "Only benchmark one directory of N files: create, list, rename and delete.")
   private Optional<Integer> large = Optional.empty();
 
   @Mixin private final BenchOptions options = new BenchOptions();
@@ -95,7 +95,7 @@ public final class BenchMeta implements Callable<Integer> {
       throw CommandException.usage("--cache must be between 0 and " + MAX_CACHE_MEBIBYTES);
     }
     if (large.isPresent() && fill.isPresent()) {
-      throw CommandException.usage("--large and --fill exclude each other");
+      throw CommandException.usage("--large and --fill are mutually exclusive");
     }
     if (entries < 0) {
       throw CommandException.usage("--list must not be negative");
@@ -103,7 +103,7 @@ public final class BenchMeta implements Callable<Integer> {
     boolean more = delete || hot || entries > 0 || cacheMebibytes > 0;
     if (more && (large.isPresent() || fill.isPresent())) {
       throw CommandException.usage(
-          "--large and --fill are not for --delete, --hot, --list or --cache");
+          "--large and --fill cannot be combined with --delete, --hot, --list or --cache");
     }
     if (large.isPresent()) {
       return BenchRun.run(shell, options, new LargeDirectoryBenchmark(large.get()));
@@ -140,7 +140,7 @@ public final class BenchMeta implements Callable<Integer> {
     }
   }
 
-  /// Each thread looks again and again at the same files.
+  /// Benchmarks repeated `stat` calls on the same files through the metadata cache.
   private void statCached(BenchRun run, String dir, int threads)
       throws IOException, InterruptedException {
     FileSystem files = run.files();
@@ -167,7 +167,7 @@ public final class BenchMeta implements Callable<Integer> {
     run.remove(dir);
   }
 
-  /// The four operations on names, in a folder for each thread.
+  /// Benchmarks mkdir, create, stat and rename, with one directory per thread.
   private static void names(BenchRun run, String dir, int threads, double seconds)
       throws IOException, InterruptedException {
     FileSystem files = run.files();
@@ -198,7 +198,7 @@ public final class BenchMeta implements Callable<Integer> {
     run.remove(dir);
   }
 
-  /// As `create_empty`, but in one folder for all.
+  /// Like `create_empty`, but all threads share one directory.
   private void together(BenchRun run, String dir, int threads)
       throws IOException, InterruptedException {
     FileSystem files = run.files();
@@ -214,10 +214,10 @@ public final class BenchMeta implements Callable<Integer> {
     run.remove(dir);
   }
 
-  /// Which client looks, and what that is called.
+  /// The name of a `stat` phase and the client that it uses.
   private record Looking(BenchRun run, String phase, FileSystem files) {}
 
-  /// A random one of the files that each thread has made.
+  /// Runs a phase in which each thread stats random files among those it created.
   private static void stat(Looking looking, String dir, int[] made, double seconds)
       throws IOException, InterruptedException {
     BenchRun run = looking.run();

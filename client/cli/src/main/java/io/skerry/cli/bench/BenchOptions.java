@@ -16,25 +16,25 @@ final class BenchOptions {
       paramLabel = "N",
       split = ",",
       description =
-          "Threads; several numbers one after the other (default: meta 8; small 1,8,32; io 1,4).")
+          "Thread counts to run in turn (default: 8 for meta; 1,8,32 for small; 1,4 for io).")
   private int[] threads = {};
 
-  @Option(names = "--seconds", paramLabel = "S", description = "Time per phase (default: 5).")
+  @Option(names = "--seconds", paramLabel = "S", description = "Seconds per phase (default: 5).")
   private int seconds = 5;
 
   @Option(
       names = "--path",
       paramLabel = "DIR",
-      description = "Directory to work in; a folder in it is made and removed (default: /demo).")
+      description = "Parent of the benchmark's temporary directory (default: /demo).")
   private String path = "/demo";
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   @Spec(Spec.Target.MIXEE)
   private CommandSpec command = CommandSpec.create();
 
-  /// Fails on values out of range, before anything is connected.
+  /// Validates the options. Call before connecting.
   void check() {
     for (int count : threads) {
       if (count < 1 || count > MAX_THREADS) {
@@ -49,12 +49,12 @@ final class BenchOptions {
     }
   }
 
-  /// The command as it was given.
+  /// Returns the command line as the user entered it.
   String commandLine() {
     return "skerry " + String.join(" ", command.commandLine().getParseResult().originalArgs());
   }
 
-  /// Every number of threads to measure with.
+  /// Returns the requested thread counts, or `defaults` if there are none.
   int[] threadCounts(int... usual) {
     return threads.length == 0 ? usual : threads.clone();
   }

@@ -15,8 +15,8 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// One benchmark from connecting to the printed table: makes a folder, runs phases in it, removes
-/// it.
+/// Runs one benchmark: connects, runs its phases in a temporary directory, prints the results and
+/// cleans up.
 final class BenchRun {
   /// The phases of one benchmark.
   interface Phases {
@@ -73,21 +73,21 @@ final class BenchRun {
     }
   }
 
-  /// Does not throw, which would hide why the benchmark has ended.
+  /// Reports errors instead of throwing, so that they cannot mask an earlier exception.
   private void removeDir() {
-    boolean interrupted = Thread.interrupted(); // or the call would not be made
+    boolean interrupted = Thread.interrupted(); // an interrupt would abort the RPC
     try {
       files().deleteTreeForGood(dir);
     } catch (IOException e) {
       errors++;
-      shell.terminal().error(dir + " is left behind: " + FailureReason.line(e));
+      shell.terminal().error(dir + " could not be removed: " + FailureReason.line(e));
     }
     if (interrupted) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /// While the files are there: their debts go with them.
+  /// Samples the missing replica count. Must run before the benchmark's files are deleted.
   private void noteMissingReplicas() throws IOException {
     missingReplicas = Math.max(missingReplicas, skerry.cluster().health().missingReplicas());
   }
@@ -96,7 +96,7 @@ final class BenchRun {
     return skerry.files();
   }
 
-  /// A second client, which keeps answers about names in so much memory.
+  /// Opens a second client with a metadata cache of the given size.
   Skerry keeping(long metadataCacheBytes) {
     return new Connections(shell).openForMeasuring(List.of(options.path()), metadataCacheBytes);
   }
@@ -105,48 +105,49 @@ final class BenchRun {
     return options;
   }
 
-  /// Runs phases that are not counted, so that the servers have compiled what the next ones need.
+  /// Runs phases without reporting them, to warm up the JIT compilers.
   void warm(Phases unmeasured) throws IOException, InterruptedException {
     warming = true;
     unmeasured.run(this);
     warming = false;
   }
 
-  /// Removes something in the benchmark's folder, past the trash.
+  /// Deletes a tree in the benchmark directory, bypassing the trash.
   void remove(String name) throws IOException {
     files().deleteTreeForGood(at(name));
   }
 
-  /// Path of something in the benchmark's folder.
+  /// Resolves a name against the benchmark directory.
   String at(String name) {
     return dir + '/' + name;
   }
 
-  /// The same below a folder that is there.
+  /// Creates one directory per thread.
   ///
-  /// @param prefix empty, or a folder's name with a slash behind it
+  /// @param prefix empty, or the name of an existing directory followed by a slash
   void dirs(String prefix, int threads) throws IOException {
     for (int i = 0; i < threads; i++) {
       files().makeDirectory(at(prefix + "t" + i), 0755);
     }
   }
 
-  /// A call has ended that is one of many of an operation, as a write of a stream.
+  /// Records the latency of one call within a longer operation, such as one write to a stream.
   ///
-  /// @param begin as of System.nanoTime()
+  /// @param begin start of the call, from `System.nanoTime()`
   void called(long begin) {
     longestCallNanos.accumulateAndGet(System.nanoTime() - begin, Math::max);
   }
 
-  /// Of the phase that has just ended: its longest call, or operation if these are single calls.
+  /// Returns the maximum call latency of the last phase, or its maximum operation latency if no
+  /// calls were recorded.
   private double longestMicros(Phase.Measured measured) {
     long nanos = longestCallNanos.get();
     return nanos > 0 ? nanos / 1e3 : measured.micros(1);
   }
 
-  /// Runs a phase and prints its line.
+  /// Runs a phase and reports its result.
   ///
-  /// @param bytes of content that one operation moves
+  /// @param bytes data transferred per operation
   Phase.Measured phase(String name, Phase.Limits limits, long bytes, Phase.Operation operation)
       throws IOException, InterruptedException {
     longestCallNanos.set(0);
@@ -161,7 +162,7 @@ final class BenchRun {
       report(measured, bytes, new Used(clientUsed, serverUsed));
     }
     if (measured.errors() > 0) {
-      String what = warming ? name + ", warming up" : name;
+      String what = warming ? name + " (warm-up)" : name;
       shell.terminal().error(what + ": " + measured.errors() + " errors: " + measured.failure());
     }
     if (!warming && bytes > 0) {
@@ -196,9 +197,9 @@ final class BenchRun {
     }
   }
 
-  /// Processor seconds of one phase.
+  /// CPU time of one phase, in seconds.
   private record Used(double client, Optional<Double> server) {
-    /// Of client and servers together, for each of so many.
+    /// Returns the combined client and server CPU seconds divided by `count`, if known.
     Optional<Double> per(double count) {
       return server.filter(seconds -> count > 0).map(seconds -> (seconds + client) / count);
     }
@@ -233,7 +234,7 @@ final class BenchRun {
                   "SERVER s",
                   "CPU us/op",
                   "CPU s/GiB",
-                  "LONGEST us"));
+                  "MAX us"));
     }
     shell
         .terminal()
@@ -257,13 +258,13 @@ final class BenchRun {
                 longestMicros(measured)));
   }
 
-  /// Debts are copies that a commit did not wait for, the most that were seen. Contents are
-  /// measured with all copies in hand, so there are none unless a node is away.
+  /// Prints the JSON report or the peak number of missing replicas. Benchmark writes wait for all
+  /// replicas, so that number is zero unless a node is unavailable.
   private void printEnd() {
     if (options.json()) {
       printJson();
     } else {
-      shell.terminal().line("debts: " + missingReplicas);
+      shell.terminal().line("missing replicas: " + missingReplicas);
     }
   }
 
@@ -287,7 +288,7 @@ final class BenchRun {
                     machine,
                     "phases",
                     phases,
-                    "debts",
+                    "missingReplicas",
                     missingReplicas)));
   }
 }

@@ -14,10 +14,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Measures small files.
+/// Benchmarks small files.
 @Command(
     name = "small",
-    header = "Measure creating, reading and deleting small files.",
+    header = "Benchmark creating, reading and deleting small files.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry bench small --threads 16",
@@ -97,7 +97,8 @@ public final class BenchSmall implements Callable<Integer> {
     return bytes % 1024 == 0 ? bytes / 1024 + "k" : bytes + "b";
   }
 
-  /// Odd, and more than a file has pieces: files of a thread differ, even those of one byte.
+  /// Returns a file's first page number. The stride is odd and exceeds the pages per file, so that
+  /// even consecutive one-byte files differ.
   private static long firstPiece(int file) {
     return (file + 1L) * (MAX_BYTES / DataPattern.STEP + 1);
   }

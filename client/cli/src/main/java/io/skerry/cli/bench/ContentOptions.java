@@ -5,27 +5,26 @@ import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Option;
 
-/// The options of the benchmarks that move contents, and the order in which they run: warming up,
-/// then each number of threads, as often as asked for.
+/// Options and driver of the data benchmarks: a warm-up, then one trial per round and thread count.
 final class ContentOptions {
   private static final int MAX_WARM_SECONDS = 600;
   private static final int MAX_ROUNDS = 100;
 
-  /// A benchmark has about three phases; each gets its share of the time for warming up.
+  /// Approximate number of phases that share the warm-up time.
   private static final double WARM_PHASES = 3;
 
   @Option(
       names = "--warm-up",
       paramLabel = "S",
-      description = "Do the same in small for so long before, uncounted (default: 15; 0: do not).")
+      description = "Warm-up time in seconds; 0 disables warm-up (default: 15).")
   private int warmUp = 15;
 
-  @Option(names = "--rounds", paramLabel = "N", description = "Repeat everything (default: 1).")
+  @Option(names = "--rounds", paramLabel = "N", description = "Number of times to run the benchmark (default: 1).")
   private int rounds = 1;
 
   @Option(
       names = "--cold",
-      description = "Empty the page cache of this machine before phases that read; needs root.")
+      description = "Drop this machine's page cache before each read phase. Requires root.")
   private boolean cold;
 
   /// The phases of one benchmark.
@@ -33,19 +32,19 @@ final class ContentOptions {
     void run(BenchRun run, Turn turn) throws IOException, InterruptedException;
   }
 
-  /// One turn of a benchmark, in a folder of its own.
+  /// One execution of a workload, in its own directory.
   ///
-  /// @param seconds for a phase that ends by time
-  /// @param counted false while warming up
+  /// @param seconds duration of each time-limited phase
+  /// @param measured false during warm-up
   record Turn(String dir, int threads, double seconds, boolean counted, boolean cold) {
-    /// A phase that writes finds a disk with nothing left to do.
+    /// Flushes dirty pages, so that the next phase starts with an idle disk.
     void beforeWriting() throws IOException, InterruptedException {
       if (counted) {
         PageCache.sync();
       }
     }
 
-    /// A phase that reads finds nothing in the page cache when that was asked for.
+    /// Drops the page cache if `--cold` is set.
     void beforeReading() throws IOException, InterruptedException {
       if (counted && cold) {
         PageCache.drop();
@@ -53,7 +52,7 @@ final class ContentOptions {
     }
   }
 
-  /// Fails on values out of range, before anything is connected.
+  /// Validates the options. Call before connecting.
   void check() {
     if (warmUp < 0 || warmUp > MAX_WARM_SECONDS) {
       throw CommandException.usage("--warm-up must be between 0 and " + MAX_WARM_SECONDS);
@@ -66,7 +65,7 @@ final class ContentOptions {
     }
   }
 
-  /// @param counts numbers of threads, one turn for each
+  /// Warms up, then runs all rounds.
   void run(BenchRun run, int[] counts, Work work) throws IOException, InterruptedException {
     if (warmUp > 0) {
       run.warm(unmeasured -> warm(unmeasured, counts[counts.length - 1], work));

@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Processor seconds of this client and, for a local cluster, of all its servers.
+/// Reads the CPU time of this client and, for a local cluster, of its servers.
 record CpuClock(List<Long> servers) {
   private static final double TICKS_PER_SECOND = 100;
   private static final int USER = 11;
   private static final int SYSTEM = 12;
 
-  /// @param local the cluster that is measured, if it is the local one
+  /// Creates a clock that includes the servers of `local`, if present.
   static CpuClock of(Optional<LocalClusterFile> local) {
     List<Long> pids = new ArrayList<>();
     if (local.isPresent()) {
@@ -39,7 +39,7 @@ record CpuClock(List<Long> servers) {
         .orElse(0.0);
   }
 
-  /// Empty when the servers are elsewhere.
+  /// Returns the total CPU seconds of the servers, or empty for a remote cluster.
   Optional<Double> serverSeconds() {
     if (servers.isEmpty()) {
       return Optional.empty();

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Random;
 
-/// Content that says where it belongs: every 4 KiB begin with their number.
+/// Generates and verifies test data in which each 4 KiB page starts with its page number.
 final class DataPattern {
   static final int STEP = 4096;
 
@@ -19,14 +19,14 @@ final class DataPattern {
 
   private DataPattern() {}
 
-  /// Bytes that do not compress.
+  /// Returns incompressible bytes.
   static byte[] block(long seed, int length) {
     byte[] bytes = new byte[length];
     new Random(seed).nextBytes(bytes);
     return bytes;
   }
 
-  /// Lines as of a log, a third of them numbers that do not repeat: they shrink about as text does.
+  /// Returns log-like lines of words and random numbers that compress about as well as real text.
   static byte[] text(long seed, int length) {
     Random random = new Random(seed);
     StringBuilder text = new StringBuilder();
@@ -39,7 +39,7 @@ final class DataPattern {
     return text.substring(0, length).getBytes(StandardCharsets.US_ASCII);
   }
 
-  /// The lowest byte of a number comes first: a last piece may have room for no more.
+  /// Writes page numbers little-endian, because the last page may fit only the low bytes.
   static void stamp(byte[] bytes, int length, long first) {
     for (int at = 0; at < length; at += STEP) {
       for (int i = 0; i < Math.min(Long.BYTES, length - at); i++) {
@@ -52,7 +52,7 @@ final class DataPattern {
     for (int at = 0; at < length; at += STEP) {
       for (int i = 0; i < Math.min(Long.BYTES, length - at); i++) {
         if (bytes[at + i] != digit(first + at / STEP, i)) {
-          throw CommandException.of("wrong content at 4 KiB piece " + (first + at / STEP));
+          throw CommandException.of("data mismatch in 4 KiB page " + (first + at / STEP));
         }
       }
     }

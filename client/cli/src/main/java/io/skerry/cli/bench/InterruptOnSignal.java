@@ -3,14 +3,13 @@ package io.skerry.cli.bench;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Until it is closed, a signal that ends the process interrupts the thread that made it, and
-/// leaves it some time to clean up.
+/// While open, interrupts the creating thread on JVM shutdown and gives it time to clean up.
 final class InterruptOnSignal {
   private static final long TIMEOUT_SECONDS = 10;
 
   private final Thread working = Thread.currentThread();
   private final CountDownLatch closed = new CountDownLatch(1);
-  private final Thread hook = new Thread(this::interrupt, "end-bench");
+  private final Thread hook = new Thread(this::interrupt, "bench-shutdown");
 
   private InterruptOnSignal() {}
 
@@ -34,7 +33,7 @@ final class InterruptOnSignal {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException e) {
-      // The process is ending.
+      // Shutdown is already in progress.
     }
   }
 }

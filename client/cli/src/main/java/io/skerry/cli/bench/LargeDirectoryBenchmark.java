@@ -9,12 +9,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 
-/// What one huge directory costs: its own user, others while it is listed or emptied, and whoever
-/// lists the few names that are left among the deleted ones.
+/// Benchmarks a very large directory: operations on it, their impact on concurrent clients, and the
+/// cost of listing it after most entries have been deleted.
 record LargeDirectoryBenchmark(int count) implements BenchRun.Phases {
   private static final int THREADS = 250;
 
-  /// Fewer than a server keeps as a page, which would hide what the deleted names cost.
+  /// Too few entries for the server to cache as a page, which would hide the cost of tombstones.
   private static final int KEPT = 50;
 
   private static final double MAX_SECONDS = 24 * 3_600;
@@ -25,7 +25,7 @@ record LargeDirectoryBenchmark(int count) implements BenchRun.Phases {
     }
   }
 
-  /// A change of one path.
+  /// An operation on one path.
   @FunctionalInterface
   private interface Change {
     void of(String path) throws IOException;
@@ -65,7 +65,7 @@ record LargeDirectoryBenchmark(int count) implements BenchRun.Phases {
     }
   }
 
-  /// One half is deleted beside another caller, the rest alone.
+  /// Deletes half of the files while measuring a concurrent client, then the rest in isolation.
   private void empty(BenchRun run) throws IOException, InterruptedException {
     int all = count / THREADS;
     int half = (all + 1) / 2;
@@ -84,7 +84,7 @@ record LargeDirectoryBenchmark(int count) implements BenchRun.Phases {
     run.phase("large_delete", limits, 0, (t, i) -> half + i < all && delete.run(t, half + i));
   }
 
-  /// Measures one thread that makes files as long as some work lasts.
+  /// Measures one thread that creates files while `work` runs in the background.
   private static void beside(BenchRun run, String phase, Callable<?> work)
       throws IOException, InterruptedException {
     FutureTask<?> task = new FutureTask<>(work);

@@ -2,16 +2,16 @@ package io.skerry.cli.bench;
 
 import java.util.Arrays;
 
-/// Durations of single operations, sorted.
+/// Sorted operation latencies.
 final class LatencySamples {
   private final long[] nanos;
 
-  /// @param unsorted one array for each thread
+  /// Merges per-thread arrays of latencies in nanoseconds.
   LatencySamples(long[][] unsorted) {
     nanos = Arrays.stream(unsorted).flatMapToLong(Arrays::stream).sorted().toArray();
   }
 
-  /// Microseconds below which this share of the operations stayed.
+  /// Returns the latency in microseconds at a quantile between 0 and 1.
   double micros(double share) {
     return nanos.length == 0
         ? 0

@@ -5,13 +5,13 @@ import io.skerry.client.CreateOptions;
 import io.skerry.client.FileSystem;
 import java.io.IOException;
 
-/// Makes a namespace large for measurements that follow: a folder of a thousand files is cloned
-/// again and again, a commit each. They are left in `fill/0`, `fill/1`, ..., a million in each.
+/// Populates a namespace for later benchmarks by repeatedly cloning a directory of 1,000 files, one
+/// commit per clone. Leaves up to a million files in each of `fill/0`, `fill/1` and so on.
 record NamespaceFiller(int count) implements BenchRun.Phases {
   private static final int THOUSAND = 1_000;
   private static final int CREATING_THREADS = 20;
 
-  /// One clone is executed while the last is replicated.
+  /// Lets one clone execute while the previous one is replicated.
   private static final int CLONING_THREADS = 2;
 
   private static final double MAX_SECONDS = 7 * 24 * 3_600;

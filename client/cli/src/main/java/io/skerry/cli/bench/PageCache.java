@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/// The page cache of this machine, which is also that of a local cluster's servers.
+/// Controls this machine's page cache, which the servers of a local cluster share.
 final class PageCache {
   private static final Path SWITCH = Path.of("/proc/sys/vm/drop_caches");
   private static final long SYNC_SECONDS = 120;
@@ -16,16 +16,16 @@ final class PageCache {
   static void checkDroppable() {
     if (!Files.isWritable(SWITCH)) {
       throw CommandException.of(
-          "--cold empties the page cache through " + SWITCH + ": run it as root");
+          "--cold needs write access to " + SWITCH + "; run as root");
     }
   }
 
-  /// Writes back what is dirty, so that one phase does not pay for the last one.
+  /// Flushes dirty pages, so that writeback from one phase does not slow the next.
   static void sync() throws IOException, InterruptedException {
     Process sync = new ProcessBuilder("sync").start();
     if (!sync.waitFor(SYNC_SECONDS, TimeUnit.SECONDS)) {
       sync.destroy();
-      throw CommandException.of("sync did not end within " + SYNC_SECONDS + " s");
+      throw CommandException.of("sync did not finish within " + SYNC_SECONDS + " s");
     }
   }
 

@@ -8,24 +8,24 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/// One operation repeated by some threads for some time, timed one by one.
+/// Repeats one operation on several threads and records the latency of each execution.
 final class Phase {
   private static final int MAX_FAILURES_IN_A_ROW = 20;
   private static final int MAX_SAMPLES = 1 << 22;
 
-  /// The operation; answers false when this thread has nothing left to do.
+  /// The measured operation. Returns false when the thread has no work left.
   interface Operation {
     boolean run(int thread, int count) throws Exception;
   }
 
-  /// How long a phase may run and how often each thread may repeat.
+  /// The thread count, time limit and maximum number of operations per thread.
   record Limits(int threads, double seconds, int maxCount) {}
 
-  /// What came out.
+  /// The result of a phase.
   ///
-  /// @param operations that succeeded
-  /// @param samples of them, or of the first millions of each thread
-  /// @param failure what went wrong first; empty when nothing did
+  /// @param operations number of successful operations
+  /// @param samples their latencies, up to `MAX_SAMPLES` per thread
+  /// @param failure the first error message, or empty if there was none
   record Measured(
       String name,
       int threads,
@@ -38,7 +38,7 @@ final class Phase {
       return operations / Math.max(seconds, 1e-9);
     }
 
-    /// Microseconds below which this share of the operations stayed.
+    /// Returns the latency in microseconds at a quantile between 0 and 1.
     double micros(double share) {
       return samples.micros(share);
     }
@@ -121,7 +121,7 @@ final class Phase {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (NothingLeft e) {
-      // The usual end of a phase that works on what an earlier one made.
+      // Normal for a phase that consumes the files of an earlier one.
     }
     return Arrays.copyOf(samples, taken);
   }
@@ -146,7 +146,7 @@ final class Phase {
     }
   }
 
-  /// A thread has done all there was.
+  /// Signals that a thread has no work left.
   private static final class NothingLeft extends Exception {
     private static final long serialVersionUID = 1L;
   }

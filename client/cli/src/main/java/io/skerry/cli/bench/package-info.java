@@ -1,5 +1,5 @@
-/// Benchmarks against a running cluster. Every phase is bounded in time; figures are taken per
-/// operation.
+/// The `skerry bench` commands, which measure throughput and latency of a running cluster in
+/// time-limited phases.
 @NullMarked
 package io.skerry.cli.bench;
 

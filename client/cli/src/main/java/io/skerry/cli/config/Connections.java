@@ -22,9 +22,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides which cluster and which identity a command uses, and connects.
+/// Selects the cluster and identity for a command and opens the connection.
 public final class Connections {
-  /// People's certificates are not renewed, and the last administrator's locks everybody out.
+  /// How early to warn of certificate expiry. User certificates do not renew automatically, and no
+  /// join token can be created after the last administrator's has expired.
   private static final Duration WARNING = Duration.ofDays(14);
 
   private static final int CONNECT_MILLIS = 2_000;
@@ -40,13 +41,13 @@ public final class Connections {
     return connect(config(named(paths)));
   }
 
-  /// The same as a client that keeps nothing but answers about names in so much memory, and takes
-  /// no old ones, whatever the profile says.
+  /// Connects with stale reads and all caches disabled regardless of the profile, except for a
+  /// metadata cache of the given size.
   public Skerry openForMeasuring(List<RemotePath> paths, long metadataCacheBytes) {
     return connect(config(named(paths)).withoutCaches().withMetadataCacheBytes(metadataCacheBytes));
   }
 
-  /// The local cluster, if that is the one which these paths mean.
+  /// Returns the local cluster if it is running and the paths refer to it.
   public Optional<LocalClusterFile> local(List<RemotePath> paths) {
     List<String> servers = config(named(paths)).servers();
     return LocalClusterFile.of(shell.surroundings())
@@ -61,20 +62,21 @@ public final class Connections {
         shell
             .terminal()
             .note(
-                "skerry: warning: your certificate ends at "
+                "skerry: warning: your certificate expires at "
                     + skerry.accessEnds()
                     + "; join again with a new token");
       }
       return skerry;
     } catch (IllegalArgumentException e) {
-      throw CommandException.usage(String.valueOf(e.getMessage())); // the directory for contents
+      // invalid cache directory
+      throw CommandException.usage(String.valueOf(e.getMessage())); 
     }
   }
 
-  /// The same as a client that keeps answers about names in so much memory, whatever the profile
-  /// says; with 0 it keeps none.
+  /// Connects with cache sizes that override the profile.
   ///
-  /// @param contentCacheBytes of disk for what is read of files; 0: as the profile says
+  /// @param metadataCacheBytes size of the metadata cache; 0 disables it
+  /// @param contentCacheBytes size of the on-disk data cache; 0 uses the profile's setting
   public Skerry openKeeping(
       List<RemotePath> paths, long metadataCacheBytes, long contentCacheBytes) {
     ClientConfig config = config(named(paths));
@@ -100,7 +102,7 @@ public final class Connections {
   private Optional<String> named(List<RemotePath> paths) {
     List<String> names = paths.stream().flatMap(p -> p.cluster().stream()).distinct().toList();
     if (names.size() > 1) {
-      throw CommandException.usage("one command works in one cluster: " + String.join(", ", names));
+      throw CommandException.usage("all paths must be in the same cluster, but found: " + String.join(", ", names));
     }
     Optional<String> named = names.stream().findFirst();
     if (named.isPresent() && paths.stream().anyMatch(path -> path.cluster().isEmpty())) {
@@ -109,23 +111,24 @@ public final class Connections {
     return named;
   }
 
-  /// A path without a cluster must not come to mean another one because of a URI beside it.
+  /// Checks that a URI names the selected cluster, so that it cannot silently redirect the plain
+  /// paths on the same command line.
   private void requireSelected(String named) {
     List<String> servers = config(Optional.of(named)).servers();
     boolean same;
     try {
       same = !Collections.disjoint(servers, config(Optional.empty()).servers());
     } catch (ConfigurationException e) {
-      same = true; // they could mean no other
+      same = true; // no other cluster is selected
     }
     if (!same) {
       throw CommandException.usage(
-          "one command works in one cluster: paths that are no URIs do not mean " + named);
+          "all paths must be in the same cluster, but paths without skerry:// refer to a cluster other than " + named);
     }
   }
 
-  /// The order of precedence: the URI, `-C`, the environment, the local cluster, the file's
-  /// default.
+  /// Selects a profile. In order of precedence: the URI, `-C`, the environment, the local cluster,
+  /// the default in the configuration file.
   public Profile select(Optional<String> named) {
     Optional<String> wanted = wanted(named);
     Profiles profiles = new Profiles(shell.surroundings());
@@ -143,7 +146,7 @@ public final class Connections {
     if (foreign.filter(Connections::running).isPresent()) {
       throw CommandException.of(
           foreign.get().dir()
-              + ": is somebody else's cluster; say which one you mean, by -C or by SKERRY_DIR");
+              + ": this cluster belongs to another user; select a cluster with -C or SKERRY_DIR");
     }
     return local.map(LocalClusterFile::profile).orElseGet(profiles::preset);
   }
@@ -178,7 +181,7 @@ public final class Connections {
     return named.or(() -> shell.globals().cluster()).or(() -> shell.variable("SKERRY_CLUSTER"));
   }
 
-  /// Whether any server of a local cluster lives.
+  /// Returns whether any server of the local cluster is running.
   private static boolean running(LocalClusterFile local) {
     if (PidFile.standalone(local.dir()).alive()) {
       return true;

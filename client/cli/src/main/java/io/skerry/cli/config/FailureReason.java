@@ -15,11 +15,11 @@ import java.nio.file.FileSystemException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 
-/// Why something failed, in the few words that a person expects after the file's name.
+/// Converts exceptions to short error messages and exit codes.
 public final class FailureReason {
   private FailureReason() {}
 
-  /// One line for the whole failure, with the path where the exception knows it.
+  /// Returns a one-line message, including the path if the exception has one.
   public static String line(Throwable failure) {
     return switch (failure) {
       case CommandException known -> known.line();
@@ -34,7 +34,7 @@ public final class FailureReason {
     };
   }
 
-  /// The reason alone.
+  /// Returns the reason without a path.
   public static String of(IOException failure) {
     return switch (failure) {
       case NoSuchFileException e -> "No such file or directory";
@@ -48,7 +48,7 @@ public final class FailureReason {
     };
   }
 
-  /// The checked exception that an iteration had to wrap.
+  /// Unwraps the checked exception.
   public static IOException cause(UncheckedIOException wrapped) {
     IOException cause = wrapped.getCause();
     return cause == null ? new IOException(wrapped.getMessage(), wrapped) : cause;

@@ -7,14 +7,14 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// The raw command line. The virtual machine replaces bytes that are no UTF-8 before a program sees
-/// them; this tells a replaced byte from a character that the user typed.
+/// Inspects the raw command line. The JVM replaces invalid UTF-8 with U+FFFD, so only the raw bytes
+/// show whether the user actually entered that character.
 final class RawArguments {
   private static final Path RAW = Path.of("/proc/self/cmdline");
 
   private RawArguments() {}
 
-  /// Whether this process was started with arguments that are not UTF-8.
+  /// Returns whether the arguments of this process contain invalid UTF-8.
   static boolean malformed() {
     try {
       StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(Files.readAllBytes(RAW)));
@@ -22,7 +22,7 @@ final class RawArguments {
     } catch (CharacterCodingException e) {
       return true;
     } catch (IOException e) {
-      // Without /proc nobody can tell; the server still refuses what is no name.
+      // Undetectable without /proc. The server still rejects invalid names.
       return false;
     }
   }

@@ -8,12 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A path in a cluster as typed: `/namespace/a/b` or `skerry://cluster/namespace/a/b`. Checked
-/// once, here; "." and ".." are refused because they mean something else after a symbolic link.
+/// A validated cluster path: `/namespace/a/b` or `skerry://cluster/namespace/a/b`. The components
+/// `.` and `..` are rejected because symbolic links make lexical normalization unsafe.
 ///
-/// @param cluster the cluster that the URI form names
-/// @param names namespace first; none is the root "/" that lists the namespaces
-/// @param directoryMeant whether it ended with a slash
+/// @param cluster the cluster name, if the path was a URI
+/// @param names the components, starting with the namespace; empty for `/`
+/// @param trailingSlash whether the path ended with a slash
 public record RemotePath(Optional<String> cluster, List<String> names, boolean directoryMeant) {
   private static final String SCHEME = "skerry://";
   private static final int MAX_BYTES = 4096;
@@ -22,16 +22,16 @@ public record RemotePath(Optional<String> cluster, List<String> names, boolean d
     names = List.copyOf(names);
   }
 
-  /// Reads what the user typed.
+  /// Parses a command-line argument.
   ///
-  /// @throws Failure with one line that says what is wrong
+  /// @throws CommandException if the path is invalid
   public static RemotePath parse(String text) {
     if (text.startsWith(SCHEME)) {
       int slash = text.indexOf('/', SCHEME.length());
       String cluster = text.substring(SCHEME.length(), slash < 0 ? text.length() : slash);
       if (cluster.isEmpty()) {
         throw CommandException.usage(
-            text + ": the URI names no cluster (skerry://CLUSTER/NAMESPACE/PATH)");
+            text + ": missing cluster name; expected skerry://CLUSTER/NAMESPACE/PATH");
       }
       return of(Optional.of(cluster), text, slash < 0 ? "/" : text.substring(slash));
     }
@@ -40,7 +40,7 @@ public record RemotePath(Optional<String> cluster, List<String> names, boolean d
       throw CommandException.usage(text + ": unknown scheme \"" + scheme + "\" (use skerry://)");
     }
     if (!text.startsWith("/")) {
-      throw CommandException.usage(text + ": not a path in a cluster: write /NAMESPACE/PATH");
+      throw CommandException.usage(text + ": not a cluster path; expected /NAMESPACE/PATH");
     }
     return of(Optional.empty(), text, text);
   }
@@ -62,7 +62,7 @@ public record RemotePath(Optional<String> cluster, List<String> names, boolean d
       throw CommandException.usage(typed + ": \"" + name + "\" is not allowed in a path");
     }
     if (name.indexOf('\uFFFD') >= 0 && RawArguments.malformed()) {
-      throw CommandException.usage(typed + ": a name is not valid UTF-8");
+      throw CommandException.usage(typed + ": file name is not valid UTF-8");
     }
     Optional<ErrorCode> problem = Name.problem(name);
     if (problem.isPresent()) {
@@ -70,27 +70,26 @@ public record RemotePath(Optional<String> cluster, List<String> names, boolean d
     }
   }
 
-  /// Whether it is "/", above all namespaces.
+  /// Returns whether this is `/`, the parent of all namespaces.
   public boolean isRoot() {
     return names.isEmpty();
   }
 
-  /// Whether it is the root directory of a namespace.
   public boolean isNamespaceRoot() {
     return names.size() == 1;
   }
 
-  /// The form of the client library.
+  /// Returns the absolute path without the cluster, as the client library expects it.
   public String path() {
     return '/' + String.join("/", names);
   }
 
-  /// The last name; empty for "/".
+  /// Returns the last component, or an empty string for `/`.
   public String name() {
     return names.isEmpty() ? "" : names.getLast();
   }
 
-  /// Something in this directory.
+  /// Returns the path of an entry in this directory.
   public RemotePath child(String name) {
     List<String> longer = new ArrayList<>(names);
     longer.add(name);

@@ -1,5 +1,5 @@
-/// Which cluster, which identity, which path: what the options and the environment of a command
-/// select, and the connection to it. The files themselves are read by the library.
+/// Resolves arguments, options and environment variables to a cluster, identity and paths, and
+/// opens connections. The client library reads the configuration files.
 @NullMarked
 package io.skerry.cli.config;
 

@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
-/// The folder in which `warm` runs its cluster. It goes with its servers, which are detached: when
-/// it is closed, when this process is told to end, or, after SIGKILL, at the next `warm`.
+/// The temporary directory of the cluster that `skerry warm` runs. Its detached servers are killed
+/// and the directory is deleted on close, on JVM shutdown or, after SIGKILL, by the next run.
 final class AotTrainingDirectory implements AutoCloseable {
   private static final String PREFIX = "warming-";
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -23,7 +23,7 @@ final class AotTrainingDirectory implements AutoCloseable {
   private final Path path;
   private final Thread user = Thread.currentThread();
 
-  /// Children of a shell that has become this process by `exec`.
+  /// Child processes inherited from the shell through `exec`, which must not be killed.
   private final List<ProcessHandle> inherited = ProcessHandle.current().children().toList();
 
   private volatile boolean closed;
@@ -32,16 +32,16 @@ final class AotTrainingDirectory implements AutoCloseable {
     this.path = path;
   }
 
-  /// A new one, which the calling thread uses and closes.
+  /// Creates a directory. The calling thread owns it and must close it.
   static AotTrainingDirectory in(Path libraries) throws IOException {
     AotTrainingDirectory dir =
         new AotTrainingDirectory(Files.createTempDirectory(libraries, PREFIX));
     PidFile.in(dir.path).write(ProcessHandle.current().pid());
-    Runtime.getRuntime().addShutdownHook(new Thread(dir::abort, "end-warming"));
+    Runtime.getRuntime().addShutdownHook(new Thread(dir::abort, "aot-training-shutdown"));
     return dir;
   }
 
-  /// Clears those whose `warm` lives no more.
+  /// Removes directories left by `warm` processes that are no longer running.
   static void clearAbandoned(Path libraries, Terminal terminal) throws IOException {
     try (DirectoryStream<Path> all = Files.newDirectoryStream(libraries, PREFIX + '*')) {
       for (Path path : all) {
@@ -49,7 +49,7 @@ final class AotTrainingDirectory implements AutoCloseable {
           try {
             new AotTrainingDirectory(path).close();
           } catch (IOException e) {
-            terminal.error(path + ": was left by an earlier run and cannot be removed: " + e);
+            terminal.error(path + ": cannot remove directory left by an earlier run: " + e);
           }
         }
       }
@@ -64,7 +64,8 @@ final class AotTrainingDirectory implements AutoCloseable {
     return new LocalLayout(path.resolve("cluster"));
   }
 
-  /// Makes its user fail and close it: until he has, he may start further processes.
+  /// Interrupts the owner and kills child processes until the owner closes the directory. Repeats
+  /// because the owner may still start new processes.
   private void abort() {
     long begin = System.nanoTime();
     for (boolean waiting = !closed; waiting; waiting = patient(begin) && !closed) {
@@ -77,7 +78,7 @@ final class AotTrainingDirectory implements AutoCloseable {
     }
   }
 
-  /// Kills the servers that still run and deletes everything.
+  /// Kills any remaining servers and deletes the directory.
   @Override
   public void close() throws IOException {
     try {
@@ -88,7 +89,7 @@ final class AotTrainingDirectory implements AutoCloseable {
       long begin = System.nanoTime();
       while (servers.stream().anyMatch(PidFile::alive)) {
         if (!patient(begin)) {
-          throw new IOException("servers in " + path + " do not end");
+          throw new IOException("servers in " + path + " did not exit");
         }
       }
       LocalLayout.delete(path);
@@ -97,7 +98,7 @@ final class AotTrainingDirectory implements AutoCloseable {
     }
   }
 
-  /// By their folders: the cluster's description may be missing.
+  /// Finds servers by directory, because the cluster file may not exist yet.
   private List<PidFile> servers() throws IOException {
     if (!Files.isDirectory(layout().nodes())) {
       return List.of();
@@ -107,7 +108,8 @@ final class AotTrainingDirectory implements AutoCloseable {
     }
   }
 
-  /// Pauses, and answers whether to wait on; an interrupt does not end that.
+  /// Sleeps for one poll interval and returns false once the timeout has expired. Ignores
+  /// interrupts.
   private static boolean patient(long beginNanos) {
     LockSupport.parkNanos(PAUSE.toNanos());
     return System.nanoTime() - beginNanos < TIMEOUT.toNanos();

@@ -6,12 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Lets the launcher make its start-up cache in the background, now that there is a cluster to
-/// practise on.
+/// Builds the CLI's ahead-of-time (AOT) cache in the background once a cluster is available for the
+/// training run.
 public final class AotTrainingLauncher {
   private AotTrainingLauncher() {}
 
-  /// Returns at once; does nothing if the cache is up to date.
+  /// Returns immediately. Has no effect if the cache is up to date.
   public static void start(CommandContext shell, Path dir) throws IOException {
     Path launcher = shell.distributionOrFail().resolve("bin").resolve("skerry");
     if (!Files.isExecutable(launcher)) {

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/// Typical commands, one after the other in one process, and then a load: what they ask of the
-/// servers is what those learn for their start-up caches.
+/// Runs typical commands and short benchmarks in-process to train the servers' ahead-of-time
+/// caches.
 final class AotTrainingRun {
   private static final int ROUNDS = 2;
   private static final int FILES = 40;
@@ -23,7 +23,7 @@ final class AotTrainingRun {
     this.dir = dir;
   }
 
-  /// Answers whether all of them worked.
+  /// Returns the exit code of the last failed command, or 0 if all succeeded.
   int run() throws IOException {
     Path tree = dir.resolve("tree");
     Files.createDirectories(tree);
@@ -54,8 +54,8 @@ final class AotTrainingRun {
     return exitCode;
   }
 
-  /// A load, so that all that is hot in one reaches the optimising compiler: Java notes which code
-  /// that was, and how it was used.
+  /// Generates enough load for hot methods to reach the optimizing compiler, so that the JVM
+  /// records their profiles.
   private void work() {
     command("bench meta --threads 8 --seconds 1 --warm-up 0 --list 300".split(" "));
     command("bench small --threads 8 --seconds 2 --warm-up 0".split(" "));

@@ -41,7 +41,7 @@ public final class DevAdd implements Callable<Integer> {
     ServerRole wanted = ServerRole.of(role);
     LocalCluster cluster = directory.cluster(shell);
     if (cluster.processes(ServerRole.METADATA).stream().noneMatch(ServerProcess::alive)) {
-      throw CommandException.of("the cluster does not run; start it with: skerry dev start");
+      throw CommandException.of("the cluster is not running; start it with: skerry dev start");
     }
     int count = cluster.processes(wanted).size();
     String site = shell.globals().site().orElse(LocalPlan.site(0));

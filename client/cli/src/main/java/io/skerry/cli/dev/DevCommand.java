@@ -2,11 +2,11 @@ package io.skerry.cli.dev;
 
 import picocli.CommandLine.Command;
 
-/// A local cluster for trying and testing.
+/// Parent of the commands that manage a local development cluster.
 @Command(
     name = "dev",
     header = "Run a local cluster, or control a standalone server.",
-    description = "Servers live in .skerry/nodes/NODE/{conf,data,log,pid}.",
+    description = "The files of each server are in .skerry/nodes/NODE/{conf,data,log,pid}.",
     subcommands = {
       DevStart.class,
       DevStop.class,

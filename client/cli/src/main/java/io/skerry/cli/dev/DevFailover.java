@@ -25,14 +25,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Measures how long metadata stands still when a leader dies.
+/// Measures how long metadata is unavailable after a leader failure.
 @Command(
     name = "failover",
-    header = "Kill the leader again and again under load; time how long reads and changes stop.",
+    header = "Measure failover time by repeatedly killing the metadata leader under load.",
     description = {
-      "Half of the threads ask for a directory, half make and remove one; delegations are on.",
-      "A time runs from the kill (SIGKILL) to the end of the first call that was begun after it.",
-      "The killed server is started again and the cluster is well before the next try."
+      "Half of the threads stat a directory; the others create and delete one. Caching is enabled.",
+      "Failover time runs from SIGKILL until the first request started after it completes.",
+      "Between failovers, the server is restarted and the cluster returns to health."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  skerry dev failover", "  skerry dev failover --tries 5 --threads 16 --json"})
@@ -41,7 +41,8 @@ public final class DevFailover implements Callable<Integer> {
   private static final int MAX_THREADS = 256;
   private static final int GROUP = 1;
 
-  /// The load holds delegations, as a mount does; not of its directory, which never rests.
+  /// The client holds delegations, as a mount does, but not on the constantly changing test
+  /// directory.
   private static final long CACHE_BYTES = 1 << 20;
 
   private static final long SUCCESSES_BETWEEN = 200;
@@ -49,24 +50,24 @@ public final class DevFailover implements Callable<Integer> {
   private static final Duration RECOVERY = Duration.ofMinutes(2);
   private static final Duration ADMIN_CALL = Duration.ofSeconds(10);
 
-  @Option(names = "--tries", paramLabel = "N", description = "Leaders to kill (default: 20).")
+  @Option(names = "--tries", paramLabel = "N", description = "Number of failovers (default: 20).")
   private int tries = 20;
 
-  @Option(names = "--threads", paramLabel = "N", description = "Threads of load (default: 8).")
+  @Option(names = "--threads", paramLabel = "N", description = "Number of client threads (default: 8).")
   private int threads = 8;
 
   @Option(
       names = "--planned",
-      description = "Stop it in order (SIGTERM); time the longest pause between two successes.")
+      description = "Stop the leader gracefully (SIGTERM) and measure the longest gap between successful requests.")
   private boolean planned;
 
   @Option(
       names = "--settle",
       paramLabel = "SECONDS",
-      description = "Load before each try, while new servers compile (default: 0).")
+      description = "Warm-up time under load before each failover (default: 0).")
   private int settleSeconds;
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
@@ -114,7 +115,7 @@ public final class DevFailover implements Callable<Integer> {
     return errors == 0 ? ExitCode.DONE : ExitCode.FAILED;
   }
 
-  /// Every server is back, nothing is wrong, and then the load goes its way for a while.
+  /// Waits until the cluster is healthy and the workload has made further progress.
   private static void awaitWell(Skerry admin, FailoverLoad load) {
     Deadline deadline = new Deadline(RECOVERY, "a healthy cluster after a failover");
     deadline.await(
@@ -125,14 +126,14 @@ public final class DevFailover implements Callable<Integer> {
         () -> load.reads().successes() > reads && load.changes().successes() > changes, () -> {});
   }
 
-  /// One that was killed counts as up for the rest of its lease.
+  /// Checks heartbeat age, because a killed server is reported as up until its lease expires.
   private static boolean heardLately(Skerry admin) throws SkerryException {
     return admin.cluster().describe().nodes().stream()
         .filter(node -> node.role().equals("metadata"))
         .allMatch(node -> node.lastSeenAgo().toSeconds() < 1);
   }
 
-  /// A server opens its status port last.
+  /// Probes the status port, which a server opens last during startup.
   private static boolean serves(ServerProcess server) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.node().statusPort())) {
       return socket.isConnected();
@@ -145,15 +146,15 @@ public final class DevFailover implements Callable<Integer> {
     load.changes().forgetPauses();
     long killed = System.nanoTime();
     if (!leader.signal(planned ? "TERM" : "KILL")) {
-      throw CommandException.of(leader.node().name() + ", the leader, cannot be killed");
+      throw CommandException.of("cannot kill leader " + leader.node().name());
     }
-    // Until the signal arrives the old leader answers.
-    new Deadline(MAX_OUTAGE, "the end of " + leader.node().name())
+    // The old leader keeps responding until the signal is delivered.
+    new Deadline(MAX_OUTAGE, "the exit of " + leader.node().name())
         .await(() -> !leader.alive(), () -> {});
     long dead = System.nanoTime();
     load.reads().arm(dead);
     load.changes().arm(dead);
-    new Deadline(MAX_OUTAGE, "a read and a change after " + leader.node().name() + " died")
+    new Deadline(MAX_OUTAGE, "a successful read and write after " + leader.node().name() + " exited")
         .await(() -> load.reads().succeeded() && load.changes().succeeded(), () -> {});
     Outage outage =
         new Outage(
@@ -169,7 +170,7 @@ public final class DevFailover implements Callable<Integer> {
           .step(
               String.format(
                   Locale.ROOT,
-                  "%s %s: reads again after %.0f ms, changes after %.0f ms",
+                  "%s %s: reads resumed after %.0f ms, writes after %.0f ms",
                   planned ? "stopped" : "killed",
                   outage.leader(),
                   outage.readsMillis(),
@@ -185,24 +186,24 @@ public final class DevFailover implements Callable<Integer> {
       List<Map<String, Object>> each = outages.stream().map(Outage::json).toList();
       Map<String, Object> all =
           Json.object(
-              "tries", each, "reads", reads.json(), "changes", changes.json(), "errors", errors);
+              "tries", each, "reads", reads.json(), "writes", changes.json(), "errors", errors);
       shell.terminal().line(Json.text(all));
     } else {
       shell.terminal().line("reads: " + reads.text());
-      shell.terminal().line("changes: " + changes.text());
-      shell.terminal().line("calls that failed: " + errors);
+      shell.terminal().line("writes: " + changes.text());
+      shell.terminal().line("failed requests: " + errors);
     }
   }
 
-  /// What one try has measured.
+  /// The result of one failover.
   private record Outage(String leader, double readsMillis, double changesMillis) {
     Map<String, Object> json() {
       return Json.object(
-          "killed", leader, "readsMillis", readsMillis, "changesMillis", changesMillis);
+          "killed", leader, "readsMillis", readsMillis, "writesMillis", changesMillis);
     }
   }
 
-  /// All tries in two figures.
+  /// The median and maximum over all failovers.
   private record Summary(double medianMillis, double worstMillis) {
     static Summary of(List<Outage> outages, ToDoubleFunction<Outage> figure) {
       double[] sorted = outages.stream().mapToDouble(figure).sorted().toArray();

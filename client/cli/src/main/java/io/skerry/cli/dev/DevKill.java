@@ -19,10 +19,10 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Kills servers at once.
+/// Kills local servers with SIGKILL.
 @Command(
     name = "kill",
-    header = "Kill servers at once (SIGKILL).",
+    header = "Kill servers immediately (SIGKILL).",
     description = "Returns when health reports the server as down, which takes about 10 seconds.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry dev kill leader", "  skerry dev kill leader:1", "  skerry dev kill all"})
@@ -32,7 +32,7 @@ public final class DevKill implements Callable<Integer> {
   @Option(names = "--no-wait", description = "Do not wait until the cluster detects the failure.")
   private boolean noWait;
 
-  @Parameters(paramLabel = "NODE", description = "A name, leader, leader:GROUP or all.")
+  @Parameters(paramLabel = "NODE", description = "A node name, all, leader (of the root metadata group) or leader:N (of metadata group N).")
   private String node = "";
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();

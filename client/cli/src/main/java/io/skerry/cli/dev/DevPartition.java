@@ -16,16 +16,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// Cuts servers off from each other, and joins them again.
+/// Creates and heals simulated network partitions.
 @Command(
     name = "partition",
-    header = "Cut a server off from all others, or join it again.",
+    header = "Isolate a server from the other servers, or reconnect it.",
     description = {
-      "Bytes between it and the other servers wait, and no connection is closed, as when a cable"
-          + " is pulled. Clients still reach it: what it answers them is what a partition puts to"
-          + " the test.",
-      "The first partition of a cluster restarts its servers, one after the other, behind a"
-          + " relay. Needs Linux, but not root. dev stop heals.",
+      "Traffic to and from other servers stalls without closing connections, as if a cable were unplugged. Clients can still reach the isolated server.",
+      "The first partition restarts the servers one at a time behind a proxy. Requires Linux but not root. skerry dev stop heals all partitions.",
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -38,10 +35,10 @@ public final class DevPartition implements Callable<Integer> {
   @Parameters(
       index = "0",
       paramLabel = "NODE",
-      description = "A name, leader, leader:GROUP or all.")
+      description = "A node name, all, leader (of the root metadata group) or leader:N (of metadata group N).")
   private String node = "";
 
-  @Parameters(index = "1", paramLabel = "on|off", description = "Cut off, or joined again.")
+  @Parameters(index = "1", paramLabel = "on|off", description = "on isolates the server; off reconnects it.")
   private String state = "";
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
@@ -60,22 +57,22 @@ public final class DevPartition implements Callable<Integer> {
       case "off" -> off(cluster);
       default ->
           throw CommandException.usage(
-              "dev partition: say on or off after the node, not \"" + state + '"');
+              "dev partition: expected on or off, not \"" + state + '"');
     };
   }
 
   private int on(LocalCluster cluster) throws IOException {
     cluster.requireSeparateProcesses(shell.command());
     if (cluster.processes().stream().noneMatch(ServerProcess::alive)) {
-      throw CommandException.of("the cluster does not run; start it with: skerry dev start");
+      throw CommandException.of("the cluster is not running; start it with: skerry dev start");
     }
-    names(cluster); // a wrong name is refused before anything is restarted
+    names(cluster); // validate the name before restarting anything
     Relays relays = new Relays(cluster);
     relays.place(new ShellLauncher(shell));
     List<String> names = names(cluster);
     relays.change(cut -> cut.addAll(names));
     Terminal terminal = shell.terminal();
-    names.forEach(name -> terminal.line("cut off " + name));
+    names.forEach(name -> terminal.line("isolated " + name));
     return ExitCode.DONE;
   }
 
@@ -83,16 +80,16 @@ public final class DevPartition implements Callable<Integer> {
     Relays relays = new Relays(cluster);
     Set<String> cut = new TreeSet<>(relays.cutOff());
     if (cut.isEmpty()) {
-      throw CommandException.of("no server is cut off");
+      throw CommandException.of("no server is isolated");
     }
     List<String> names = node.equals("all") ? List.copyOf(cut) : names(cluster);
     for (String name : names) {
       if (!cut.contains(name)) {
-        throw CommandException.of(name + " is not cut off; cut off: " + String.join(", ", cut));
+        throw CommandException.of(name + " is not isolated; isolated servers: " + String.join(", ", cut));
       }
     }
     relays.change(now -> now.removeAll(names));
-    names.forEach(name -> shell.terminal().line("joined " + name));
+    names.forEach(name -> shell.terminal().line("reconnected " + name));
     return ExitCode.DONE;
   }
 

@@ -8,14 +8,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// Stops servers from running without ending them.
+/// Suspends local servers with SIGSTOP.
 @Command(
     name = "pause",
     header = "Pause servers (SIGSTOP).",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry dev pause s1", "  skerry dev pause leader:1", "  skerry dev pause all"})
 public final class DevPause implements Callable<Integer> {
-  @Parameters(paramLabel = "NODE", description = "A name, leader, leader:GROUP or all.")
+  @Parameters(paramLabel = "NODE", description = "A node name, all, leader (of the root metadata group) or leader:N (of metadata group N).")
   private String node = "";
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();

@@ -13,14 +13,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// Stops servers and starts them again; starts those that do not run.
+/// Restarts local servers, or starts them if they are stopped.
 @Command(
     name = "restart",
-    header = "Stop servers and start them again; start those that do not run.",
+    header = "Restart servers, or start them if they are stopped.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry dev restart s1", "  skerry dev restart leader", "  skerry dev restart all"})
 public final class DevRestart implements Callable<Integer> {
-  @Parameters(paramLabel = "NODE", description = "A name, leader, leader:GROUP or all.")
+  @Parameters(paramLabel = "NODE", description = "A node name, all, leader (of the root metadata group) or leader:N (of metadata group N).")
   private String node = "";
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();

@@ -8,14 +8,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// Lets paused servers run on.
+/// Resumes paused servers with SIGCONT.
 @Command(
     name = "resume",
-    header = "Let paused servers run on (SIGCONT).",
+    header = "Resume paused servers (SIGCONT).",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry dev resume s1", "  skerry dev resume leader:1", "  skerry dev resume all"})
 public final class DevResume implements Callable<Integer> {
-  @Parameters(paramLabel = "NODE", description = "A name, leader, leader:GROUP or all.")
+  @Parameters(paramLabel = "NODE", description = "A node name, all, leader (of the root metadata group) or leader:N (of metadata group N).")
   private String node = "";
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();

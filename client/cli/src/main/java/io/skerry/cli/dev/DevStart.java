@@ -17,10 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Starts the local cluster, making it first if there is none.
+/// Starts the local cluster, creating it if necessary.
 @Command(
     name = "start",
-    header = "Start the local cluster; make it first if there is none.",
+    header = "Start the local cluster, creating it if necessary.",
     description =
         "Without options, starts the existing cluster or standalone server. With options, converts"
             + " a standalone server to a multi-process cluster and replicates its data.",
@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     footer = {
       "  skerry dev start",
       "  skerry dev start --metadata 3 --storage 4 --sites 2",
-      "  SKERRY_SERVER_OPTS=-XX:+TieredCompilation skerry dev start   fastest after minutes of load"
+      "  SKERRY_SERVER_OPTS=-XX:+TieredCompilation skerry dev start   best for sustained load"
     })
 public final class DevStart implements Callable<Integer> {
   private static final int METADATA = 3;
@@ -43,7 +43,7 @@ public final class DevStart implements Callable<Integer> {
   @Option(names = "--worker", paramLabel = "N", description = "Workers (default: 1).")
   private Optional<Integer> worker = Optional.empty();
 
-  @Option(names = "--sites", paramLabel = "N", description = "Sites a, b, ... (default: 1).")
+  @Option(names = "--sites", paramLabel = "N", description = "Number of sites, named a, b, ... (default: 1).")
   private Optional<Integer> sites = Optional.empty();
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
@@ -73,7 +73,7 @@ public final class DevStart implements Callable<Integer> {
     new StatusText(cluster).print(shell.terminal());
     shell.terminal().line("");
     if (directory.given().isPresent()) {
-      shell.terminal().line("For the other commands: export SKERRY_DIR=" + cluster.layout().dir());
+      shell.terminal().line("To use this cluster: export SKERRY_DIR=" + cluster.layout().dir());
     }
     shell
         .terminal()
@@ -97,8 +97,7 @@ public final class DevStart implements Callable<Integer> {
     if (asked.isPresent() && asked.get() != present) {
       throw CommandException.of(
           String.format(
-              "a cluster with %s %d is here already; start it without options, or remove it first"
-                  + " with: skerry dev wipe",
+              "a cluster with %s %d already exists; start it without options, or delete it first with: skerry dev wipe",
               option, present));
     }
   }

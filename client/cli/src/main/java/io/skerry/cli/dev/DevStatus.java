@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {"  skerry dev status", "  skerry dev status --json"})
 public final class DevStatus implements Callable<Integer> {
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();

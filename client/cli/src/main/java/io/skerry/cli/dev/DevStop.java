@@ -13,10 +13,10 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/// Stops all servers; data stays.
+/// Stops all local servers without deleting their data.
 @Command(
     name = "stop",
-    header = "Stop the local cluster; its data stays.",
+    header = "Stop the local cluster and keep its data.",
     footerHeading = "%nExamples:%n",
     footer = "  skerry dev stop")
 public final class DevStop implements Callable<Integer> {
@@ -40,7 +40,7 @@ public final class DevStop implements Callable<Integer> {
               processes.stream().flatMap(it -> it.pidFile().pid().stream()).distinct().count();
           List<String> killed = ClusterStop.stop(processes);
           new Relays(cluster).stop();
-          String forced = killed.isEmpty() ? "" : "; had to kill " + String.join(" ", killed);
+          String forced = killed.isEmpty() ? "" : "; killed after timeout: " + String.join(" ", killed);
           shell
               .terminal()
               .line("stopped " + alive + (alive == 1 ? " server" : " servers") + forced);

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
 /// Stops all servers and deletes the local cluster.
 @Command(
     name = "wipe",
-    header = "Stop the local cluster and delete all it holds.",
+    header = "Stop the local cluster and delete all its data.",
     footerHeading = "%nExamples:%n",
     footer = "  skerry dev wipe")
 public final class DevWipe implements Callable<Integer> {
@@ -33,7 +33,7 @@ public final class DevWipe implements Callable<Integer> {
     LocalCluster cluster = directory.cluster(shell);
     Path dir = cluster.layout().dir();
     if (!Files.isDirectory(dir)) {
-      shell.terminal().line("nothing is in " + dir);
+      shell.terminal().line("no cluster in " + dir);
       return ExitCode.DONE;
     }
     cluster.locked(

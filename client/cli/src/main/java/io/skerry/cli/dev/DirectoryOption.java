@@ -11,12 +11,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/// The option that all dev commands share.
+/// The `--dir` option of the `dev` commands.
 public final class DirectoryOption {
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Folder of the local cluster (default: $SKERRY_DIR, else .skerry).")
+      description = "Directory of the local cluster (default: $SKERRY_DIR, else .skerry).")
   private Optional<String> directory = Optional.empty();
 
   LocalCluster cluster(CommandContext shell) {
@@ -27,7 +27,8 @@ public final class DirectoryOption {
     return directory;
   }
 
-  /// The cluster that `--dir`, `SKERRY_DIR` or the current directory selects; it need not exist.
+  /// Returns the cluster that `--dir`, `SKERRY_DIR` or the working directory selects. It may not
+  /// exist yet.
   public static LocalCluster cluster(CommandContext shell, Optional<String> directory) {
     Path dir =
         directory
@@ -43,7 +44,7 @@ public final class DirectoryOption {
     if (Files.exists(dir, LinkOption.NOFOLLOW_LINKS)
         && !LocalClusterFile.trusted(dir, shell.surroundings())) {
       throw CommandException.of(
-          dir + ": is somebody else's; if you trust him, name it by SKERRY_DIR");
+          dir + ": owned by another user; if you trust it, select it explicitly with SKERRY_DIR");
     }
     return dir;
   }

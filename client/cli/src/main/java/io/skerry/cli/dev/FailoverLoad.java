@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// Threads that read and change metadata as fast as they can, and remember when the first call
-/// succeeded that was begun after a given moment. One half of the threads reads, the other changes.
+/// Generates metadata load and records when requests first succeed after a leader failure. Half of
+/// the threads read and half write.
 final class FailoverLoad implements AutoCloseable {
   private static final long NEVER = Long.MAX_VALUE;
   private static final long ERROR_PAUSE_NANOS = 5_000_000;
   private static final long JOIN_MILLIS = 60_000;
 
-  /// Calls of one kind.
+  /// Statistics for either reads or writes. Thread-safe.
   static final class Kind {
     private final AtomicLong successes = new AtomicLong();
     private final AtomicLong dead = new AtomicLong(NEVER);
@@ -26,12 +26,12 @@ final class FailoverLoad implements AutoCloseable {
       longestPause.set(0);
     }
 
-    /// Between two successes since then.
+    /// Returns the longest gap between successes since the last reset.
     double longestPauseMillis() {
       return longestPause.get() / 1e6;
     }
 
-    /// From now on the first success counts that is begun after this moment.
+    /// Starts watching for the first successful request that begins after `nanos`.
     void arm(long nanos) {
       first.set(NEVER);
       dead.set(nanos);
@@ -41,7 +41,7 @@ final class FailoverLoad implements AutoCloseable {
       return first.get() != NEVER;
     }
 
-    /// From a moment to that success.
+    /// Returns the time from `nanos` to the first success after `arm`.
     double millisSince(long nanos) {
       return (first.get() - nanos) / 1e6;
     }
@@ -60,7 +60,6 @@ final class FailoverLoad implements AutoCloseable {
     }
   }
 
-  /// One call.
   private interface Call {
     void run() throws SkerryException;
   }
@@ -71,7 +70,7 @@ final class FailoverLoad implements AutoCloseable {
   private final List<Thread> threads = new ArrayList<>();
   private volatile boolean ended;
 
-  /// @param dir exists and is empty
+  /// Starts the threads. `dir` must exist and be empty.
   FailoverLoad(FileSystem files, String dir, int threadCount) {
     for (int i = 0; i < threadCount; i++) {
       boolean reader = i % 2 == 0;
@@ -100,7 +99,7 @@ final class FailoverLoad implements AutoCloseable {
     return changes;
   }
 
-  /// Calls that have failed for their caller: retries of the library are not among them.
+  /// Returns the number of requests that failed despite the client library's retries.
   long errors() {
     return errors.get();
   }

@@ -13,7 +13,7 @@ import java.util.List;
 
 /// Launches the servers of the CLI's distribution and prints progress to the terminal.
 public record ShellLauncher(CommandContext shell) implements Launcher {
-  /// Environment variable: the directory to which servers write start-up caches on exit.
+  /// Environment variable naming the directory in which servers write their AOT caches on exit.
   static final String RECORD = "SKERRY_RECORD";
 
   private static final int INIT_SECONDS = 60;

@@ -18,7 +18,7 @@ final class Signals {
   /// @param selector a node name, `leader`, `leader:GROUP`, or `all`, which skips stopped servers
   /// @param verb the word printed before the names
   /// @return the nodes that received the signal
-  /// @throws Failure if a single node is selected and it is not running
+  /// @throws CommandException if a single node is selected and it is not running
   static List<ServerProcess> send(
       CommandContext shell, LocalCluster cluster, String selector, String signal, String verb)
       throws IOException {
@@ -34,7 +34,7 @@ final class Signals {
         signalled.addAll(sharing);
         shell.terminal().step(verb + ' ' + ClusterStart.names(sharing));
       } else if (process.alive()) {
-        throw CommandException.of(process.node().name() + ": cannot be signalled by this user");
+        throw CommandException.of(process.node().name() + ": not permitted to signal this process");
       } else if (!selector.equals("all")) {
         throw CommandException.of(process.node().name() + ": not running");
       }

@@ -18,7 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// The state of a local cluster for people and for scripts.
+/// Formats the status of a local cluster as a table or as JSON.
 public final class StatusText {
   private static final Duration ASK = Duration.ofSeconds(5);
 
@@ -53,7 +53,7 @@ public final class StatusText {
               "address", node.address(),
               "pid", process.pidFile().pid(),
               "state", process.state(),
-              "cutOff", cutOff.contains(node.name()),
+              "isolated", cutOff.contains(node.name()),
               "data", layout.node(node.name()).resolve("data"),
               "log", process.log()));
     }
@@ -89,7 +89,7 @@ public final class StatusText {
     Description local = layout.readOrFail();
     terminal.line(
         local.cluster() + " in " + layout.dir() + (local.standalone() ? " (standalone)" : ""));
-    Table nodes = new Table("NODE", "ROLE", "SITE", "RACK", "ADDRESS", "PID", "STATE", "LEADS");
+    Table nodes = new Table("NODE", "ROLE", "SITE", "RACK", "ADDRESS", "PID", "STATE", "LEADS METADATA GROUPS");
     for (ServerProcess process : processes) {
       LocalNode node = process.node();
       nodes.row(
@@ -99,12 +99,12 @@ public final class StatusText {
           node.rack(),
           node.address(),
           process.pidFile().pid().map(String::valueOf).orElse("-"),
-          cutOff.contains(node.name()) ? process.state() + ", cut off" : process.state(),
+          cutOff.contains(node.name()) ? process.state() + ", isolated" : process.state(),
           leads(node.name()));
     }
     nodes.print(terminal);
     if (description.isEmpty()) {
-      terminal.line("The metadata service does not answer.");
+      terminal.line("The metadata service is not responding.");
     }
   }
 
@@ -113,7 +113,7 @@ public final class StatusText {
     for (ClusterDescription.MetadataGroup group :
         description.map(ClusterDescription::groups).orElse(List.of())) {
       if (group.leader().equals(Optional.of(name))) {
-        groups.add("group " + group.group());
+        groups.add(String.valueOf(group.group()));
       }
     }
     return String.join(", ", groups);

@@ -29,28 +29,28 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Makes the start-up caches of this distribution: runs a small real cluster once, in a folder of
-/// its own, and lets every kind of process write down what it loaded and compiled.
+/// Builds the distribution's JVM ahead-of-time (AOT) caches by running a training workload on a
+/// temporary cluster.
 @Command(
     name = "warm",
-    header = "Make start-up caches, so that servers and commands start faster.",
+    header = "Build JVM caches that make servers and commands start faster.",
     description = {
-      "Runs a small cluster for a moment and writes lib/*.aot of the distribution.",
-      "Do it once after a build or an upgrade, and when the machine has got another Java;",
-      "without caches everything works, only slower."
+      "Briefly runs a small cluster and writes lib/*.aot in the installation directory.",
+      "Run it after building or upgrading Skerry, and after changing the JDK.",
+      "The caches are optional."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry warm                 after a build",
-      "  sudo skerry warm            after unpacking to a folder of root's"
+      "  sudo skerry warm            if root owns the installation"
     })
 public final class WarmCommand implements Callable<Integer> {
-  /// Two metadata servers, so that leading and following both happen.
+  /// Uses two metadata servers to exercise both the leader and the follower code.
   private static final LocalPlan PLAN = new LocalPlan(2, 1, 1, 1);
 
   private static final Duration ASK = Duration.ofSeconds(10);
 
-  /// Writing a cache takes a server some seconds, on a busy machine many.
+  /// Writing a cache takes several seconds, and much longer on a busy machine.
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /// Runs one command line within this process.
@@ -59,10 +59,10 @@ public final class WarmCommand implements Callable<Integer> {
   }
 
   @Option(
-      names = "--practise",
+      names = "--train",
       hidden = true,
       paramLabel = "DIR",
-      description = "Only run typical commands.")
+      description = "Run only the training workload.")
   private Optional<String> practise = Optional.empty();
 
   private final CommandContext shell;
@@ -87,13 +87,13 @@ public final class WarmCommand implements Callable<Integer> {
     Path turn = libraries.resolve("warm.lock");
     if (Files.exists(turn) && !Files.isWritable(turn)) {
       throw CommandException.of(
-          turn + ": is another user's; remove it if no skerry warm is at work");
+          turn + ": owned by another user; delete it if no skerry warm is running");
     }
     try (FileChannel lock =
         FileChannel.open(turn, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       if (lock.tryLock() == null) {
         throw CommandException.of(
-            "another skerry warm is at work in " + libraries + "; wait for it");
+            "another skerry warm is running in " + libraries + "; wait for it to finish");
       }
       AotTrainingDirectory.clearAbandoned(libraries, shell.terminal());
       try (AotTrainingDirectory dir = AotTrainingDirectory.in(libraries)) {
@@ -102,7 +102,7 @@ public final class WarmCommand implements Callable<Integer> {
     }
     shell
         .terminal()
-        .line("start-up caches made in " + Quantity.seconds((System.nanoTime() - begin) / 1e9));
+        .line("startup caches built in " + Quantity.seconds((System.nanoTime() - begin) / 1e9));
     return ExitCode.DONE;
   }
 
@@ -121,12 +121,12 @@ public final class WarmCommand implements Callable<Integer> {
       if (cluster.exists()) {
         List<String> killed = ClusterStop.stop(cluster.processes(), TIMEOUT);
         if (!killed.isEmpty()) {
-          shell.terminal().error(String.join(" ", killed) + ": had to be killed");
+          shell.terminal().error(String.join(" ", killed) + ": killed after shutdown timed out");
         }
       }
     }
     if (Thread.currentThread().isInterrupted()) {
-      throw CommandException.of("interrupted"); // servers may have been killed while they wrote
+      throw CommandException.of("interrupted"); // the caches may be incomplete
     }
     keep(dir.resolve(leader + ".aot"), ServerRole.METADATA);
     keep(dir.resolve("s1.aot"), ServerRole.STORAGE);
@@ -134,9 +134,9 @@ public final class WarmCommand implements Callable<Integer> {
   }
 
   private void practise(Path dir, LocalCluster cluster) throws IOException {
-    launch(cluster, Map.of(), "warm", "--practise", dir.toString());
-    // Of the command line only what short commands need: a larger cache makes all of them slower.
-    // Its launcher makes it, which knows how it is started.
+    launch(cluster, Map.of(), "warm", "--train", dir.toString());
+    // Train the CLI cache on one short command, because a larger cache slows every start. The
+    // launcher script builds it, since it knows the JVM options.
     Files.deleteIfExists(shell.distributionOrFail().resolve("lib").resolve("cli.aot"));
     launch(cluster, Map.of("SKERRY_TRAIN", "1"), "ls", "-l", "/demo");
   }
@@ -157,10 +157,10 @@ public final class WarmCommand implements Callable<Integer> {
     try {
       if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        throw CommandException.of(words[0] + ": took more than " + TIMEOUT.toSeconds() + " s");
+        throw CommandException.of(words[0] + ": timed out after " + TIMEOUT.toSeconds() + " s");
       }
       if (process.exitValue() != ExitCode.DONE) {
-        throw CommandException.of(words[0] + ": failed on the cluster that caches are made with");
+        throw CommandException.of(words[0] + ": failed on the temporary training cluster");
       }
     } catch (InterruptedException e) {
       process.destroy();
@@ -169,7 +169,7 @@ public final class WarmCommand implements Callable<Integer> {
     }
   }
 
-  /// The metadata server that has learnt most.
+  /// Returns the leader of a namespace metadata group, which has the most complete profile.
   private static String leader(LocalCluster cluster) {
     return cluster.describe(ASK).stream()
         .flatMap(description -> description.groups().stream())
@@ -180,7 +180,7 @@ public final class WarmCommand implements Callable<Integer> {
         .orElse("m1");
   }
 
-  /// One cache of a metadata server is enough, and each takes long to write.
+  /// Kills the other metadata servers so that they skip writing a cache. Only one is needed.
   private static void endWithoutCache(LocalCluster cluster, String leader) throws IOException {
     for (ServerProcess server : cluster.processes(ServerRole.METADATA)) {
       if (!server.node().name().equals(leader)) {
@@ -191,9 +191,9 @@ public final class WarmCommand implements Callable<Integer> {
 
   private void keep(Path made, ServerRole role) throws IOException {
     if (!Files.exists(made)) {
-      throw CommandException.of("the " + role.word() + " server has written no cache");
+      throw CommandException.of("the " + role.word() + " server did not write a startup cache");
     }
-    // Servers run as another user than the one who makes this.
+    // Servers may run as a different user.
     Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rw-r--r--"));
     Files.move(
         made,

@@ -5,12 +5,14 @@ import io.skerry.client.AclEntry.Tag;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A list of rights being edited, as `setfacl` does it: unless a mask is given it becomes the union
-/// of what it limits.
+/// Edits an ACL with `setfacl` semantics: unless set explicitly, the mask becomes the union of the
+/// entries that it limits.
 final class AclEdit {
   private final List<AclEntry> entries = new ArrayList<>();
 
-  /// @param minimal only owner, group and others stay, with what they could do
+  /// Starts from an existing ACL.
+  ///
+  /// @param minimal whether to keep only the owner, owning group and other entries
   AclEdit(List<AclEntry> before, boolean minimal) {
     entries.addAll(before);
     if (minimal) {
@@ -18,7 +20,7 @@ final class AclEdit {
     }
   }
 
-  /// Fills in owner, group and others from another list where they are missing.
+  /// Copies any missing owner, owning group and other entries from the access ACL.
   void complete(List<AclEntry> access) {
     for (AclEntry entry : access) {
       boolean basic = !entry.tag().named() && entry.tag() != Tag.MASK;

@@ -7,18 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Entries of access control lists as `getfacl` prints and `setfacl` reads them: `user:bob:rw-`.
+/// Parses and formats ACL entries in `getfacl` and `setfacl` syntax, such as `user:bob:rw-`.
 final class AclText {
   private AclText() {}
 
-  /// One entry that somebody wants.
+  /// An entry from the command line.
   ///
-  /// @param byDefault whether it is about the default list
+  /// @param defaultAcl whether it applies to the default ACL rather than the access ACL
   record Wish(boolean byDefault, AclEntry entry) {}
 
-  /// Reads `[d:]KIND:[NAME][:RIGHTS]`, comma separated.
+  /// Parses a comma-separated list of `[d:]KIND:[NAME][:PERMISSIONS]`.
   ///
-  /// @param withRights whether each entry says its rights
+  /// @param withPermissions whether each entry must include permissions
   static List<Wish> parse(String text, boolean withRights) {
     List<Wish> wishes = new ArrayList<>();
     for (String item : text.split(",", -1)) {
@@ -75,13 +75,12 @@ final class AclText {
 
   private static CommandException bad(String item) {
     return CommandException.usage(
-        "setfacl: \""
+        "setfacl: invalid ACL entry \""
             + item
-            + "\" is no entry: write user:NAME:rw-, group:NAME:r-x, mask::rw- or "
-            + "other::---, with d: in front for the default list");
+            + "\"; expected user:NAME:rw-, group:NAME:r-x, mask::rw- or other::---, prefixed with d: for the default ACL");
   }
 
-  /// The entry as `getfacl` prints it.
+  /// Formats an entry as `getfacl` does.
   static String text(AclEntry entry) {
     String kind =
         switch (entry.tag()) {
@@ -99,7 +98,6 @@ final class AclText {
         + ((rights & 1) != 0 ? "x" : "-");
   }
 
-  /// One word for JSON.
   static String word(Tag tag) {
     return tag.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

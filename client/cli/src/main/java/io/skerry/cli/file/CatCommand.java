@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 public final class CatCommand implements Callable<Integer> {
   private static final int BUFFER_BYTES = 256 * 1024;
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files.")
+  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files to print.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;

@@ -26,13 +26,13 @@ import picocli.CommandLine.Parameters;
 public final class ChangeModeCommand implements Callable<Integer> {
   @Option(
       names = {"-R", "--recursive"},
-      description = "Everything below directories, too.")
+      description = "Change directories and their contents recursively.")
   private boolean recursive;
 
-  @Parameters(index = "0", paramLabel = "MODE", description = "Octal, or clauses like u+x,go-w.")
+  @Parameters(index = "0", paramLabel = "MODE", description = "Octal mode, or a symbolic mode such as u+x,go-w.")
   private String mode = "";
 
-  @Parameters(index = "1..*", paramLabel = "PATH", arity = "1..*", description = "Files.")
+  @Parameters(index = "1..*", paramLabel = "PATH", arity = "1..*", description = "Files or directories to change.")
   private List<String> paths = List.of();
 
   private final ForEachPath each;

@@ -26,18 +26,18 @@ import picocli.CommandLine.Parameters;
 public final class ChangeOwnerCommand implements Callable<Integer> {
   @Option(
       names = {"-R", "--recursive"},
-      description = "Everything below directories, too.")
+      description = "Change directories and their contents recursively.")
   private boolean recursive;
 
   @Option(
       names = {"-h", "--no-dereference"},
-      description = "Symbolic links themselves.")
+      description = "Change symbolic links instead of their targets.")
   private boolean keepLinks;
 
-  @Parameters(index = "0", paramLabel = "OWNER[:GROUP]", description = "Names of user and group.")
+  @Parameters(index = "0", paramLabel = "OWNER[:GROUP]", description = "New owner, new group (:GROUP), or both.")
   private String owner = "";
 
-  @Parameters(index = "1..*", paramLabel = "PATH", arity = "1..*", description = "Files.")
+  @Parameters(index = "1..*", paramLabel = "PATH", arity = "1..*", description = "Files or directories to change.")
   private List<String> paths = List.of();
 
   private final ForEachPath each;
@@ -52,7 +52,7 @@ public final class ChangeOwnerCommand implements Callable<Integer> {
     Optional<String> user = part(colon < 0 ? owner : owner.substring(0, colon));
     Optional<String> group = part(colon < 0 ? "" : owner.substring(colon + 1));
     if (user.isEmpty() && group.isEmpty()) {
-      throw CommandException.usage("chown: name an owner, a :group or both");
+      throw CommandException.usage("chown: expected OWNER, :GROUP or OWNER:GROUP");
     }
     return each.run(paths, (files, path) -> change(files, path, user, group));
   }

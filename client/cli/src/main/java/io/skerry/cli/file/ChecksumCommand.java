@@ -20,7 +20,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Prints SHA-256 digests of contents.
+/// Prints the SHA-256 digests of files.
 @Command(
     name = "checksum",
     header = "Print SHA-256 digests, in the format of sha256sum.",
@@ -32,13 +32,13 @@ public final class ChecksumCommand implements Callable<Integer> {
 
   @Option(
       names = {"-r", "-R", "--recursive"},
-      description = "Every file below directories.")
+      description = "Checksum all files in directories recursively.")
   private boolean recursive;
 
-  @Option(names = "--json", description = "A JSON array of path and sha256.")
+  @Option(names = "--json", description = "Print a JSON array of {path, sha256}.")
   private boolean json;
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files.")
+  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files to checksum, or directories with -r.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -100,7 +100,7 @@ public final class ChecksumCommand implements Callable<Integer> {
     try {
       digest = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IOException("this Java has no SHA-256", e);
+      throw new IOException("SHA-256 is not available in this JVM", e);
     }
     byte[] buffer = new byte[BUFFER_BYTES];
     try (FileReader reader = files.open(path);

@@ -17,10 +17,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows the room of namespaces.
+/// Shows the capacity and free space of namespaces.
 @Command(
     name = "df",
-    header = "Show the room of the storage nodes that serve a namespace.",
+    header = "Show capacity and free space.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry df -h", "  skerry df --json /demo"})
 public final class DiskFreeCommand implements Callable<Integer> {
@@ -28,10 +28,10 @@ public final class DiskFreeCommand implements Callable<Integer> {
 
   @Option(
       names = {"-h", "--human-readable"},
-      description = "Sizes like 1.5G.")
+      description = "Print human-readable sizes, such as 1.5G, instead of KiB.")
   private boolean human;
 
-  @Option(names = "--json", description = "A JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
   @Parameters(paramLabel = "PATH", defaultValue = "/", description = "Namespaces (default: all).")
@@ -53,9 +53,9 @@ public final class DiskFreeCommand implements Callable<Integer> {
             "Used",
             "Available",
             "Use%",
-            "Copies",
+            "Replicas",
             "Files",
-            "Content",
+            "Data",
             "Quota");
     int exitCode = ForEachPath.run(shell, paths, (files, path) -> measure(files, path, table));
     if (json) {
@@ -86,7 +86,7 @@ public final class DiskFreeCommand implements Callable<Integer> {
             "capacityBytes", space.capacityBytes(),
             "usedBytes", used,
             "freeBytes", space.freeBytes(),
-            "copies", space.replicas(),
+            "replicas", space.replicas(),
             "inodes", space.inodes(),
             "contentBytes", space.contentBytes(),
             "quotaBytes", space.quotaBytes(),

@@ -22,10 +22,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Sums up the bytes below directories.
+/// Shows the total size of directory trees.
 @Command(
     name = "du",
-    header = "Sum up the bytes of files below directories (before replication).",
+    header = "Show the size of directory trees, excluding replication.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry du -sh /demo", "  skerry du -h /demo/photos"})
 public final class DiskUsageCommand implements Callable<Integer> {
@@ -33,20 +33,20 @@ public final class DiskUsageCommand implements Callable<Integer> {
 
   @Option(
       names = {"-h", "--human-readable"},
-      description = "Sizes like 1.5M.")
+      description = "Print human-readable sizes, such as 1.5M.")
   private boolean human;
 
   @Option(
       names = {"-s", "--summarize"},
-      description = "Only the sum for each PATH.")
+      description = "Print only the total for each PATH.")
   private boolean summary;
 
   @Option(
       names = {"-b", "--bytes"},
-      description = "Bytes instead of KiB.")
+      description = "Print bytes instead of KiB.")
   private boolean bytes;
 
-  @Option(names = "--json", description = "A JSON array of path, bytes and files.")
+  @Option(names = "--json", description = "Print a JSON array of {path, bytes, files}.")
   private boolean json;
 
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
@@ -61,7 +61,7 @@ public final class DiskUsageCommand implements Callable<Integer> {
     this.each = new ForEachPath(shell);
   }
 
-  /// What a tree holds.
+  /// The total size and file count of a tree.
   private record Usage(long bytes, long files) {
     Usage plus(Usage other) {
       return new Usage(bytes + other.bytes, files + other.files);
@@ -83,7 +83,7 @@ public final class DiskUsageCommand implements Callable<Integer> {
       print(path.path(), new Usage(sum.bytes(), sum.files()));
       if (sum.closed() > 0) {
         throw CommandException.of(
-            path + ": not counted: directories that you may not read (" + sum.closed() + ")");
+            path + ": total excludes directories that you cannot read (" + sum.closed() + ")");
       }
       return;
     }
@@ -110,7 +110,7 @@ public final class DiskUsageCommand implements Callable<Integer> {
     return sum;
   }
 
-  /// Nothing for a directory that cannot be listed.
+  /// Returns the usage of a subdirectory, or zero if it cannot be listed.
   private Usage below(TreeEntry directory) throws IOException {
     try {
       return usage(directory.status(), directory.entries());

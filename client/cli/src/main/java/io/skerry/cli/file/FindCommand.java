@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /// Finds files by name, type and size.
 @Command(
     name = "find",
-    header = "Find files below directories.",
+    header = "Search for files in directory trees.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry find /demo -name '*.jpg'",
@@ -32,31 +32,31 @@ import picocli.CommandLine.Parameters;
       "  skerry find /demo -maxdepth 1 -type d --json"
     })
 public final class FindCommand implements Callable<Integer> {
-  @Option(names = "-name", paramLabel = "PATTERN", description = "Name with *, ? and [...].")
+  @Option(names = "-name", paramLabel = "PATTERN", description = "Match names against a glob with *, ? and [...].")
   private Optional<String> name = Optional.empty();
 
-  @Option(names = "-type", paramLabel = "f|d|l", description = "File, directory or link.")
+  @Option(names = "-type", paramLabel = "f|d|l", description = "Match regular files (f), directories (d) or symbolic links (l).")
   private Optional<String> type = Optional.empty();
 
   @Option(
       names = "-size",
       paramLabel = "[+-]N[K|M|G]",
-      description = "Larger than, smaller than or exactly N bytes.")
+      description = "Match sizes greater than (+), less than (-) or equal to N bytes.")
   private Optional<String> size = Optional.empty();
 
-  @Option(names = "-maxdepth", paramLabel = "N", description = "Levels below PATH at most.")
+  @Option(names = "-maxdepth", paramLabel = "N", description = "Descend at most N levels below PATH.")
   private int maxDepth = Integer.MAX_VALUE;
 
-  @Option(names = "-mindepth", paramLabel = "N", description = "Levels below PATH at least.")
+  @Option(names = "-mindepth", paramLabel = "N", description = "Skip entries less than N levels below PATH.")
   private int minDepth;
 
-  @Option(names = "-print0", description = "NUL after each path instead of a line end.")
+  @Option(names = "-print0", description = "Terminate paths with NUL instead of a newline.")
   private boolean nul;
 
-  @Option(names = "--json", description = "A JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Where to start.")
+  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Directories to search.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -105,13 +105,13 @@ public final class FindCommand implements Callable<Integer> {
     if (name.isEmpty()) {
       return status -> true;
     }
-    // Braces are plain characters to find, but not to the matcher.
+    // Braces are literal in find patterns but special in Java globs.
     String pattern = name.get().replace("{", "\\{").replace("}", "\\}");
     PathMatcher matcher;
     try {
       matcher = FileSystems.getDefault().getPathMatcher("glob:" + pattern);
     } catch (IllegalArgumentException e) {
-      throw CommandException.usage("find: bad pattern \"" + name.get() + '"');
+      throw CommandException.usage("find: invalid pattern \"" + name.get() + '"');
     }
     return status -> matcher.matches(Path.of(status.name()));
   }
@@ -123,7 +123,7 @@ public final class FindCommand implements Callable<Integer> {
       case "d" -> FileStatus::isDirectory;
       case "l" -> FileStatus::isSymbolicLink;
       default ->
-          throw CommandException.usage("find: -type is one of f, d, l, not \"" + type.get() + '"');
+          throw CommandException.usage("find: -type must be f, d or l, not \"" + type.get() + '"');
     };
   }
 

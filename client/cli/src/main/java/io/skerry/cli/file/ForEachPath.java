@@ -18,10 +18,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/// Does one thing to every path of a command line, as coreutils do: a path that fails costs one
-/// line on standard error and the exit code, not the other paths. So does an entry of a tree.
+/// Applies an action to each path argument. As in coreutils, a failure on one path or tree entry
+/// prints an error and sets the exit code, and processing continues.
 final class ForEachPath {
-  /// Failures that say nothing of the next entry.
+  /// Errors that affect only one entry, so that a traversal can continue.
   private static final Set<ErrorCode> OF_ONE_ENTRY =
       EnumSet.of(
           ErrorCode.NOT_FOUND,
@@ -36,7 +36,7 @@ final class ForEachPath {
           ErrorCode.CHUNK_NOT_FOUND,
           ErrorCode.KEY_DESTROYED);
 
-  /// What to do with one path.
+  /// The action applied to each path.
   interface Action {
     void accept(FileSystem files, RemotePath path) throws IOException;
   }
@@ -48,17 +48,19 @@ final class ForEachPath {
     this.shell = shell;
   }
 
-  /// Runs the action for each and answers the exit code.
+  /// Runs the action on each path and returns the exit code.
   static int run(CommandContext shell, List<String> typed, Action action) {
     return new ForEachPath(shell).run(typed, action);
   }
 
-  /// @param others the further paths of the command line, which must be in the same cluster
+  /// Runs the action on each path and returns the exit code.
+  ///
+  /// @param others the command's other path arguments, which must be in the same cluster
   static int run(CommandContext shell, List<String> typed, List<String> others, Action action) {
     return new ForEachPath(shell).run(typed, others, action);
   }
 
-  /// For an action that goes through trees by {@link #entry}.
+  /// Variant for actions that traverse trees and report errors through [#runEntry].
   int run(List<String> typed, Action action) {
     return run(typed, List.of(), action);
   }
@@ -76,9 +78,9 @@ final class ForEachPath {
     return exitCode;
   }
 
-  /// Does something to an entry of a tree, on any thread, and tells if that fails.
+  /// Processes one tree entry and reports its failure, if any. Thread-safe.
   ///
-  /// @throws IOException if the other entries would fail likewise
+  /// @throws IOException if the error would also affect other entries
   void entry(OrderedPrefetcher.Use step) throws IOException {
     try {
       step.run();
@@ -89,7 +91,7 @@ final class ForEachPath {
     }
   }
 
-  /// The same for one that is fetched beside others: its failure is told in its turn.
+  /// Wraps a prefetch so that its failure is reported in output order.
   OrderedPrefetcher.Fetch inTurn(OrderedPrefetcher.Fetch fetch) {
     return () -> {
       try {
@@ -101,7 +103,7 @@ final class ForEachPath {
     };
   }
 
-  /// As {@link #entry} does with a failure.
+  /// Reports an error that affects only one entry, and rethrows any other.
   void failed(IOException failure) throws IOException {
     if (!(failure instanceof SkerryException remote && OF_ONE_ENTRY.contains(remote.errorCode()))) {
       throw failure;
@@ -109,7 +111,7 @@ final class ForEachPath {
     boolean _ = complain(failure);
   }
 
-  /// Answers whether it makes sense to go on with the next path.
+  /// Processes one path and returns whether to continue with the next.
   private boolean one(FileSystem files, RemotePath path, Action action) {
     try {
       action.accept(files, path);

@@ -19,11 +19,11 @@ import picocli.CommandLine.Parameters;
 /// Shows access control lists.
 @Command(
     name = "getfacl",
-    header = "Show who may do what with files.",
+    header = "Show access control lists (ACLs).",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry getfacl /demo/photos", "  skerry getfacl --json /demo/report.pdf"})
 public final class GetAclCommand implements Callable<Integer> {
-  @Option(names = "--json", description = "A JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
@@ -87,7 +87,7 @@ public final class GetAclCommand implements Callable<Integer> {
           Json.object(
               "tag", AclText.word(entry.tag()),
               "name", entry.name(),
-              "rights", AclText.rights(entry.rights())));
+              "permissions", AclText.rights(entry.rights())));
     }
     return all;
   }

@@ -12,10 +12,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Makes links.
+/// Creates hard and symbolic links.
 @Command(
     name = "ln",
-    header = "Make a hard or symbolic link.",
+    header = "Create a hard or symbolic link.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry ln /demo/report-7.pdf /demo/also.pdf",
@@ -25,18 +25,18 @@ import picocli.CommandLine.Parameters;
 public final class LinkCommand implements Callable<Integer> {
   @Option(
       names = {"-s", "--symbolic"},
-      description = "A symbolic link instead of one more name of the same file.")
+      description = "Create a symbolic link instead of a hard link.")
   private boolean symbolic;
 
   @Option(
       names = {"-f", "--force"},
-      description = "In place of an existing file.")
+      description = "Replace LINK if it exists.")
   private boolean force;
 
   @Parameters(
       index = "0",
       paramLabel = "TARGET",
-      description = "An existing file; with -s the text of the link.")
+      description = "An existing file or, with -s, any path.")
   private String target = "";
 
   @Parameters(index = "1", paramLabel = "LINK", description = "Path of the link.")
@@ -74,7 +74,7 @@ public final class LinkCommand implements Callable<Integer> {
     }
   }
 
-  /// Whether removing the link would remove the very file that is to be linked.
+  /// Returns whether the existing path and the hard link's target are the same inode.
   private boolean sameFile(FileSystem files, RemotePath path) throws IOException {
     return !symbolic
         && files.stat(path.path()).inode() == files.stat(RemotePath.parse(target).path()).inode();

@@ -27,59 +27,59 @@ import picocli.CommandLine.Parameters;
     header = "List directories.",
     footerHeading = "%nExamples:%n",
     footer = {
-      "  skerry ls /                 the namespaces",
+      "  skerry ls /                 list namespaces",
       "  skerry ls -l /demo",
       "  skerry ls -lhR /demo/photos",
       "  skerry ls --json /demo"
     })
 public final class ListCommand implements Callable<Integer> {
-  /// First pages, on each level of a tree.
+  /// Number of subdirectories per level whose first page is prefetched.
   private static final int PAGES_AHEAD = 8;
 
   @Option(
       names = {"-l", "--long"},
-      description = "Mode, links, owner, group, size, time, name.")
+      description = "Show mode, link count, owner, group, size and modification time.")
   private boolean detailed;
 
   @Option(
       names = {"-a", "--all"},
-      description = "Names that begin with a dot, too.")
+      description = "Include names that start with a dot.")
   private boolean all;
 
   @Option(
       names = {"-R", "--recursive"},
-      description = "Directories below, too.")
+      description = "List subdirectories recursively.")
   private boolean recursive;
 
   @Option(
       names = {"-h", "--human-readable"},
-      description = "Sizes like 1.5M.")
+      description = "Print human-readable sizes, such as 1.5M.")
   private boolean human;
 
   @Option(
       names = {"-d", "--directory"},
-      description = "The directory itself, not its entries.")
+      description = "List directories themselves, not their contents.")
   private boolean itself;
 
   @Option(
       names = {"-t", "--time"},
-      description = "Newest first.")
+      description = "Sort by modification time, newest first.")
   private boolean byTime;
 
   @Option(
       names = {"-S", "--size"},
-      description = "Largest first.")
+      description = "Sort by size, largest first.")
   private boolean bySize;
 
   @Option(
       names = {"-r", "--reverse"},
-      description = "Order reversed.")
+      description = "Reverse the sort order.")
   private boolean reverse;
 
-  @Option(names = "--json", description = "A JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  @Parameters(paramLabel = "PATH", defaultValue = "/", description = "What to list (default: /).")
+  @Parameters(paramLabel = "PATH", defaultValue = "/", description = "Files or directories to list (default: /).")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -121,7 +121,7 @@ public final class ListCommand implements Callable<Integer> {
     directory(files, path, entries);
   }
 
-  /// Whether the name itself is a link, wherever that leads.
+  /// Returns whether the path is a symbolic link, even a dangling one.
   private static boolean isLink(FileSystem files, RemotePath path) {
     try {
       FileStatus status = files.stat(path.path());

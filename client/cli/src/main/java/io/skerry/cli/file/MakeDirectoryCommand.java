@@ -12,10 +12,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Makes directories.
+/// Creates directories.
 @Command(
     name = "mkdir",
-    header = "Make directories.",
+    header = "Create directories.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry mkdir /demo/photos", "  skerry mkdir -p -m 750 /demo/photos/2026/summer"})
 public final class MakeDirectoryCommand implements Callable<Integer> {
@@ -24,16 +24,16 @@ public final class MakeDirectoryCommand implements Callable<Integer> {
 
   @Option(
       names = {"-p", "--parents"},
-      description = "Missing parents, too; no error if it is there.")
+      description = "Create missing parents, and succeed if the directory exists.")
   private boolean parents;
 
   @Option(
       names = {"-m", "--mode"},
       paramLabel = "MODE",
-      description = "Mode (default: 755).")
+      description = "Octal or symbolic mode (default: 755).")
   private Optional<String> mode = Optional.empty();
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Directories to make.")
+  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Directories to create.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -44,7 +44,7 @@ public final class MakeDirectoryCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    // Without a wish the process's usual umask applies, and gives way to a default ACL.
+    // Without --mode, the conventional umask applies unless a default ACL overrides it.
     int umask = mode.isPresent() ? 0 : UMASK;
     int wanted = mode.map(text -> ModeChange.parse(text).apply(MODE, true)).orElse(MODE | UMASK);
     return ForEachPath.run(shell, paths, (files, path) -> make(files, path, wanted, umask));
@@ -56,7 +56,7 @@ public final class MakeDirectoryCommand implements Callable<Integer> {
         files.stat(path.path());
         return;
       }
-      throw CommandException.of(path + ": make namespaces with: skerry namespace create NAME");
+      throw CommandException.of(path + ": top-level directories are namespaces; use: skerry namespace create NAME");
     }
     if (parents) {
       files.makeDirectories(path.path(), wanted & ~umask);

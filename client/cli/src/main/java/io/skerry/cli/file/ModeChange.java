@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What `chmod` and `mkdir -m` accept: an octal mode or clauses such as `u+x,go-w,a=rX`.
+/// A mode argument of `chmod` or `mkdir -m`: octal, or symbolic such as `u+x,go-w,a=rX`.
 final class ModeChange {
   private static final Pattern OCTAL = Pattern.compile("[0-7]{1,4}");
   private static final Pattern CLAUSE = Pattern.compile("([ugoa]*)((?:[-+=](?:[rwxXst]*|[ugo]))+)");
@@ -17,7 +17,7 @@ final class ModeChange {
   private static final int OTHER = 01007;
   private static final int UMASK = 0022;
 
-  /// One operator with what it applies to.
+  /// One symbolic operation and the mode bits that it may affect.
   private record Step(int who, boolean masked, char operator, String permissions) {}
 
   private final int absolute;
@@ -28,9 +28,9 @@ final class ModeChange {
     this.steps = List.copyOf(steps);
   }
 
-  /// Reads either form.
+  /// Parses an octal or symbolic mode.
   ///
-  /// @throws Failure naming the text when it is neither
+  /// @throws CommandException if the text is invalid
   static ModeChange parse(String text) {
     if (OCTAL.matcher(text).matches()) {
       return new ModeChange(Integer.parseInt(text, 8), List.of());
@@ -40,7 +40,7 @@ final class ModeChange {
       Matcher matcher = CLAUSE.matcher(clause);
       if (!matcher.matches()) {
         throw CommandException.usage(
-            "invalid mode: \"" + text + "\" (use for example 640 or u+x,go-w)");
+            "invalid mode: \"" + text + "\" (examples: 640 or u+x,go-w)");
       }
       boolean nobodyNamed = matcher.group(1).isEmpty();
       int who = nobodyNamed ? ALL : who(matcher.group(1));
@@ -66,7 +66,7 @@ final class ModeChange {
     return who;
   }
 
-  /// The mode after the change.
+  /// Returns the result of applying this change to `mode`.
   int apply(int mode, boolean directory) {
     if (absolute >= 0) {
       return absolute;
@@ -87,7 +87,8 @@ final class ModeChange {
     return changed;
   }
 
-  /// `=` leaves a directory's set-id bits alone unless it names them, as coreutils do.
+  /// Returns the bits that `=` clears. As in coreutils, a directory keeps its special bits unless
+  /// the clause mentions them.
   private static int kept(Step step, boolean directory) {
     boolean special = step.permissions().contains("s") || step.permissions().contains("t");
     return directory && !special ? step.who() & 0777 : step.who();

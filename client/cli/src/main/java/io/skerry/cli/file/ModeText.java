@@ -4,7 +4,7 @@ import io.skerry.client.FileStatus;
 import io.skerry.proto.types.FileType;
 import java.util.Locale;
 
-/// Types and permission bits as `ls` and `stat` print them.
+/// Formats file types and permission bits as `ls` and `stat` do.
 final class ModeText {
   private static final int SETUID = 04000;
   private static final int SETGID = 02000;
@@ -12,7 +12,7 @@ final class ModeText {
 
   private ModeText() {}
 
-  /// Ten characters, such as `drwxr-x--T`.
+  /// Returns the ten-character form, such as `drwxr-x--T`.
   static String symbolic(FileStatus status) {
     char type =
         switch (status.type()) {
@@ -39,12 +39,12 @@ final class ModeText {
     return "" + ((bits & 4) != 0 ? 'r' : '-') + ((bits & 2) != 0 ? 'w' : '-') + execute;
   }
 
-  /// At least three octal digits, such as `644` or `1777`.
+  /// Returns at least three octal digits, such as `644` or `1777`.
   static String octal(int mode) {
     return String.format(Locale.ROOT, "%03o", mode);
   }
 
-  /// As `stat` calls it.
+  /// Returns the type name that `stat` prints.
   static String typeName(FileStatus status) {
     return switch (status.type()) {
       case REGULAR -> status.size() == 0 ? "regular empty file" : "regular file";
@@ -57,7 +57,7 @@ final class ModeText {
     };
   }
 
-  /// One word for JSON.
+  /// Returns the type name used in JSON output.
   static String typeWord(FileStatus status) {
     return typeWord(status.type());
   }

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Renames and moves.
+/// Renames and moves files and directories.
 @Command(
     name = "mv",
     header = "Rename or move files and directories within a namespace.",
@@ -24,32 +24,32 @@ import picocli.CommandLine.Parameters;
     footer = {
       "  skerry mv /demo/draft.txt /demo/final.txt",
       "  skerry mv /demo/a.jpg /demo/b.jpg /demo/photos",
-      "  skerry mv -n /demo/a /demo/b       not over an existing one",
+      "  skerry mv -n /demo/a /demo/b       fail if /demo/b exists",
       "  skerry mv --exchange /demo/current /demo/next"
     })
 public final class MoveCommand implements Callable<Integer> {
   @Option(
       names = {"-f", "--force"},
-      description = "Over existing files, which is the default.")
+      description = "Overwrite existing files (the default).")
   private boolean force;
 
   @Option(
       names = {"-n", "--no-clobber"},
-      description = "Not over existing files.")
+      description = "Do not overwrite existing files.")
   private boolean noClobber;
 
   @Option(
       names = {"-T", "--no-target-directory"},
-      description = "TARGET is the new name itself.")
+      description = "Treat TARGET as the new name, even if it is a directory.")
   private boolean exact;
 
-  @Option(names = "--exchange", description = "SOURCE and TARGET change places, in one step.")
+  @Option(names = "--exchange", description = "Atomically swap SOURCE and TARGET.")
   private boolean exchange;
 
   @Parameters(
       paramLabel = "SOURCE... TARGET",
       arity = "2..*",
-      description = "The last is the target.")
+      description = "Paths to move, followed by the destination.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -61,15 +61,15 @@ public final class MoveCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (force && noClobber) {
-      throw CommandException.usage("mv: -f and -n exclude each other");
+      throw CommandException.usage("mv: -f and -n are mutually exclusive");
     }
     if (exchange && (noClobber || paths.size() != 2)) {
-      throw CommandException.usage("mv: --exchange takes two paths, and no -n");
+      throw CommandException.usage("mv: --exchange requires exactly two paths and cannot be combined with -n");
     }
     RemotePath target = RemotePath.parse(paths.getLast());
     List<String> sources = new ArrayList<>(paths.subList(0, paths.size() - 1));
     if (exact && sources.size() > 1) {
-      throw CommandException.usage("mv: -T takes one source");
+      throw CommandException.usage("mv: -T requires exactly one source");
     }
     return ForEachPath.run(
         shell, sources, List.of(paths.getLast()), (files, source) -> move(files, source, target));
@@ -88,7 +88,7 @@ public final class MoveCommand implements Callable<Integer> {
     RemotePath destination = into ? target.child(source.name()) : target;
     if (!destination.names().getFirst().equals(source.names().getFirst())) {
       throw CommandException.of(
-          source + ": moving to another namespace is a copy; use: skerry cp -r, then skerry rm -r");
+          source + ": cannot move across namespaces; use skerry cp -r, then skerry rm -r");
     }
     if (destination.path().equals(source.path())) {
       throw CommandException.of(source + " and " + destination + " are the same file");

@@ -17,16 +17,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows what a directory may hold with all below it, and limits it.
+/// Shows and sets directory quotas.
 @Command(
     name = "quota",
-    header = "Show or limit what a directory may hold with all below it.",
-    description = {
-      "Without options it shows the nearest directory with a quota at or above the path. With them",
-      "an administrator limits the directory itself; a limit that is not named stays as it is. A",
-      "directory of more than some thousand files is counted for a while before that holds. Like",
-      "a file system of its own it takes larger trees in only as copies."
-    },
+    header = "Show or set a directory quota.",
+    description = {"Without options, shows the nearest quota at or above PATH. With options, sets the quota of PATH (administrators only) and leaves unspecified limits unchanged.", "On a directory with more than a few thousand files, a new quota is enforced only after a background scan. Large trees must be copied into a quota directory rather than moved, as if it were a separate file system."},
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry quota /demo/projects/ice",
@@ -34,19 +29,19 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin quota --space none /demo/projects/ice"
     })
 public final class QuotaCommand implements Callable<Integer> {
-  @Option(names = "--space", paramLabel = "SIZE", description = "Content, like 500G; or none.")
+  @Option(names = "--space", paramLabel = "SIZE", description = "Limit on file data, such as 500G, or none.")
   private String space = "";
 
   @Option(
       names = "--inodes",
       paramLabel = "N",
-      description = "Files, directories and links; or none.")
+      description = "Limit on the number of files, directories and links, or none.")
   private String inodes = "";
 
-  @Option(names = "--json", description = "A JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Directories, or what is in them.")
+  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Directories, or paths inside them.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -73,7 +68,7 @@ public final class QuotaCommand implements Callable<Integer> {
     if (json) {
       quota.ifPresent(status -> found.add(object(path, status)));
     } else {
-      String words = quota.map(QuotaCommand::words).orElse("no directory on the way has a quota");
+      String words = quota.map(QuotaCommand::words).orElse("no directory quota applies");
       shell.terminal().line(path + ": " + words);
     }
   }
@@ -97,14 +92,14 @@ public final class QuotaCommand implements Callable<Integer> {
   private static String words(DirectoryQuotaStatus status) {
     return "directory \""
         + status.name()
-        + "\" has "
+        + "\" uses "
         + Quantity.ofBytes(status.contentBytes())
         + (status.quotaBytes() == 0 ? "" : " of " + Quantity.ofBytes(status.quotaBytes()))
-        + " content and "
+        + " and "
         + status.inodes()
         + (status.quotaInodes() == 0 ? "" : " of " + status.quotaInodes())
-        + " files and directories"
-        + (status.counting() ? " so far; it is being counted" : "");
+        + " inodes"
+        + (status.counting() ? " so far; quota scan in progress" : "");
   }
 
   private static Map<String, Object> object(RemotePath path, DirectoryQuotaStatus status) {
@@ -123,7 +118,7 @@ public final class QuotaCommand implements Callable<Integer> {
         status.quotaBytes(),
         "quotaInodes",
         status.quotaInodes(),
-        "counting",
+        "scanning",
         status.counting());
   }
 }

@@ -14,14 +14,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Prints what symbolic links point to.
+/// Prints the targets of symbolic links.
 @Command(
     name = "readlink",
     header = "Print the target of a symbolic link.",
     footerHeading = "%nExamples:%n",
     footer = "  skerry readlink /demo/latest.pdf")
 public final class ReadLinkCommand implements Callable<Integer> {
-  @Option(names = "--json", description = "A JSON array of path and target.")
+  @Option(names = "--json", description = "Print a JSON array of {path, target}.")
   private boolean json;
 
   @Parameters(paramLabel = "LINK", arity = "1..*", description = "Symbolic links.")

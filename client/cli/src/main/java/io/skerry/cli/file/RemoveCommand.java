@@ -28,25 +28,25 @@ import picocli.CommandLine.Parameters;
 public final class RemoveCommand implements Callable<Integer> {
   @Option(
       names = {"-r", "-R", "--recursive"},
-      description = "Directories with all they hold.")
+      description = "Remove directories and their contents recursively.")
   private boolean recursive;
 
   @Option(
       names = {"-f", "--force"},
-      description = "No error for what is not there.")
+      description = "Ignore nonexistent files.")
   private boolean force;
 
   @Option(
       names = {"-d", "--dir"},
-      description = "Empty directories.")
+      description = "Remove empty directories.")
   private boolean emptyDirectories;
 
   @Option(
       names = "--skip-trash",
-      description = "Without a way back, though the namespace has a trash.")
+      description = "Delete permanently, even if the namespace has a trash.")
   private boolean forGood;
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "What to remove.")
+  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories to remove.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -58,7 +58,7 @@ public final class RemoveCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (emptyDirectories && forGood && !recursive) {
-      throw CommandException.usage("rm: an empty directory goes past the trash only with -r");
+      throw CommandException.usage("rm: --skip-trash requires -r to remove a directory");
     }
     return ForEachPath.run(shell, paths, this::remove);
   }
@@ -66,7 +66,7 @@ public final class RemoveCommand implements Callable<Integer> {
   private void remove(FileSystem files, RemotePath path) throws IOException {
     if (path.names().size() < 2) {
       throw CommandException.of(
-          path + ": refusing to remove a whole namespace; name what is in it");
+          path + ": refusing to remove a namespace; specify paths inside it");
     }
     try {
       FileStatus status = files.stat(path.path());

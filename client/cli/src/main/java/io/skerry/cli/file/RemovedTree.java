@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// A tree that somebody removed name by name, found again among all that lies in the trash.
+/// Reconstructs from the trash a tree that was deleted one entry at a time.
 final class RemovedTree {
   private final Map<Long, List<TrashedFile>> byParent = new HashMap<>();
   private final Deque<TrashedFile> next = new ArrayDeque<>();
@@ -18,10 +18,12 @@ final class RemovedTree {
 
   private RemovedTree() {}
 
-  /// What to restore, directories before what was in them; of things with the same path the newest.
+  /// Returns the entries to restore, parents before children. If several have the same path,
+  /// selects the newest.
   ///
-  /// @param found what was removed from the path or from below it, newest first
-  /// @param path if it is in the trash itself, only what was in that directory belongs to the tree
+  /// @param found the trash entries at or below `path`, newest first
+  /// @param path the root of the tree; if it is itself in the trash, only that inode's descendants
+  ///   are selected
   static List<TrashedFile> of(List<TrashedFile> found, String path) {
     RemovedTree tree = new RemovedTree();
     for (TrashedFile file : found) {

@@ -18,40 +18,40 @@ import picocli.CommandLine.Parameters;
 /// Changes access control lists.
 @Command(
     name = "setfacl",
-    header = "Change who may do what with files.",
+    header = "Modify access control lists (ACLs).",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry setfacl -m user:bob:rw- /demo/report.pdf",
       "  skerry setfacl -R -m group:staff:r-x,d:group:staff:r-x /demo/photos",
       "  skerry setfacl -x user:bob /demo/report.pdf",
-      "  skerry setfacl -b /demo/report.pdf       only the permission bits"
+      "  skerry setfacl -b /demo/report.pdf       keep only the permission bits"
     })
 public final class SetAclCommand implements Callable<Integer> {
   @Option(
       names = {"-m", "--modify"},
       paramLabel = "ENTRIES",
-      description = "Set these entries: user:NAME:rw-, group:NAME:r-x, mask::rw-; d: for default.")
+      description = "Add or modify entries: user:NAME:rw-, group:NAME:r-x, mask::rw-. Prefix with d: for the default ACL.")
   private Optional<String> modify = Optional.empty();
 
   @Option(
       names = {"-x", "--remove"},
       paramLabel = "ENTRIES",
-      description = "Remove these: user:NAME, group:NAME; d: for default.")
+      description = "Remove entries: user:NAME, group:NAME. Prefix with d: for the default ACL.")
   private Optional<String> remove = Optional.empty();
 
   @Option(
       names = {"-b", "--remove-all"},
-      description = "Remove all but owner, group and others.")
+      description = "Remove all entries except owner, group and other.")
   private boolean removeAll;
 
   @Option(
       names = {"-k", "--remove-default"},
-      description = "Remove the default list.")
+      description = "Remove the default ACL.")
   private boolean removeDefault;
 
   @Option(
       names = {"-R", "--recursive"},
-      description = "Everything below directories, too.")
+      description = "Change directories and their contents recursively.")
   private boolean recursive;
 
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
@@ -66,12 +66,12 @@ public final class SetAclCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (modify.isEmpty() && remove.isEmpty() && !removeAll && !removeDefault) {
-      throw CommandException.usage("setfacl: say what to change: -m, -x, -b or -k");
+      throw CommandException.usage("setfacl: one of -m, -x, -b or -k is required");
     }
     List<AclText.Wish> wanted = new ArrayList<>();
-    modify.ifPresent(text -> wanted.addAll(AclText.parse(text, /* withRights= */ true)));
+    modify.ifPresent(text -> wanted.addAll(AclText.parse(text, /* withPermissions= */ true)));
     List<AclText.Wish> unwanted = new ArrayList<>();
-    remove.ifPresent(text -> unwanted.addAll(AclText.parse(text, /* withRights= */ false)));
+    remove.ifPresent(text -> unwanted.addAll(AclText.parse(text, /* withPermissions= */ false)));
     return each.run(paths, (files, path) -> change(files, path, wanted, unwanted));
   }
 
@@ -100,7 +100,7 @@ public final class SetAclCommand implements Callable<Integer> {
     FileAcls lists = files.attributes().acl(path);
     if (removeAll || wishes.about(false)) {
       AclEdit edit = new AclEdit(lists.access(), removeAll);
-      edit.apply(wishes.wanted(), wishes.unwanted(), /* byDefault= */ false);
+      edit.apply(wishes.wanted(), wishes.unwanted(), /* defaultAcl= */ false);
       files.attributes().setAcl(path, edit.entries());
     }
     boolean clears = removeAll || removeDefault;
@@ -110,7 +110,7 @@ public final class SetAclCommand implements Callable<Integer> {
     AclEdit edit = new AclEdit(clears ? List.of() : lists.defaults(), /* minimal= */ false);
     if (wishes.about(true)) {
       edit.complete(lists.access());
-      edit.apply(wishes.wanted(), wishes.unwanted(), /* byDefault= */ true);
+      edit.apply(wishes.wanted(), wishes.unwanted(), /* defaultAcl= */ true);
     }
     if (wishes.about(true) || !lists.defaults().isEmpty()) {
       files.attributes().setDefaultAcl(path, edit.entries());

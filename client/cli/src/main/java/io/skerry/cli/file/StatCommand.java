@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows everything known of files.
+/// Shows file attributes.
 @Command(
     name = "stat",
     header = "Show a file's attributes.",
@@ -34,16 +34,15 @@ public final class StatCommand implements Callable<Integer> {
       names = {"-c", "--format"},
       paramLabel = "FORMAT",
       description =
-          "%%n name, %%s size, %%a octal mode, %%A mode, %%U owner, %%G group, %%u uid, %%g gid, "
-              + "%%F type, %%h links, %%i inode, %%X %%Y %%Z seconds of access, change, status.")
+          "Output format: %%n name, %%s size, %%a octal mode, %%A mode, %%U owner, %%G group, %%u uid, %%g gid, %%F type, %%h links, %%i inode, %%X %%Y %%Z atime, mtime and ctime in seconds since the epoch.")
   private Optional<String> format = Optional.empty();
 
   @Option(
       names = {"-L", "--dereference"},
-      description = "What symbolic links lead to.")
+      description = "Follow symbolic links.")
   private boolean follow;
 
-  @Option(names = "--json", description = "A JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/// A file's status as lines of `ls -l` and as JSON.
+/// Formats file status as `ls -l` lines or as JSON.
 final class StatusText {
   private static final DateTimeFormatter RECENT =
       DateTimeFormatter.ofPattern("MMM ppd HH:mm", Locale.ROOT).withZone(ZoneId.systemDefault());
@@ -45,9 +45,9 @@ final class StatusText {
         "linkTarget", status.linkTarget());
   }
 
-  /// Lines with aligned columns, like `ls -l`.
+  /// Returns column-aligned lines in the style of `ls -l`.
   ///
-  /// @param names what to call each, in the same order
+  /// @param names the display name of each entry, in the same order
   static List<String> lines(List<FileStatus> all, List<String> names, boolean human) {
     int links = 1;
     int owner = 1;
@@ -80,7 +80,7 @@ final class StatusText {
     return lines;
   }
 
-  /// Nanoseconds and offset, like `stat`.
+  /// Formats a time with nanoseconds and UTC offset, as `stat` does.
   static String fullTime(Instant time) {
     return FULL.format(time);
   }

@@ -15,15 +15,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Writes the ends of files to standard output.
+/// Prints the last part of files.
 @Command(
     name = "tail",
-    header = "Write the last lines of files.",
+    header = "Print the last lines of files.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry tail /demo/app.log            the last 10 lines",
       "  skerry tail -n 100 /demo/app.log",
-      "  skerry tail -n +5 /demo/app.log      from line 5 on",
+      "  skerry tail -n +5 /demo/app.log      start at line 5",
       "  skerry tail -c 1K /demo/app.log"
     })
 public final class TailCommand implements Callable<Integer> {
@@ -33,16 +33,16 @@ public final class TailCommand implements Callable<Integer> {
       names = {"-n", "--lines"},
       paramLabel = "[+]N",
       defaultValue = "10",
-      description = "The last N lines (default: 10); +N: from line N on.")
+      description = "Print the last N lines (default: 10), or start at line N with +N.")
   private String lines = "10";
 
   @Option(
       names = {"-c", "--bytes"},
       paramLabel = "[+]N",
-      description = "The last N bytes; +N: from byte N on.")
+      description = "Print the last N bytes, or start at byte N with +N.")
   private Optional<String> bytes = Optional.empty();
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files.")
+  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files to print.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -100,7 +100,7 @@ public final class TailCommand implements Callable<Integer> {
     return position;
   }
 
-  /// Reads backwards block by block until enough line ends were seen.
+  /// Scans backward and returns the offset at which the last `count` lines start.
   private static long lastLines(FileReader reader, long count) throws IOException {
     if (count == 0) {
       return reader.size();
@@ -129,7 +129,7 @@ public final class TailCommand implements Callable<Integer> {
       int n = reader.read(position + done, block, done, length - done);
       if (n <= 0) {
         throw CommandException.of(
-            reader.status().path() + ": ended early at byte " + (position + done));
+            reader.status().path() + ": unexpected end of file at byte " + (position + done));
       }
       done += n;
     }

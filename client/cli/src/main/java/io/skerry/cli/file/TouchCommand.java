@@ -24,10 +24,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Sets times; makes empty files.
+/// Updates timestamps and creates missing files.
 @Command(
     name = "touch",
-    header = "Set the times of files, or make empty ones.",
+    header = "Update file timestamps, or create empty files.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry touch /demo/new.txt",
@@ -41,22 +41,22 @@ public final class TouchCommand implements Callable<Integer> {
 
   @Option(
       names = {"-c", "--no-create"},
-      description = "Make no file.")
+      description = "Do not create missing files.")
   private boolean noCreate;
 
-  @Option(names = "-a", description = "Only the access time.")
+  @Option(names = "-a", description = "Change only the access time.")
   private boolean access;
 
-  @Option(names = "-m", description = "Only the modification time.")
+  @Option(names = "-m", description = "Change only the modification time.")
   private boolean modification;
 
   @Option(
       names = {"-d", "--date"},
       paramLabel = "TIME",
-      description = "This time instead of now.")
+      description = "Use this ISO 8601 date or time instead of the current time.")
   private Optional<String> date = Optional.empty();
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files.")
+  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files to update or create.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -83,7 +83,7 @@ public final class TouchCommand implements Callable<Integer> {
       };
     } catch (DateTimeException e) {
       throw CommandException.usage(
-          "not a time: \"" + text + "\" (use for example 2026-01-31T12:00:00Z)");
+          "invalid time: \"" + text + "\" (example: 2026-01-31T12:00:00Z)");
     }
   }
 
@@ -119,7 +119,7 @@ public final class TouchCommand implements Callable<Integer> {
     try {
       files.create(path.path(), CreateOptions.defaults()).close();
     } catch (SkerryException e) {
-      // Somebody else was faster: the file is there, which is all that was asked.
+      // Another client may have created the file concurrently.
       if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
         throw e;
       }

@@ -2,13 +2,13 @@ package io.skerry.cli.file;
 
 import picocli.CommandLine.Command;
 
-/// Commands about what was removed.
+/// Parent of the trash commands.
 @Command(
     name = "trash",
-    header = "List what was removed, bring it back, or remove it for good.",
+    header = "List, restore or purge deleted files.",
     description = {
-      "Namespaces keep what is removed for as long as an administrator says: skerry namespace",
-      "set NAME trash=7d. You see what you could remove yourself."
+      "An administrator enables the trash with: skerry namespace set NAME trash=7d",
+      "You see only entries that you would have permission to delete."
     },
     subcommands = {TrashList.class, TrashRestore.class, TrashEmpty.class},
     footerHeading = "%nExamples:%n",

@@ -11,18 +11,18 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Removes for good what was removed.
+/// Permanently deletes trash entries.
 @Command(
     name = "empty",
-    header = "Remove for good what was removed from a path or from below it.",
+    header = "Permanently delete trash entries at or below a path.",
     description = {
-      "The room is free within seconds, for a large tree later. To remove something past the trash",
-      "use skerry rm --skip-trash. Trees that others have removed stay, but for administrators."
+      "Space is freed within seconds, or later for large trees. Only administrators can purge trees",
+      "that other users deleted. To bypass the trash, use skerry rm --skip-trash."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  skerry trash empty /demo", "  skerry trash empty /demo/scratch"})
 public final class TrashEmpty implements Callable<Integer> {
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Where it was.")
+  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Original paths of the deleted files.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -40,6 +40,6 @@ public final class TrashEmpty implements Callable<Integer> {
     List<TrashedFile> found = new ArrayList<>();
     files.trash().list(path.path()).forEach(found::add);
     long went = files.trash().empty(path.names().getFirst(), found);
-    shell.terminal().line(path + ": " + went + " removed for good");
+    shell.terminal().line(path + ": " + went + " permanently deleted");
   }
 }

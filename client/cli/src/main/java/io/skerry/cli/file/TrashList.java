@@ -18,10 +18,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Lists what was removed.
+/// Lists trash entries.
 @Command(
     name = "list",
-    header = "List what was removed and can be brought back, newest first.",
+    header = "List restorable files, most recently deleted first.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry trash list /demo",
@@ -36,16 +36,16 @@ public final class TrashList implements Callable<Integer> {
       names = "-n",
       paramLabel = "N",
       defaultValue = "100",
-      description = "At most so many for each PATH (${DEFAULT-VALUE}).")
+      description = "Maximum number of entries per PATH (default: ${DEFAULT-VALUE}).")
   private int most;
 
-  @Option(names = "--json", description = "A JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
   @Parameters(
       paramLabel = "PATH",
       arity = "1..*",
-      description = "What was removed from there, or from below it.")
+      description = "List entries deleted at or below these paths.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -65,7 +65,7 @@ public final class TrashList implements Callable<Integer> {
       table().print(shell.terminal());
     }
     if (more) {
-      shell.terminal().error("there is more: use -n with a larger number");
+      shell.terminal().error("output truncated; use -n to show more entries");
     }
     return exitCode;
   }
@@ -103,6 +103,6 @@ public final class TrashList implements Callable<Integer> {
         "bytes", file.status().size(),
         "removed", file.removed().toString(),
         "removedBy", file.removedBy(),
-        "inPlace", file.inPlace());
+        "parentExists", file.inPlace());
   }
 }

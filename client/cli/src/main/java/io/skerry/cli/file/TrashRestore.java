@@ -23,42 +23,41 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Brings back what was removed.
+/// Restores files from the trash.
 @Command(
     name = "restore",
-    header = "Bring back what was removed.",
+    header = "Restore deleted files from the trash.",
     description = {
-      "Of things that were removed from the same PATH the newest comes back. A directory that went",
-      "by skerry rm -r comes back as it was; one that a program removed name by name, like rm -r"
-          + " in",
-      "a mounted folder, comes back with -r."
+      "Restores the most recently deleted entry at PATH. A directory deleted with skerry rm -r is",
+      "restored with its contents. Use -r for a tree that was deleted one entry at a time, for",
+      "example by rm -r on a mount."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry trash restore /demo/photos",
       "  skerry trash restore -r --since 2h /demo/photos",
       "  skerry trash restore /demo/report.txt --to /demo/report.old",
-      "  skerry trash restore /demo --id 17      as skerry trash list shows it"
+      "  skerry trash restore /demo --id 17      ID from skerry trash list"
     })
 public final class TrashRestore implements Callable<Integer> {
   @Option(
       names = {"-r", "-R", "--recursive"},
-      description = "All that was removed from PATH and from below it, too.")
+      description = "Restore all entries deleted at or below PATH.")
   private boolean recursive;
 
   @Option(
       names = "--since",
-      paramLabel = "TIME",
-      description = "Only what was removed in the last 30m, 2h, 1d ...")
+      paramLabel = "DURATION",
+      description = "Restore only entries deleted within this period, such as 30m, 2h or 1d.")
   private String since = "";
 
-  @Option(names = "--to", paramLabel = "TARGET", description = "Another name, or a directory.")
+  @Option(names = "--to", paramLabel = "TARGET", description = "Restore to this path, or into this directory.")
   private String to = "";
 
-  @Option(names = "--id", paramLabel = "ID", description = "The one with this number.")
+  @Option(names = "--id", paramLabel = "ID", description = "Restore the entry with this ID.")
   private long id;
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Where it was.")
+  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Original paths of the deleted files.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -71,10 +70,10 @@ public final class TrashRestore implements Callable<Integer> {
   public Integer call() {
     if (recursive && (id != 0 || !to.isEmpty())) {
       throw CommandException.usage(
-          "trash restore: -r brings things back to where they were: no --id, --to");
+          "trash restore: -r cannot be combined with --id or --to");
     }
     if ((id != 0 || !to.isEmpty()) && paths.size() > 1) {
-      throw CommandException.usage("trash restore: --id and --to take one PATH");
+      throw CommandException.usage("trash restore: --id and --to require exactly one PATH");
     }
     List<String> targets = to.isEmpty() ? List.of() : List.of(to);
     return ForEachPath.run(shell, paths, targets, recursive ? this::restoreAll : this::restoreOne);
@@ -94,7 +93,7 @@ public final class TrashRestore implements Callable<Integer> {
         if (to.isEmpty() && !file.inPlace()) {
           throw CommandException.of(
               file.path()
-                  + ": its directory was removed, too; restore that with -r, or say where --to");
+                  + ": its parent directory was also deleted; restore the parent with -r, or use --to");
         }
         say(
             to.isEmpty()
@@ -108,7 +107,7 @@ public final class TrashRestore implements Callable<Integer> {
 
   private static CommandException nothing(RemotePath path) {
     return CommandException.of(
-        path + ": not in the trash, or not yours to restore; see: skerry trash list " + path);
+        path + ": not in the trash, or you lack permission to restore it; see: skerry trash list " + path);
   }
 
   private void say(FileStatus restored) {
@@ -121,13 +120,13 @@ public final class TrashRestore implements Callable<Integer> {
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.ALREADY_EXISTS) {
         throw CommandException.of(
-            file.path() + ": something else has this name now; name another one with --to");
+            file.path() + ": already exists; use --to to restore to another path");
       }
       throw e;
     }
   }
 
-  /// As mv has it: into a directory that is there.
+  /// Resolves `--to`. As with `mv`, an existing directory receives the entry.
   private String target(FileSystem files, TrashedFile file) throws IOException {
     RemotePath target = RemotePath.parse(to);
     boolean into = files.exists(target.path()) && files.stat(target.path()).isDirectory();
@@ -149,7 +148,7 @@ public final class TrashRestore implements Callable<Integer> {
     Set<Long> left = new HashSet<>();
     for (TrashedFile file : tree) {
       if (left.contains(file.parent())) {
-        left.add(file.status().inode()); // it has no place without its directory
+        left.add(file.status().inode()); // its parent was not restored
         continue;
       }
       try {

@@ -12,9 +12,11 @@ import java.io.InterruptedIOException;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
 
-/// Changes the entries of a tree, many at a time. A directory is listed after its own change, which
-/// may be what opens it. No symbolic link is followed, not even one that somebody puts in the place
-/// of an entry meanwhile to have an administrator change other files.
+/// Applies a change to the entries of a tree in parallel.
+///
+/// A directory is changed before it is listed, because the change may grant access to it. Symbolic
+/// links are never followed, even if an attacker swaps one in during the traversal to redirect an
+/// administrator's change.
 final class TreeChange {
   private static final int HELPERS = 31;
 
@@ -24,22 +26,22 @@ final class TreeChange {
   private final ParallelTraversal descents = new ParallelTraversal(HELPERS);
   private final CompletableFuture<Void> outcome = new CompletableFuture<>();
 
-  /// What to do with one entry, on any thread.
+  /// The change to one entry. May run on any thread.
   interface Change {
-    /// @param path by which to change it
+    /// Applies the change, addressing the entry only through `path`.
     void make(String path, FileStatus entry) throws IOException;
   }
 
-  /// @param each is told of entries that fail
+  /// Creates a traversal that reports per-entry errors to `pathRunner`.
   TreeChange(ForEachPath each, FileSystem files, Change change) {
     this.each = each;
     this.files = files;
     this.change = change;
   }
 
-  /// Returns when no change is under way any more. For one use.
+  /// Applies the change and waits for all threads to finish. Call only once.
   ///
-  /// @throws IOException a failure that is not of one entry; after it nothing more was begun
+  /// @throws IOException if an error that is not specific to one entry stopped the traversal
   void run(FileStatus start, boolean recursive) throws IOException {
     if (!recursive) {
       change.make(start.path(), start);
@@ -71,7 +73,7 @@ final class TreeChange {
       if (e.errorCode() != ErrorCode.NOT_PERMITTED) {
         throw e;
       }
-      each.failed(e); // somebody else's directory may hold the caller's files
+      each.failed(e); // another user's directory may contain the caller's files
     }
     if (status.isDirectory()) {
       Iterator<FileStatus> entries = files.list(path).iterator();

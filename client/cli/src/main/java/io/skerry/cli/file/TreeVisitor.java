@@ -6,18 +6,18 @@ import io.skerry.client.TreeEntry;
 import java.io.IOException;
 import java.util.Iterator;
 
-/// Visits a tree in the cluster, directories before what they hold.
+/// Traverses a remote tree in pre-order.
 ///
-/// @param each is told of directories that cannot be listed
-/// @param maxDepth levels below the start
+/// @param pathRunner receives errors for directories that cannot be listed
+/// @param maxDepth maximum number of levels below the start
 record TreeVisitor(ForEachPath each, int maxDepth, Visitor visitor) {
-  /// What to do with one entry.
+  /// Callback for each entry.
   interface Visitor {
     void visit(FileStatus status, int depth) throws IOException;
   }
 
-  /// Visits the start and everything below it; symbolic links are not followed. Directories are
-  /// listed ahead of the visitor, who must change nothing.
+  /// Visits `start` and its descendants without following symbolic links. Listings are prefetched,
+  /// so the visitor must not modify the tree.
   void read(FileSystem files, FileStatus start) throws IOException {
     visitor.visit(start, 0);
     if (start.isDirectory() && maxDepth > 0) {

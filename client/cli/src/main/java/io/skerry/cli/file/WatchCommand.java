@@ -24,27 +24,24 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Prints what happens in a tree, one line for each change.
+/// Prints the change feed of a tree, one line per event.
 @Command(
     name = "watch",
-    header = "Follow the changes below a directory, or of one file.",
+    header = "Stream changes to a file or directory tree.",
     description = {
       "",
-      "Prints a line for each change, in order, until it is stopped: none is missing and none comes"
-          + " twice, also when servers fail meanwhile. What happens in directories that you may not"
-          + " list is not shown.",
+      "Prints each change exactly once and in order, even across server failures, until interrupted. Omits changes in directories that you cannot list.",
       "",
-      "Changes are kept for a week by default. To go on later, remember the place of the last line "
-          + "(--json has it) or ask for the present one with --place."
+      "Changes are retained for a week by default. To resume later, pass a cursor to --from. Each --json event has a cursor, and --cursor prints the current one."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  skerry watch /demo                        everything in the namespace, from now on",
-      "  skerry watch --json /demo/inbox           one JSON object for each change",
+      "  skerry watch /demo                        stream new changes in the namespace",
+      "  skerry watch --json /demo/inbox           print one JSON object per change",
       "  skerry watch -n 1 /demo/inbox             wait for one change",
-      "  place=$(skerry watch --place /demo)       take the place, then list; later:",
-      "  skerry watch --from $place --until-idle 2 /demo",
-      "                                            what has happened since, then end"
+      "  cursor=$(skerry watch --cursor /demo)     save the current position",
+      "  skerry watch --from $cursor --until-idle 2 /demo",
+      "                                            print the changes since then and exit"
     })
 public final class WatchCommand implements Callable<Integer> {
   private static final Duration WAIT = Duration.ofSeconds(30);
@@ -54,29 +51,29 @@ public final class WatchCommand implements Callable<Integer> {
 
   @Option(
       names = "--from",
-      paramLabel = "PLACE",
-      description = "Begin behind this place instead of now.")
+      paramLabel = "CURSOR",
+      description = "Start after this cursor instead of at the current position.")
   private Optional<String> from = Optional.empty();
 
-  @Option(names = "--place", description = "Print the present place and end.")
+  @Option(names = "--cursor", description = "Print the current cursor and exit.")
   private boolean place;
 
-  @Option(names = "--json", description = "A JSON object a line.")
+  @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
 
   @Option(
       names = {"-n", "--count"},
       paramLabel = "N",
-      description = "End after N changes.")
+      description = "Exit after N changes.")
   private long count = Long.MAX_VALUE;
 
   @Option(
       names = "--until-idle",
       paramLabel = "SECONDS",
-      description = "End when nothing has happened for so long.")
+      description = "Exit after this many seconds without a change.")
   private Optional<Double> idleSeconds = Optional.empty();
 
-  @Parameters(paramLabel = "PATH", description = "A directory or file.")
+  @Parameters(paramLabel = "PATH", description = "File or directory to watch.")
   private String path = "";
 
   private final CommandContext shell;
@@ -101,7 +98,7 @@ public final class WatchCommand implements Callable<Integer> {
         return ExitCode.DONE;
       }
       if (shell.terminal().interactive()) {
-        shell.terminal().note("watching " + watched.path() + " (end with Ctrl-C)");
+        shell.terminal().note("watching " + watched.path() + " (press Ctrl-C to stop)");
       }
       return follow(feed);
     }
@@ -126,7 +123,8 @@ public final class WatchCommand implements Callable<Integer> {
     }
   }
 
-  /// Goes on when servers come back: who waits for changes waits for them, too.
+  /// Returns the next events. Retries while the cluster is unavailable, unless `--until-idle` is
+  /// set.
   private List<ChangeEvent> next(ChangeFeed feed, Duration wait)
       throws IOException, InterruptedException {
     boolean told = false;
@@ -140,7 +138,7 @@ public final class WatchCommand implements Callable<Integer> {
         if (!told) {
           shell
               .terminal()
-              .error(FailureReason.line(e) + "; trying again, no change will be missed");
+              .error(FailureReason.line(e) + "; retrying, no changes will be missed");
           told = true;
         }
       }
@@ -167,11 +165,11 @@ public final class WatchCommand implements Callable<Integer> {
             "parent", subject.parent(),
             "size", subject.size(),
             "version", subject.version(),
-            "filled", subject.filled(),
+            "hasChildren", subject.filled(),
             "time", event.time(),
-            "who", event.who(),
-            "number", event.number(),
-            "place", event.place()));
+            "principal", event.who(),
+            "sequence", event.number(),
+            "cursor", event.place()));
   }
 
   private static String word(ChangeEvent event) {

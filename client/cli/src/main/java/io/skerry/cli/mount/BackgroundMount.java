@@ -15,8 +15,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// The process that serves a mount after the command has ended: the same command in the foreground,
-/// in a session of its own.
+/// Daemonizes a mount by running `skerry mount --foreground` in a new session.
 final class BackgroundMount {
   private static final Path SETSID = Path.of("/usr/bin/setsid");
   private static final long START_SECONDS = 60;
@@ -33,7 +32,7 @@ final class BackgroundMount {
     this.dir = dir;
   }
 
-  /// Returns when the folder shows the cluster's files.
+  /// Starts the process and waits until the file system is mounted.
   void start(String path, List<String> options) throws IOException {
     if (!new MountPoint(dir).mounted() && !Files.isDirectory(dir)) {
       throw CommandException.of(dir + ": Not a directory");
@@ -42,7 +41,7 @@ final class BackgroundMount {
     if (parent != null) {
       Files.createDirectories(parent);
     }
-    // It may name files of all who use the mount.
+    // Keep the log private: it may contain file names of all users of the mount.
     Files.newByteChannel(
             log,
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
@@ -68,7 +67,7 @@ final class BackgroundMount {
   private List<String> command(String path, List<String> options) {
     List<String> command = new ArrayList<>();
     if (Files.isExecutable(SETSID)) {
-      // An interrupt on the terminal must not reach it.
+      // Detach from the terminal so that Ctrl-C does not reach the process.
       command.add(SETSID.toString());
     }
     command.add(shell.distributionOrFail().resolve("bin/skerry").toString());
@@ -84,7 +83,7 @@ final class BackgroundMount {
     return command;
   }
 
-  /// The process says so in its log when it is done, or why it is not.
+  /// Polls the log until it reports the mount or the process exits.
   private void await(Process process, long before) throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
     while (System.nanoTime() < deadline) {
@@ -96,11 +95,11 @@ final class BackgroundMount {
       }
       if (ended) {
         throw CommandException.of(
-            said.isEmpty() ? "the mount process ended; see " + log : lastOf(said));
+            said.isEmpty() ? "the mount process exited; see " + log : lastOf(said));
       }
     }
     process.destroy();
-    throw CommandException.of("not mounted within " + START_SECONDS + " s; see " + log);
+    throw CommandException.of("mount timed out after " + START_SECONDS + " s; see " + log);
   }
 
   private List<String> said(long before) throws IOException {
@@ -112,7 +111,7 @@ final class BackgroundMount {
         .toList();
   }
 
-  /// What it has said last. Programs that it calls speak for themselves, on a line before.
+  /// Returns the last log lines. Helper programs print their own error before the final line.
   private static String lastOf(List<String> said) {
     List<String> last = said.subList(Math.max(0, said.size() - LAST_LINES), said.size());
     return String.join("; ", last.stream().map(BackgroundMount::plain).toList());

@@ -13,9 +13,9 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// What the words of a mount command mean.
+/// Parses the arguments and `-o` options of the mount commands.
 final class MountArguments {
-  /// A number alone is one of seconds, as for other file systems.
+  /// A number without a unit means seconds, as in other file systems.
   private static final Pattern TIME = Pattern.compile("(\\d*\\.?\\d+)(ms|s|m|h|)");
 
   private static final Duration MAX_TIME = Duration.ofHours(1);
@@ -78,45 +78,45 @@ final class MountArguments {
         return Duration.ofMillis(Math.round(millis));
       }
     }
-    throw CommandException.usage(word + ": give a time of an hour at most, like 500ms, 5s or 2m");
+    throw CommandException.usage(word + ": expected a duration of at most 1h, such as 500ms, 5s or 2m");
   }
 
   private static MountOptions threads(MountOptions options, String word, String value) {
     try {
       return options.withThreads(Integer.parseInt(value));
     } catch (IllegalArgumentException e) {
-      throw CommandException.usage(word + ": give a number from 1 to 256");
+      throw CommandException.usage(word + ": expected a number from 1 to 256");
     }
   }
 
   private static long mebibytes(String word, String value) {
     if (!value.matches("[0-9]{1,5}")) {
-      throw CommandException.usage(word + ": give mebibytes from 0 to 99999");
+      throw CommandException.usage(word + ": expected a size in MiB from 0 to 99999");
     }
     return Long.parseLong(value) << 20;
   }
 
   private static long contents(String word, String value) {
     if (!value.matches("[0-9]{2,9}") || Long.parseLong(value) < 64) {
-      throw CommandException.usage(word + ": give mebibytes, 64 at least");
+      throw CommandException.usage(word + ": expected a size in MiB of at least 64");
     }
     return Long.parseLong(value) << 20;
   }
 
-  /// The folder without links on the way to it, as the table of mounts has it.
+  /// Resolves symbolic links, giving the mount point as it appears in the mount table.
   static Path dir(CommandContext shell, String typed) throws IOException {
     Path absolute = shell.local(typed);
     Path parent = absolute.getParent();
     if (parent == null || absolute.getFileName() == null) {
-      throw CommandException.usage(typed + ": cannot be mounted over");
+      throw CommandException.usage(typed + ": cannot be used as a mount point");
     }
     Path dir = parent.toRealPath().resolve(absolute.getFileName());
-    // A mount is not looked at: it may never answer.
+    // Do not stat an active mount, which may hang.
     boolean link = !new MountPoint(dir).mounted() && Files.isSymbolicLink(dir);
     return link ? dir.toRealPath() : dir;
   }
 
-  /// Where the process in the background logs.
+  /// Returns the log file of the background process.
   static Path log(CommandContext shell, String typed) {
     if (!typed.isEmpty()) {
       return shell.local(typed);

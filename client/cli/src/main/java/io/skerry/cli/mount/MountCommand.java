@@ -18,13 +18,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Mounts a directory of a cluster.
+/// Mounts a cluster directory through FUSE.
 @Command(
     name = "mount",
-    header = "Mount a namespace, or a directory in one, over a folder of this machine.",
+    header = "Mount a namespace or one of its directories through FUSE.",
     description =
-        "Goes on in the background until `skerry unmount DIR`. All programs act as your identity,"
-            + " unless others may enter.",
+        "Runs in the background until skerry unmount DIR. Without allow_other, all access uses your identity.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry mount /demo ~/demo",
@@ -38,29 +37,22 @@ public final class MountCommand implements Callable<Integer> {
       paramLabel = "OPTION",
       split = ",",
       description = {
-        "ro: no changes.",
-        "noexec: no program in it is run.",
-        "allow_other: everybody on this machine may enter, each with his own rights; an"
-            + " administrator has allowed your user to act for them (skerry user act-for).",
-        "default_permissions: the kernel judges permission bits, too, as it alone can for fifos and"
-            + " sockets; slower, and rights of ACLs beyond the bits are lost.",
-        "staleness=TIME: the kernel may answer from what it was told so long ago, like 5s; faster,"
-            + " but changes made elsewhere show later (default: 0).",
-        "metadata_cache=MEBIBYTES: memory for names and attributes, given again as long as nobody"
-            + " has changed them (default: 64; 0: always ask).",
-        "content_cache=MEBIBYTES: of this machine's disk for what is read of files, encrypted as it"
-            + " came, so that it need not come again (default: as the profile says).",
-        "nolookahead: far from the service, open and list nothing ahead of programs that go through"
-            + " a directory.",
-        "commit=TIME: what is written is durable and seen elsewhere within this time, even"
-            + " without fsync or close (default: 30s; 0: only by those).",
-        "threads=N: requests answered at the same time (default: 16)."
+        "ro: mount read-only.",
+        "noexec: do not allow executing files.",
+        "allow_other: give all local users access with their own permissions. Your user must be allowed to impersonate them (skerry user impersonate).",
+        "default_permissions: have the kernel also check permission bits, which is the only way to enforce them on FIFOs and sockets. Slower, and denies access granted only by an ACL.",
+        "staleness=TIME: let the kernel use cached results up to this age, such as 5s. Faster, but other clients' changes appear later (default: 0).",
+        "metadata_cache=MIB: size of the coherent in-memory metadata cache; 0 disables it (default: 64).",
+        "content_cache=MIB: size of the encrypted read cache on local disk (default: from the profile).",
+        "nolookahead: do not prefetch files and listings during directory scans over high-latency links.",
+        "commit=TIME: make writes durable and visible to other clients within this time; 0 waits for fsync or close (default: 30s).",
+        "threads=N: maximum number of concurrent requests (default: 16)."
       })
   private List<String> options = List.of();
 
   @Option(
       names = {"-f", "--foreground"},
-      description = "Stay here until it is unmounted, and log to standard error.")
+      description = "Run in the foreground and log to standard error.")
   private boolean foreground;
 
   @Option(
@@ -69,10 +61,10 @@ public final class MountCommand implements Callable<Integer> {
       description = "Log of the background process (default: ~/.local/state/skerry/mount.log).")
   private String log = "";
 
-  @Parameters(index = "0", paramLabel = "PATH", description = "/NAMESPACE or a directory below.")
+  @Parameters(index = "0", paramLabel = "PATH", description = "Namespace or directory to mount: /NAMESPACE[/PATH].")
   private String path = "";
 
-  @Parameters(index = "1", paramLabel = "DIR", description = "An existing folder.")
+  @Parameters(index = "1", paramLabel = "DIR", description = "Mount point: an existing local directory.")
   private String dir = "";
 
   private final CommandContext shell;
@@ -86,7 +78,7 @@ public final class MountCommand implements Callable<Integer> {
     RemotePath remote = RemotePath.parse(path);
     if (remote.isRoot()) {
       throw CommandException.usage(
-          "/: the list of namespaces cannot be mounted; mount one of them");
+          "/: cannot be mounted; specify a namespace, for example /demo");
     }
     MountOptions wanted = MountArguments.parse(remote.path(), options);
     Path local = MountArguments.dir(shell, dir);

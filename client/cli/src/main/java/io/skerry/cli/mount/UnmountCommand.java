@@ -10,32 +10,31 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Takes a mount away.
+/// Unmounts FUSE mounts.
 @Command(
     name = "unmount",
     aliases = "umount",
-    header = "Take away what `skerry mount` has mounted.",
+    header = "Unmount a Skerry file system.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry unmount ~/demo",
       "  skerry unmount -l ~/demo     even while files are open",
       "  skerry unmount -f ~/demo     even if it hangs",
-      "  skerry umount ~/demo         the same command"
+      "  skerry umount ~/demo         alias of unmount"
     })
 public final class UnmountCommand implements Callable<Integer> {
   @Option(
       names = {"-l", "--lazy"},
-      description = "Take it away now; files that are open go on until they are closed.")
+      description = "Detach immediately. Open files remain usable until closed.")
   private boolean lazily;
 
   @Option(
       names = {"-f", "--force"},
       description =
-          "Take it away though its process does not answer. Programs that use it get errors, and"
-              + " what they have not closed or synced may be lost.")
+          "Unmount even if the mount process is unresponsive. Applications get errors, and data that was not closed or synced may be lost.")
   private boolean force;
 
-  @Parameters(paramLabel = "DIR", arity = "1..*", description = "Folders.")
+  @Parameters(paramLabel = "DIR", arity = "1..*", description = "Mount points.")
   private List<String> dirs = List.of();
 
   private final CommandContext shell;

@@ -1,4 +1,4 @@
-/// Mounting a namespace over a folder of this machine, and taking it away.
+/// The `mount` and `unmount` commands.
 @NullMarked
 package io.skerry.cli.mount;
 

@@ -4,28 +4,28 @@ import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.concurrent.FutureTask;
 
-/// Fetches several things at a time, and uses them one after the other on the caller's thread. A
-/// failure shows in its turn, and nothing behind it is used.
+/// Runs fetches concurrently and consumes their results in submission order on the caller's thread.
+/// A failure is thrown in that order too, and cancels all later fetches. Not thread-safe.
 public final class OrderedPrefetcher implements AutoCloseable {
   private final int width;
   private final ArrayDeque<FutureTask<Use>> fetching = new ArrayDeque<>();
 
-  /// Runs beside others; answers what is to be done in order.
+  /// The concurrent part of a task.
   public interface Fetch {
     Use run() throws IOException;
   }
 
-  /// Runs when all before it have.
+  /// The sequential part of a task, run after those of all earlier tasks.
   public interface Use {
     void run() throws IOException;
   }
 
-  /// @param width how many are fetched and not yet used, at most
+  /// Creates a prefetcher with at most `maxPending` unconsumed fetches.
   public OrderedPrefetcher(int width) {
     this.width = width;
   }
 
-  /// Uses the oldest first if there is no room.
+  /// Starts a fetch, first consuming the oldest one if the limit is reached.
   public void add(Fetch fetch) throws IOException {
     if (fetching.size() == width) {
       useOldest();
@@ -35,7 +35,7 @@ public final class OrderedPrefetcher implements AutoCloseable {
     Thread.ofPlatform().daemon().name("fetch").start(task);
   }
 
-  /// Uses the rest.
+  /// Consumes all remaining results.
   @Override
   public void close() throws IOException {
     while (!fetching.isEmpty()) {

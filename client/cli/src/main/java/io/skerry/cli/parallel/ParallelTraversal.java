@@ -2,7 +2,8 @@ package io.skerry.cli.parallel;
 
 import java.util.concurrent.Semaphore;
 
-/// Goes into several directories at a time, since making or listing one takes a round trip.
+/// Processes directories concurrently to hide the round trip that creating or listing each one
+/// takes.
 public final class ParallelTraversal {
   private final int helpers;
   private final Semaphore free;
@@ -12,7 +13,8 @@ public final class ParallelTraversal {
     this.free = new Semaphore(helpers);
   }
 
-  /// Beside the caller if a helper is free, and otherwise here and now: nothing is ever queued.
+  /// Runs the task on a helper thread if one is available, or else on the calling thread. Never
+  /// queues.
   public void run(Runnable descent) {
     if (!free.tryAcquire()) {
       descent.run();
@@ -20,7 +22,7 @@ public final class ParallelTraversal {
     }
     Thread.ofPlatform()
         .daemon()
-        .name("descent")
+        .name("traversal")
         .start(
             () -> {
               try {
@@ -31,7 +33,7 @@ public final class ParallelTraversal {
             });
   }
 
-  /// Returns when all have ended, also those that others have begun.
+  /// Waits for all tasks, including those started by other tasks.
   public void drain() throws InterruptedException {
     free.acquire(helpers);
     free.release(helpers);

@@ -5,11 +5,12 @@ import java.io.InterruptedIOException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 
-/// What has come of work on other threads.
+/// Unwraps the results of background tasks.
 public final class TaskResults {
   private TaskResults() {}
 
-  /// Its result, or its failure as it was thrown. Calls to a cluster end by their own deadlines.
+  /// Waits for the result, or rethrows the task's original exception. Needs no timeout because
+  /// every cluster request has its own deadline.
   public static <T> T await(Future<T> work) throws IOException {
     try {
       return work.get();

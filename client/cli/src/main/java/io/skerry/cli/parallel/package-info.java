@@ -1,5 +1,4 @@
-/// Several calls at a time, for commands that would otherwise wait for one round trip after the
-/// other.
+/// Concurrency helpers for commands that would otherwise be limited by round-trip latency.
 @NullMarked
 package io.skerry.cli.parallel;
 

@@ -13,6 +13,8 @@ import java.util.Map;
 /// Runs commands as users of the local cluster. Each command opens its own connections and shares
 /// no cache with the others.
 record Clients(CommandContext shell, Path dir, QuickstartCommand.Runner runner) {
+  /// The outcome of a command.
+  ///
   /// @param error the first line of standard error
   record Result(int exitCode, String output, String error) {
     /// Returns the last line of output of a command that must succeed.

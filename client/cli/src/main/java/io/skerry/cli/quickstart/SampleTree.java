@@ -25,10 +25,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// A real directory tree to show what the cluster does with one: the source tree that the
-/// distribution was built from, else the distribution's own files.
+/// The directory tree that the quickstart uploads: Skerry's source tree if available, or else the
+/// distribution's CLI libraries.
 final class SampleTree {
-  /// Results of builds and other people's stores are no sources.
+  /// Build output, Git metadata and local cluster data.
   private static final List<String> EXCLUDED = List.of("target", ".git", ".skerry");
 
   private final Path root;
@@ -58,7 +58,7 @@ final class SampleTree {
     return root.resolve(digests.firstKey());
   }
 
-  /// The command that stores it.
+  /// Returns the arguments of the command that uploads the tree.
   List<String> put(String target) {
     List<String> command = new ArrayList<>(List.of("put", "-r"));
     EXCLUDED.forEach(name -> command.add("--exclude=" + name));
@@ -67,14 +67,14 @@ final class SampleTree {
     return command;
   }
 
-  /// One digest over all names and contents.
+  /// Returns a single digest of all file names and data.
   String digest() {
     MessageDigest all = sha256();
     digests.forEach((name, digest) -> all.update((name + '\0' + digest + '\n').getBytes(UTF_8)));
     return HexFormat.of().formatHex(all.digest());
   }
 
-  /// Whether other users could not read all of it.
+  /// Returns whether any file or directory is not world-readable.
   boolean hasPrivateParts() throws IOException {
     for (Path part : parts(root)) {
       Set<PosixFilePermission> rights = Files.getPosixFilePermissions(part);
@@ -86,7 +86,7 @@ final class SampleTree {
     return false;
   }
 
-  /// How a copy differs; empty when it does not.
+  /// Returns one message per file that differs in `copy`.
   List<String> differences(Path copy) throws IOException {
     SortedMap<String, String> other = digests(copy);
     List<String> differences = new ArrayList<>();
@@ -95,7 +95,7 @@ final class SampleTree {
       if (found == null) {
         differences.add(file.getKey() + ": missing");
       } else if (!found.equals(file.getValue())) {
-        differences.add(file.getKey() + ": other content");
+        differences.add(file.getKey() + ": data differs");
       }
     }
     other.keySet().forEach(name -> differences.add(name + ": not in the original"));
@@ -110,12 +110,12 @@ final class SampleTree {
       }
     }
     if (digests.isEmpty()) {
-      throw CommandException.of(root + ": holds no files");
+      throw CommandException.of(root + ": contains no files");
     }
     return digests;
   }
 
-  /// A directory, and the directories and regular files below it that are stored.
+  /// Lists `directory` and all directories and regular files below it that are not excluded.
   private static List<Path> parts(Path directory) throws IOException {
     List<Path> parts = new ArrayList<>(List.of(directory));
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, it -> !excluded(it))) {
@@ -150,11 +150,11 @@ final class SampleTree {
     try {
       return MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
   }
 
-  /// Removes a temporary copy.
+  /// Deletes a local tree if it exists.
   static void delete(Path tree) throws IOException {
     if (!Files.exists(tree, LinkOption.NOFOLLOW_LINKS)) {
       return;

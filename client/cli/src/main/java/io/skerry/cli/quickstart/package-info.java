@@ -1,5 +1,4 @@
-/// The guided first run: a local cluster, a real directory tree stored by one user and read by
-/// another.
+/// The `quickstart` command, which starts a local server and demonstrates an upload and download.
 @NullMarked
 package io.skerry.cli.quickstart;
 

@@ -15,15 +15,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Makes new metadata servers out of a backup.
+/// Creates the directories of new metadata servers from a backup.
 @Command(
     name = "restore",
-    header = "Make new metadata servers from a backup, when the old ones are lost.",
+    header = "Create new metadata servers from a backup.",
     description =
-        "Stop whatever is left of the old metadata servers for good. Copy DIR/NAME and DIR/keys to"
-            + " the machine of each new one, as after: skerry init. With the addresses of the old"
-            + " ones, storage nodes and clients find them by themselves; with others, write these"
-            + " into the configuration of the storage nodes and restart them.",
+        "First permanently stop all remaining old metadata servers. After restoring, copy DIR/NAME and DIR/keys to each new server's machine, as for skerry init. If the new servers use the old addresses, storage nodes and clients reconnect automatically. Otherwise, update the storage nodes' configuration and restart them.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry backup restore monday.skerry --master-key /safe/master.key --dir new \\",
@@ -32,7 +29,7 @@ import picocli.CommandLine.Parameters;
 public final class BackupRestore implements Callable<Integer> {
   private static final int SECONDS = 24 * 3_600;
 
-  @Parameters(paramLabel = "FILE", description = "The backup.")
+  @Parameters(paramLabel = "FILE", description = "Backup file to restore.")
   private String file = "";
 
   @Option(
@@ -40,7 +37,7 @@ public final class BackupRestore implements Callable<Integer> {
       paramLabel = "FILE",
       required = true,
       description =
-          "The master key file that the cluster had then: the copy that was kept outside of it.")
+          "Master key file containing the key that was active when the backup was created.")
   private String masterKey = "";
 
   @Mixin private final InitialServers servers = new InitialServers();
@@ -55,7 +52,7 @@ public final class BackupRestore implements Callable<Integer> {
   public Integer call() throws IOException {
     Path backup = shell.local(file);
     if (!Files.isReadable(backup) || Files.isDirectory(backup)) {
-      throw CommandException.of(backup + ": no such file, or it cannot be read");
+      throw CommandException.of(backup + ": not a readable file");
     }
     Path key = servers.masterKey(shell);
     boolean copied = !Files.exists(key);
@@ -67,14 +64,14 @@ public final class BackupRestore implements Callable<Integer> {
       cluster = servers.write(shell, source, SECONDS);
     } finally {
       if (copied && cluster.isEmpty()) {
-        Files.delete(key); // it may be the wrong one
+        Files.delete(key); // do not leave a possibly wrong key behind
       }
     }
     Terminal terminal = shell.terminal();
     terminal.line("restored cluster " + cluster + " in " + servers.dir(shell));
     servers.report(shell);
-    terminal.line("users, rights and revocations are as they were then; join tokens and access");
-    terminal.line("tokens are void");
+    terminal.line("users, permissions and revocations have reverted to the time of the backup;");
+    terminal.line("all join tokens and access tokens are invalid");
     return ExitCode.DONE;
   }
 }

@@ -11,28 +11,26 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Makes a backup out of what is left of the metadata servers.
+/// Builds a backup from the data directories of surviving metadata servers after quorum loss.
 @Command(
-    name = "salvage",
-    header = "Write a backup from stopped metadata servers, when their majority is lost for good.",
+    name = "recover",
+    header = "Build a backup from stopped metadata servers after permanent quorum loss.",
     description =
-        "One survivor will do, a learner too; of several, the one is taken that has most of each"
-            + " group. Changes that have reached none of them are lost, even acknowledged ones."
-            + " Their data is not changed, and needs as much room again beside FILE for a while.",
+        "One surviving server is enough, even a learner. With several, the most up-to-date replica of each metadata group is used. Changes that reached no survivor are lost, even if they were acknowledged. The data directories are not modified, but are temporarily copied next to FILE, which needs as much free space.",
     footerHeading = "%nExamples:%n",
     footer = {
-      "  skerry backup salvage last.skerry --master-key /safe/master.key \\",
+      "  skerry backup recover --quorum-lost last.skerry --master-key /safe/master.key \\",
       "         --from /var/lib/skerry/metadata/data"
     })
 public final class BackupSalvage implements Callable<Integer> {
-  @Parameters(paramLabel = "FILE", description = "The backup to write.")
+  @Parameters(paramLabel = "FILE", description = "Backup file to write.")
   private String file = "";
 
   @Option(
       names = "--from",
       paramLabel = "DIR",
       required = true,
-      description = "The data directory of a survivor, or a copy of it (cp -a); once for each.")
+      description = "Data directory of a surviving server, or a copy of it (cp -a). Repeat for each server.")
   private List<String> from = List.of();
 
   @Option(
@@ -42,6 +40,9 @@ public final class BackupSalvage implements Callable<Integer> {
       description = "The cluster's master key file.")
   private String masterKey = "";
 
+  @Option(names = "--quorum-lost", required = true, description = "Confirm that quorum is permanently lost and that acknowledged changes may be missing.")
+  boolean quorumLost;
+
   private final CommandContext shell;
 
   public BackupSalvage(CommandContext shell) {
@@ -50,7 +51,7 @@ public final class BackupSalvage implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    List<String> arguments = new ArrayList<>(List.of("salvage"));
+    List<String> arguments = new ArrayList<>(List.of("recover"));
     Stream.concat(Stream.of(file, masterKey), from.stream().distinct())
         .forEach(path -> arguments.add(shell.local(path).toString()));
     MetadataTool.run(shell, arguments);

@@ -12,34 +12,33 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// The way back in when nobody is left who could make a token.
+/// Issues a certificate offline, to recover when expired certificates prevent creating a join
+/// token.
 @Command(
-    name = "certify",
-    header = "Make a certificate without the cluster, when those have ended that make tokens.",
+    name = "issue",
+    header = "Issue an administrator or metadata server certificate offline.",
     description =
-        "For an administrator who has not renewed his in time, and for metadata servers that were"
-            + " all switched off beyond the end of theirs. Everybody else joins again with a"
-            + " token.",
+        "Use this if the last administrator's certificate has expired, or if all metadata servers were offline when theirs expired. All other users and servers rejoin with a new token.",
     footerHeading = "%nExamples:%n",
     footer = {
-      "  skerry certify admin admin /tmp/renewed --master-key /safe/master.key \\",
+      "  skerry cert issue --offline admin admin /tmp/renewed --master-key /safe/master.key \\",
       "         --from /var/lib/skerry/metadata/data"
     })
 public final class CertifyCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "ROLE", description = "admin or metadata.")
   private String role = "";
 
-  @Parameters(index = "1", paramLabel = "NAME", description = "Of the user or the server.")
+  @Parameters(index = "1", paramLabel = "NAME", description = "Name of the user or server.")
   private String name = "";
 
-  @Parameters(index = "2", paramLabel = "FOLDER", description = "A new one, for the three files.")
+  @Parameters(index = "2", paramLabel = "OUT_DIR", description = "New directory for the certificate, private key and CA certificate.")
   private String dir = "";
 
   @Option(
       names = "--from",
       paramLabel = "DIR",
       required = true,
-      description = "The data directory of a stopped metadata server; it is not changed.")
+      description = "Data directory of a stopped metadata server. It is not modified.")
   private String from = "";
 
   @Option(
@@ -48,6 +47,9 @@ public final class CertifyCommand implements Callable<Integer> {
       required = true,
       description = "The cluster's master key file.")
   private String masterKey = "";
+
+  @Option(names = "--offline", required = true, description = "Sign with the CA key stored in the --from directory, without contacting the cluster.")
+  boolean offline;
 
   private final CommandContext shell;
 
@@ -59,12 +61,12 @@ public final class CertifyCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     if (!List.of("admin", "metadata").contains(role)) {
       throw CommandException.usage(
-          "certify: the role is admin or metadata; others join again with a token");
+          "cert issue: ROLE must be admin or metadata; other roles rejoin with a new token");
     }
-    List<String> arguments = new ArrayList<>(List.of("certify", role, name));
+    List<String> arguments = new ArrayList<>(List.of("issue-cert", role, name));
     Stream.of(dir, masterKey, from).forEach(path -> arguments.add(shell.local(path).toString()));
     MetadataTool.run(shell, arguments);
-    shell.terminal().line("wrote " + dir + "; its files take the place of those that have ended");
+    shell.terminal().line("wrote " + dir + "; replace the expired credentials with these files");
     return ExitCode.DONE;
   }
 }

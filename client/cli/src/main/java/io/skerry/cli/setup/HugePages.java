@@ -7,13 +7,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/// How servers ask Linux for transparent huge pages (ADR 0117). `bin/skerry` does the same.
+/// Enables transparent huge pages for server processes (ADR 0117). Keep in sync with `bin/skerry`.
 ///
-/// @param offered whether the machine gives any; Java warns if it is told to use them in vain
+/// @param available whether the kernel provides them; the JVM warns if they are requested but
+///   disabled
 public record HugePages(boolean offered) {
-  /// A direct write from scattered pages reaches the disk in hundreds of pieces, and RocksDB takes
-  /// its buffers from malloc. That asks for huge pages only for the size at which an arena begins:
-  /// so arenas begin whole, serve buffers of this size, too, and are few.
+  /// Backs RocksDB's malloc buffers with huge pages; otherwise a direct write is split into
+  /// hundreds of segments. glibc requests huge pages only for an arena's initial size, so these
+  /// tunables create a few full-size arenas and serve large buffers from them.
   private static final String MALLOC =
       "glibc.malloc.hugetlb=1:glibc.malloc.top_pad=0x4000000"
           + ":glibc.malloc.mmap_threshold=0x400000:glibc.malloc.arena_max=8";
@@ -22,7 +23,7 @@ public record HugePages(boolean offered) {
     return of(Path.of("/sys/kernel/mm/transparent_hugepage/enabled"));
   }
 
-  /// @param setting has all modes, and the chosen one in brackets
+  /// Reads a sysfs file that lists all modes, with the active one in brackets.
   static HugePages of(Path setting) {
     try {
       return new HugePages(!Files.readString(setting).contains("[never]"));
@@ -31,12 +32,12 @@ public record HugePages(boolean offered) {
     }
   }
 
-  /// For Java's heap and compiled code.
+  /// Returns the JVM options that cover the heap and code cache.
   List<String> options() {
     return offered ? List.of("-XX:+UseTransparentHugePages") : List.of();
   }
 
-  /// Adds to the environment of a server; what the user has set stays.
+  /// Adds the malloc tunables to a storage node's environment, unless the user has set their own.
   public void askFor(ServerRole role, Map<String, String> environment) {
     if (offered && role == ServerRole.STORAGE) {
       environment.putIfAbsent("GLIBC_TUNABLES", MALLOC);

@@ -14,13 +14,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/// Makes a new cluster: authority, keys, and one folder for each metadata server.
+/// Bootstraps a cluster: creates its CA, its keys and a directory for each metadata server.
 @Command(
     name = "init",
-    header = "Make a new cluster: its certificate authority and a folder for each metadata server.",
+    header = "Create a cluster: its CA, keys and metadata server directories.",
     description =
-        "Copy DIR/NAME and DIR/keys to the same place on the machine of that metadata server, and"
-            + " run there: skerry server metadata --config DIR/NAME/conf/metadata.yaml",
+        "Afterward, copy DIR/NAME and DIR/keys to the same paths on each metadata server's machine and run: skerry server metadata --config DIR/NAME/conf/metadata.yaml",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry init --dir /etc/skerry --metadata m1=10.0.0.1@a --metadata m2=10.0.0.2@a \\",
@@ -34,18 +33,17 @@ public final class InitCommand implements Callable<Integer> {
 
   @Mixin private final InitialServers servers = new InitialServers();
 
-  @Option(names = "--name", paramLabel = "CLUSTER", description = "Name (default: a random one).")
+  @Option(names = "--name", paramLabel = "CLUSTER", description = "Cluster name (default: random).")
   private Optional<String> name = Optional.empty();
 
-  @Option(names = "--data-groups", paramLabel = "N", description = "Raft groups for files (1).")
+  @Option(names = "--data-groups", paramLabel = "N", description = "Number of metadata groups (Raft groups) that store namespaces (default: 1).")
   private int dataGroups = 1;
 
   @Option(
       names = "--master-key",
       paramLabel = "FILE",
       description =
-          "Use the master key that a key service keeps, as this file says: skerry key add"
-              + " --transit. Otherwise a new key is drawn.")
+          "Use an existing master key file, such as one from skerry key add --transit (default: generate a key).")
   private Optional<String> masterKey = Optional.empty();
 
   private final CommandContext shell;
@@ -68,10 +66,10 @@ public final class InitCommand implements Callable<Integer> {
     name.ifPresent(chosen -> values.put("cluster", chosen));
     String cluster = servers.write(shell, values, SECONDS);
     Terminal terminal = shell.terminal();
-    terminal.line("made cluster " + cluster + " in " + dir);
+    terminal.line("created cluster " + cluster + " in " + dir);
     terminal.line("master key file: " + key + "; keep a copy outside the cluster");
     servers.report(shell);
-    terminal.line("then: skerry --as admin token create storage s1 --site a");
+    terminal.line("then add storage nodes: skerry --as admin token create storage s1 --site a");
     return ExitCode.DONE;
   }
 }

@@ -11,16 +11,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Runs `init` of the metadata server, which draws all keys and writes the servers' folders.
+/// Runs the metadata server's `init` in a subprocess to generate keys and write server directories.
 public final class InitRun {
   private static final Pattern CLUSTER = Pattern.compile("\"cluster\"\\s*:\\s*\"([^\"]+)\"");
   private static final Pattern PREFIX = Pattern.compile("^skerry[a-z-]*: ");
 
   private InitRun() {}
 
-  /// Answers the name of the cluster.
-  ///
-  /// @param seconds that it may take
+  /// Runs `init` on a spec file and returns the cluster name.
   public static String run(CommandContext shell, Path spec, int seconds) throws IOException {
     List<String> command =
         ServerJvm.command(shell, ServerRole.METADATA, List.of("init", "--spec", spec.toString()));
@@ -33,13 +31,13 @@ public final class InitRun {
               .start();
       if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        throw CommandException.of("init did not end within " + seconds + " s");
+        throw CommandException.of("init timed out after " + seconds + " s");
       }
       String text = Files.readString(said);
       Matcher matcher = CLUSTER.matcher(text);
       if (process.exitValue() != 0 || !matcher.find()) {
         List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
-        String last = lines.isEmpty() ? "it said nothing" : lines.getLast();
+        String last = lines.isEmpty() ? "no error output" : lines.getLast();
         throw CommandException.of("init failed: " + PREFIX.matcher(last).replaceFirst(""));
       }
       return matcher.group(1);

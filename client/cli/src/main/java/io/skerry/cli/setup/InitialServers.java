@@ -18,7 +18,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Option;
 
-/// The first metadata servers of a cluster, new or restored, and where their folders are written.
+/// Options of `init` and `backup restore` that specify the initial metadata servers and the output
+/// directory.
 final class InitialServers {
   private static final Pattern SERVER =
       Pattern.compile("([a-z0-9-]+)=([^:@\\[]+|\\[[^@\\]]+])(?::([0-9]{1,5}))?(?:@([a-z0-9-]+))?");
@@ -30,31 +31,30 @@ final class InitialServers {
       paramLabel = "NAME=HOST[:PORT][@SITE]",
       required = true,
       description =
-          "A metadata server (3 or 5 of them survive the loss of 1 or 2); PORT (default: 9400) is"
-              + " for gRPC, PORT+1 for joining, PORT+2 for monitoring on the loopback address.")
+          "A metadata server; repeat for each. Three tolerate one failure, five tolerate two. Uses PORT (default: 9400) for gRPC, PORT+1 for join requests and PORT+2 for monitoring on the loopback address.")
   private List<String> metadata = List.of();
 
-  @Option(names = "--dir", paramLabel = "DIR", description = "Where to write (default: skerry).")
+  @Option(names = "--dir", paramLabel = "DIR", description = "Output directory (default: skerry).")
   private String directory = "skerry";
 
-  /// The folder of all of them.
+  /// Returns the output directory.
   Path dir(CommandContext shell) {
     return shell.local(directory);
   }
 
-  /// Where the cluster's master key is, or will be, beside them.
+  /// Returns the path of the master key file in the output directory. It may not exist yet.
   Path masterKey(CommandContext shell) {
     return dir(shell).resolve("keys").resolve("master.key");
   }
 
-  /// Puts a given master key file where the cluster's is to be.
+  /// Copies an existing master key file into the output directory.
   void takeMasterKey(CommandContext shell, Path given) throws IOException {
     if (!Files.isReadable(given) || Files.isDirectory(given)) {
-      throw CommandException.of(given + ": no such file, or it cannot be read");
+      throw CommandException.of(given + ": not a readable file");
     }
     Path key = masterKey(shell);
     if (Files.exists(key) && Files.mismatch(key, given) >= 0) {
-      throw CommandException.of(key + ": another key is there already; choose another --dir");
+      throw CommandException.of(key + ": already contains a different key; choose another --dir");
     }
     if (!Files.exists(key)) {
       NodeFiles.createPrivateDir(dir(shell));
@@ -63,11 +63,10 @@ final class InitialServers {
     }
   }
 
-  /// Has the servers' folders written, and remembers the administrator's identity.
+  /// Writes the server directories and adds the admin identity to the user's configuration.
   ///
-  /// @param values of the specification, besides the servers and the administrator
-  /// @param seconds that it may take
-  /// @return the name of the cluster
+  /// @param values entries of the spec file, to which the servers and the administrator are added
+  /// @return the cluster name
   String write(CommandContext shell, Map<String, Object> values, int seconds) throws IOException {
     Path dir = dir(shell);
     Path admin = dir.resolve("admin");
@@ -91,7 +90,7 @@ final class InitialServers {
     Matcher matcher = SERVER.matcher(text);
     if (!matcher.matches()) {
       throw CommandException.usage(
-          "--metadata " + text + ": expected NAME=HOST[:PORT][@SITE], an IPv6 address in brackets");
+          "--metadata " + text + ": expected NAME=HOST[:PORT][@SITE], with any IPv6 address in brackets");
     }
     int port = matcher.group(3) == null ? PORT : Integer.parseInt(matcher.group(3));
     if (port < 1 || port > MAX_PORT) {
@@ -119,11 +118,11 @@ final class InitialServers {
         dir.resolve(matcher.group(1)).toString());
   }
 
-  /// Says how the servers are started.
+  /// Prints instructions for starting the servers.
   void report(CommandContext shell) {
     Terminal terminal = shell.terminal();
     terminal.line("identity admin added to " + ClientConfigFile.of(shell.surroundings()).path());
-    terminal.line("next, on each metadata server: skerry server metadata --config FILE, where");
+    terminal.line("next, run skerry server metadata --config FILE on each metadata server:");
     for (String text : metadata) {
       String node = text.substring(0, text.indexOf('='));
       Path file = dir(shell).resolve(node).resolve("conf/metadata.yaml");

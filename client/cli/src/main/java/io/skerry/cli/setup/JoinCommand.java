@@ -33,13 +33,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Turns a token into an identity of this user, or into the folder of a server.
+/// Exchanges a join token for a user identity or a server's configuration directory.
 @Command(
     name = "join",
     header = "Join a cluster with a token.",
     description =
-        "A user's token adds the identity to the configuration file. A server's token makes"
-            + " DIR/conf with certificates and settings.",
+        "A user token adds an identity to your configuration file. A server token creates DIR/conf with the server's certificates and configuration.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry join skj1.aGVsbG8...",
@@ -56,54 +55,52 @@ public final class JoinCommand implements Callable<Integer> {
 
   @Parameters(
       paramLabel = "TOKEN",
-      description = "From: skerry token create; - reads it from standard input.")
+      description = "Token from skerry token create, or - to read it from standard input.")
   private String token = "";
 
   @Option(
       names = "--dir",
       paramLabel = "DIR",
-      description = "Folder of a server, to be made (default: its name).")
+      description = "Server directory to create (default: the server's name).")
   private Optional<String> directory = Optional.empty();
 
   @Option(
       names = "--host",
       paramLabel = "HOST",
       description =
-          "Name or address at which others reach a server (default: that from which it reaches the"
-              + " cluster). Unless it is an IP address of this machine, the server listens on all.")
+          "Host name or address that the server advertises (default: the local address used to reach the cluster). Unless this is a local IP address, the server listens on all interfaces.")
   private Optional<String> chosenHost = Optional.empty();
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
-      description = "Its gRPC port (default: 9410; of a metadata server 9400).")
+      description = "gRPC port of the server (default: 9410, or 9400 for a metadata server).")
   private Optional<Integer> chosenPort = Optional.empty();
 
   @Option(
       names = "--join-port",
       paramLabel = "PORT",
-      description = "Of a metadata server: where others join (default: PORT+1).")
+      description = "Metadata servers only: port for join requests (default: PORT+1).")
   private Optional<Integer> joinPort = Optional.empty();
 
   @Option(
       names = "--master-key",
       paramLabel = "FILE",
       description =
-          "Of a metadata server: its copy of the cluster's master key (default: keys/master.key"
-              + " beside DIR).")
+          "Metadata servers only: path of the master key file (default: keys/master.key next to DIR).")
   private Optional<String> masterKey = Optional.empty();
 
   @Option(
       names = "--learner",
       description =
-          "Of a metadata server: it follows without a vote, so that no change waits for it.")
+          "Metadata servers only: join as a non-voting replica, which writes do not wait for.")
   private boolean learner;
 
   @Option(
       names = "--status-port",
       paramLabel = "PORT",
       description =
-          "Its monitoring port on the loopback address (default: PORT+2; of a worker 9422).")
+          "Monitoring port on the loopback address (default: PORT+2, or 9422 for a worker).")
   private Optional<Integer> statusPort = Optional.empty();
 
   private final CommandContext shell;
@@ -115,7 +112,7 @@ public final class JoinCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (directory.isPresent() && Files.exists(shell.local(directory.get()).resolve("conf"))) {
-      throw CommandException.of(directory.get() + ": has a conf folder already");
+      throw CommandException.of(directory.get() + ": already contains a conf directory");
     }
     chosenHost = chosenHost.map(HostPort::bare);
     if (Stream.of(chosenPort, joinPort, statusPort)
@@ -149,17 +146,17 @@ public final class JoinCommand implements Callable<Integer> {
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.UNAVAILABLE) {
         throw new SkerryException(
-            e.errorCode(), e.path(), e.getMessage() + "; the same command may be repeated", e);
+            e.errorCode(), e.path(), e.getMessage() + "; it is safe to retry the same command", e);
       }
       if (e.errorCode() == ErrorCode.TOKEN_REFUSED) {
-        pending.forget(); // no answer will ever be for this key
+        pending.forget(); // a retry cannot succeed
       }
       throw e;
     }
   }
 
   private void server(JoinedIdentity identity) throws IOException {
-    // The token is used up by now: a missing --dir or an option too many must not lose the
+    // The token is now consumed, so tolerate missing or superfluous options rather than lose the
     // identity.
     Path dir = shell.local(directory.orElse(identity.name()));
     boolean worker = identity.role().equals(Role.WORKER.word());
@@ -184,15 +181,15 @@ public final class JoinCommand implements Callable<Integer> {
     Path config = dir.resolve("conf").resolve(identity.role() + ".yaml");
     shell.terminal().line("joined " + identity.cluster() + " as " + identity.name());
     if (!worker) {
-      shell.terminal().line("others must reach it at " + addresses.advertise());
+      shell.terminal().line("advertised address: " + addresses.advertise());
     }
     shell
         .terminal()
         .line(
-            "start it: " + shell.command() + " server " + identity.role() + " --config " + config);
+            "start the server with: " + shell.command() + " server " + identity.role() + " --config " + config);
   }
 
-  /// The address of this machine on its route to one of these servers; no packet is sent.
+  /// Returns the local address that routes to one of the servers. Sends no packets.
   private static String toward(List<String> servers) {
     List<InetAddress> own = new ArrayList<>();
     for (String server : servers) {
@@ -200,19 +197,18 @@ public final class JoinCommand implements Callable<Integer> {
         socket.connect(HostPort.parse(server).socketAddress());
         own.add(socket.getLocalAddress());
       } catch (SocketException e) {
-        // The next one may have an address and a route.
+        // Try the next server.
       }
     }
     return own.stream()
-        .min(Comparator.comparing(InetAddress::isLoopbackAddress)) // one may be this very machine
+        .min(Comparator.comparing(InetAddress::isLoopbackAddress)) // prefer non-loopback
         .orElseThrow(
-            () -> CommandException.of("no route to " + servers + "; repeat this with --host"))
+            () -> CommandException.of("no route to " + servers + "; retry with --host"))
         .getHostAddress();
   }
 
-  /// Where a server listens that others reach at this address: there if that is surely this
-  /// machine. A router may translate an address, and a name may move, or be loopback in
-  /// `/etc/hosts`.
+  /// Returns the advertised address if it is certainly local, or else the wildcard address. An
+  /// address may be behind NAT, and a host name may move or map to loopback in `/etc/hosts`.
   static HostPort listening(HostPort advertised) throws SocketException {
     Optional<InetAddress> literal = advertised.literal();
     boolean here =
@@ -233,10 +229,11 @@ public final class JoinCommand implements Callable<Integer> {
         new JoinedFiles.Entry(
             identity.cluster(), identity.metadataServers(), identity.name(), dir));
     shell.terminal().line("joined " + identity.cluster() + " as " + identity.name());
-    shell.terminal().line("settings: " + config);
+    shell.terminal().line("configuration file: " + config);
   }
 
-  /// Whoever pastes a token ends the line, not the input.
+  /// Reads only the first non-empty line, so that a pasted token does not need to be followed by
+  /// EOF.
   private static String firstLine() {
     return new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
         .lines()

@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /// Adds identities to the user's configuration file.
 final class JoinedFiles {
-  /// What to add: an identity and the cluster where it is valid.
+  /// An identity and the cluster that issued it.
   record Entry(String cluster, List<String> servers, String identity, Path files) {}
 
   private JoinedFiles() {}
@@ -32,7 +32,7 @@ final class JoinedFiles {
       shell
           .terminal()
           .line(
-              "commands still go to %s: give --cluster %s, or change default in %s"
+              "the default cluster is still %s; pass --cluster %s, or change \"default\" in %s"
                   .formatted(usual.get(), entry.cluster(), file.path()));
     }
   }

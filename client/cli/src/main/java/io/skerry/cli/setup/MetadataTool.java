@@ -6,21 +6,21 @@ import io.skerry.localcluster.ServerRole;
 import java.io.IOException;
 import java.util.List;
 
-/// Has the program of the metadata server do something that needs its code, but no server.
+/// Runs an offline command of the metadata server in a subprocess.
 final class MetadataTool {
   private static final String REFUSAL = "skerry metadata: ";
   private static final String LOG_LINE = "{\"timestamp\":";
 
   private MetadataTool() {}
 
-  /// Passes on what it says, without its log.
+  /// Runs the command and forwards its output, omitting log records.
   ///
-  /// @throws Failure if it refuses
+  /// @throws CommandException if the command fails
   static void run(CommandContext shell, List<String> arguments) throws IOException {
     List<String> command = ServerJvm.command(shell, ServerRole.METADATA, arguments);
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     process.getOutputStream().close();
-    String reason = arguments.getFirst() + " has failed";
+    String reason = arguments.getFirst() + " failed";
     try (var lines = process.inputReader()) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
         if (line.startsWith(REFUSAL)) {

@@ -23,21 +23,20 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Says what would move if storage nodes came and went, without touching anything.
+/// Estimates the data movement caused by adding or draining storage nodes.
 @Command(
     name = "simulate",
-    header = "Say what would move if storage nodes came and went.",
+    header = "Estimate data movement from adding or draining storage nodes.",
     description = {
-      "Plays the change through with the planners that the servers use, for the nodes of the"
-          + " cluster",
-      "or, with --nodes, for one that there is not. Nothing is changed. Contents are taken to lie",
-      "evenly in placement groups; 10,000 nodes take about a minute."
+      "Runs the servers' placement planners on the current cluster or, with --nodes, a hypothetical",
+      "one. Changes nothing. Assumes that data is spread evenly over placement groups.",
+      "Simulating 10,000 nodes takes about a minute."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry node simulate --add 2",
       "  skerry node simulate --drain s3,s4",
-      "  skerry node simulate --bound berlin=2,paris=1 --add 4 --site berlin",
+      "  skerry node simulate --site-replicas berlin=2,paris=1 --add 4 --site berlin",
       "  skerry node simulate --nodes 200 --sites 2 --racks 10 --capacity 40T --used 70 --add 20"
     })
 public final class NodeSimulate implements Callable<Integer> {
@@ -48,39 +47,38 @@ public final class NodeSimulate implements Callable<Integer> {
       names = "--add",
       paramLabel = "N",
       description =
-          "Nodes that come: like those that there are, in turn; with --site at that site.")
+          "Number of nodes to add, modeled on the existing ones. Use --site to choose their site.")
   private int add;
 
-  @Option(names = "--drain", split = ",", paramLabel = "NODE", description = "Nodes that go.")
+  @Option(names = "--drain", split = ",", paramLabel = "NODE", description = "Nodes to drain.")
   private List<String> drain = new ArrayList<>();
 
-  @Option(names = "--nodes", paramLabel = "N", description = "Storage nodes s1 to sN.")
+  @Option(names = "--nodes", paramLabel = "N", description = "Simulate a hypothetical cluster with storage nodes s1 to sN.")
   private int nodes;
 
-  @Option(names = "--sites", paramLabel = "N", description = "With --nodes: sites (1).")
+  @Option(names = "--sites", paramLabel = "N", description = "With --nodes: number of sites (default: 1).")
   private int sites = 1;
 
-  @Option(names = "--racks", paramLabel = "N", description = "With --nodes: racks of a site (1).")
+  @Option(names = "--racks", paramLabel = "N", description = "With --nodes: racks per site (default: 1).")
   private int racks = 1;
 
-  @Option(names = "--capacity", paramLabel = "SIZE", description = "With --nodes: of each (10T).")
+  @Option(names = "--capacity", paramLabel = "SIZE", description = "With --nodes: capacity per node (default: 10T).")
   private String capacity = "10T";
 
-  @Option(names = "--used", paramLabel = "PERCENT", description = "With --nodes: of it (50).")
+  @Option(names = "--used", paramLabel = "PERCENT", description = "With --nodes: percentage of capacity used (default: 50).")
   private int used = 50;
 
-  @Option(names = "--copies", paramLabel = "N", description = "Of every chunk (3).")
+  @Option(names = "--replicas", paramLabel = "N", description = "Replicas of each chunk (default: 3).")
   private Optional<Integer> replicas = Optional.empty();
 
   @Option(
-      names = "--bound",
+      names = "--site-replicas",
       paramLabel = "SITE=N,...",
       description =
-          "All contents are bound to these sites, as by: skerry namespace create --sites. Nodes of"
-              + " other sites are left out.")
+          "Constrain all data to these sites, like skerry namespace create --sites. Nodes at other sites are ignored.")
   private Optional<String> bound = Optional.empty();
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;
@@ -89,7 +87,7 @@ public final class NodeSimulate implements Callable<Integer> {
     this.shell = shell;
   }
 
-  /// One node of the cluster as it is.
+  /// A storage node in the simulation. Sizes are in bytes.
   private record Place(String name, String site, String rack, long capacity, long used) {}
 
   @Override
@@ -105,16 +103,16 @@ public final class NodeSimulate implements Callable<Integer> {
     }
   }
 
-  /// The question as the metadata server's program takes it.
+  /// Builds the input of the metadata server's `simulate` command.
   Map<String, Object> spec() throws IOException {
     if (nodes < 0 || nodes > MAX_NODES || add < 0 || add > MAX_NODES) {
-      throw CommandException.usage("--nodes and --add take 0 to " + MAX_NODES);
+      throw CommandException.usage("--nodes and --add must be between 0 and " + MAX_NODES);
     }
     if (sites < 1 || racks < 1 || replicas.orElse(1) < 1 || used < 0 || used > 100) {
-      throw CommandException.usage("--sites, --racks and --copies take 1 or more, --used 0 to 100");
+      throw CommandException.usage("--sites, --racks and --replicas must be at least 1, and --used between 0 and 100");
     }
     if (replicas.isPresent() && bound.isPresent()) {
-      throw CommandException.usage("--bound says how many copies there are; leave --copies out");
+      throw CommandException.usage("--site-replicas and --replicas are mutually exclusive");
     }
     SiteReplicas where = bound.map(SiteReplicasFormat::parse).orElse(SiteReplicas.ANYWHERE);
     List<Place> all = nodes > 0 ? made() : ofCluster();
@@ -122,8 +120,8 @@ public final class NodeSimulate implements Callable<Integer> {
     if (there.isEmpty()) {
       throw CommandException.of(
           all.isEmpty()
-              ? "there is no storage node; name some: --nodes N"
-              : "no storage node stands at these sites; there are: "
+              ? "the cluster has no storage nodes; use --nodes N to simulate some"
+              : "no storage nodes at these sites; available sites: "
                   + String.join(", ", all.stream().map(Place::site).distinct().toList()));
     }
     return spec(there, where);
@@ -188,12 +186,12 @@ public final class NodeSimulate implements Callable<Integer> {
             json ? "json" : "table",
             "nodes",
             all);
-    spec.putAll(where.anywhere() ? Json.object("copies", each) : Json.object("sites", where));
+    spec.putAll(where.anywhere() ? Json.object("replicas", each) : Json.object("sites", where));
     return spec;
   }
 
-  /// What the new nodes are like, in turn: those of the site or rack that `--site` names, which may
-  /// be a new one.
+  /// Returns templates for the added nodes, located at the site and rack that `--site` names, if
+  /// any. That site or rack may be new.
   private List<Place> models(List<Place> there, SiteReplicas where) {
     if (add == 0 || shell.globals().site().isEmpty()) {
       return there;
@@ -202,7 +200,7 @@ public final class NodeSimulate implements Callable<Integer> {
     String site = named[0];
     if (!where.allows(site)) {
       throw CommandException.usage(
-          "nodes at site " + site + " get nothing of what is bound to " + where);
+          "nodes at site " + site + " would receive no data under the site constraint " + where);
     }
     List<Place> near = there.stream().filter(place -> place.site().equals(site)).toList();
     return (near.isEmpty() ? there : near)

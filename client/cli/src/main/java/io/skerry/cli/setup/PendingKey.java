@@ -15,9 +15,10 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
-/// The key of a join that has not ended, beside the configuration file. It is there before the
-/// cluster is asked, so that `join` can be repeated with the same token when the answer is lost:
-/// the cluster answers the same key again, and no other one.
+/// The private key of an unfinished join, stored next to the configuration file.
+///
+/// It is saved before the request is sent so that `join` can be retried after a lost response: the
+/// cluster accepts a used token again only with the same key.
 final class PendingKey {
   private static final int NAME_BYTES = 16;
 
@@ -27,7 +28,7 @@ final class PendingKey {
     this.file = file;
   }
 
-  /// The one that belongs to a token. Its name tells nothing of the token's secret.
+  /// Returns the pending key for a token. The file name is a hash and does not reveal the token.
   static PendingKey of(CommandContext shell, String token) {
     byte[] digest = sha256(token.strip().getBytes(StandardCharsets.UTF_8));
     String name = HexFormat.of().formatHex(digest, 0, NAME_BYTES) + ".pem";
@@ -35,7 +36,7 @@ final class PendingKey {
     return new PendingKey(config.resolveSibling("joining").resolve(name));
   }
 
-  /// The kept key, or a new one that is kept from now on.
+  /// Loads the key, or generates and saves one.
   JoinKey load() throws IOException {
     if (Files.exists(file)) {
       try {
@@ -44,7 +45,7 @@ final class PendingKey {
         throw new SkerryException(
             ErrorCode.INVALID_ARGUMENT,
             "",
-            file + " is damaged; delete it and ask for a new token",
+            file + " is corrupt; delete it and request a new token",
             e);
       }
     }
@@ -57,7 +58,7 @@ final class PendingKey {
     return key;
   }
 
-  /// The identity is where it belongs: the copy goes.
+  /// Deletes the key file once no retry can need it.
   void forget() throws IOException {
     Files.deleteIfExists(file);
   }
@@ -66,7 +67,7 @@ final class PendingKey {
     try {
       return MessageDigest.getInstance("SHA-256").digest(text);
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java has no SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
   }
 }

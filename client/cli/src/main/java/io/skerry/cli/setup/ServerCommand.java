@@ -12,13 +12,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Runs one server in the foreground until it ends; signals reach it and its exit code is the
-/// command's.
+/// Runs a server as a foreground subprocess, forwarding termination and returning its exit code.
 @Command(
     name = "server",
     header = "Run one server in the foreground.",
     description =
-        "Heap: SKERRY_SERVER_HEAP (default 512m). More options for Java: SKERRY_SERVER_OPTS.",
+        "Set SKERRY_SERVER_HEAP for the heap size (default: 512m) and SKERRY_SERVER_OPTS for other JVM options.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry server standalone --dir /var/lib/skerry     (see: skerry server standalone --help)",
@@ -31,7 +30,7 @@ public final class ServerCommand implements Callable<Integer> {
       description = "metadata, storage, worker, or standalone for all three in one process.")
   private String role = "";
 
-  @Option(names = "--config", paramLabel = "FILE", required = true, description = "Its settings.")
+  @Option(names = "--config", paramLabel = "FILE", required = true, description = "Server configuration file.")
   private String config = "";
 
   private final CommandContext shell;
@@ -61,7 +60,7 @@ public final class ServerCommand implements Callable<Integer> {
     }
   }
 
-  /// Whoever stops this command waits for the server, too.
+  /// Waits for the server to exit, so that it does not outlive this process.
   private static void end(Process process) {
     process.destroy();
     try {

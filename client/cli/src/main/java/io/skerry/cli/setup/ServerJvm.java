@@ -12,11 +12,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// How a server of a local cluster is started: a virtual machine of its own on the jars of its
-/// role, with their start-up cache if there is one. `bin/skerry server` does the same without a
-/// second Java, for one server that has a machine to itself.
+/// Builds the JVM command line of a local cluster's server from its role's jars and AOT cache.
+/// `bin/skerry server` is the equivalent for a server on a dedicated machine.
 public final class ServerJvm {
-  /// The variable with more options for Java.
+  /// Environment variable with additional JVM options.
   public static final String OPTIONS = "SKERRY_SERVER_OPTS";
 
   private static final String HEAP_DEFAULT = "512m";
@@ -29,9 +28,9 @@ public final class ServerJvm {
           "-Dio.netty.leakDetection.level=disabled",
           "-XX:+ExitOnOutOfMemoryError");
 
-  /// A metadata server's commands and calls are many and deep. Compiled in large pieces, each turn
-  /// of the load has them compiled again for seconds; and a collection of garbage stops every
-  /// caller, so there should be few from the start (ADR 0112).
+  /// Limits inlining, because a metadata server's deep call chains otherwise take seconds to
+  /// recompile whenever the workload changes. Starts with the full heap to reduce GC pauses (ADR
+  /// 0112).
   private static final List<String> METADATA =
       List.of(
           "-XX:FreqInlineSize=100",
@@ -39,21 +38,20 @@ public final class ServerJvm {
           "-XX:MaxInlineLevel=9",
           "-XX:InitialRAMPercentage=100");
 
-  /// Many small servers share a machine: one thread collects garbage.
+  /// Single-threaded, because many small servers share the machine.
   private static final String COLLECTOR = "-XX:+UseSerialGC";
 
   private static final Pattern COLLECTOR_CHOSEN = Pattern.compile("-XX:[+]Use[A-Za-z0-9]*GC");
 
   private static final Pattern COMPILER_CHOSEN = Pattern.compile("-XX:[+-]?(Tier|Compil).*");
 
-  /// Most servers of a local cluster live for minutes, many on few processors, and never earn back
-  /// what the optimising compiler costs. The quick one alone, called early, makes them fast within
-  /// seconds.
+  /// Uses only C1, with low thresholds. Local servers are usually short-lived and share few CPUs,
+  /// so C2 compilation would not pay off.
   private static final List<String> QUICK_COMPILER =
       List.of("-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=0.1");
 
-  /// Workers seal and open, for which they need instructions that only the optimising compiler
-  /// uses: at once for that, and otherwise for what is really hot.
+  /// Workers need the AES-GCM intrinsics, which only C2 provides. Compiles the cipher code early,
+  /// and other code only when it is very hot.
   private static final List<String> CIPHERS_FIRST =
       List.of(
           "-XX:Tier4InvocationThreshold=50000",
@@ -64,7 +62,8 @@ public final class ServerJvm {
           "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.G*::*,0.01",
           "-XX:CompileCommand=CompileThresholdScaling,com.sun.crypto.provider.CounterMode::*,0.01");
 
-  /// A cache remembers what was compiled; so all that a load needs should be, soon.
+  /// Lowers the C2 thresholds so that a short training run records all hot methods in the AOT
+  /// cache.
   private static final List<String> EAGER_COMPILER =
       List.of(
           "-XX:Tier4InvocationThreshold=500",
@@ -72,14 +71,14 @@ public final class ServerJvm {
           "-XX:Tier4CompileThreshold=1500",
           "-XX:Tier4BackEdgeThreshold=5000");
 
-  /// A cache of another Java or of other jars is passed over; that is no news for a server's log.
+  /// Suppresses warnings about a cache from a different JDK or build, which the JVM simply ignores.
   private static final String SILENT = "-Xlog:aot=off,cds=off,aot*=off,cds*=off";
 
   private ServerJvm() {}
 
-  /// The command line of one server.
+  /// Returns the command line of a server.
   ///
-  /// @param arguments after the main class
+  /// @param arguments the arguments of the main class
   public static List<String> command(
       CommandContext shell, ServerRole role, List<String> arguments) {
     List<String> own = options(shell);
@@ -95,8 +94,7 @@ public final class ServerJvm {
     return command(shell, role, options, arguments);
   }
 
-  /// The command line of a server that remembers what it loads and compiles, and writes it as a
-  /// cache when it ends.
+  /// Returns the command line of a training run, which writes an AOT cache on exit.
   public static List<String> recording(
       CommandContext shell, ServerRole role, Path cache, List<String> arguments) {
     List<String> options = new ArrayList<>(EAGER_COMPILER);
@@ -104,8 +102,8 @@ public final class ServerJvm {
     return command(shell, role, options, arguments);
   }
 
-  /// Whether a cache was made after these jars were put there. Java compares their sizes and times,
-  /// which are the same for every build of one version.
+  /// Returns whether the cache is newer than the installed jars. The JVM's own check compares only
+  /// sizes and modification times, which can be identical across builds of one version.
   private static boolean fits(Path cache, Path jars) {
     try {
       FileTime placed = (FileTime) Files.getAttribute(jars, "unix:ctime");
@@ -115,12 +113,12 @@ public final class ServerJvm {
     }
   }
 
-  /// Where a role's cache is kept.
+  /// Returns the path of a role's AOT cache.
   public static Path cache(CommandContext shell, ServerRole role) {
     return libraries(shell).resolve(role.word() + ".aot");
   }
 
-  /// What the user adds; it counts more than what is chosen here.
+  /// Returns the user's JVM options, which override the defaults here.
   private static List<String> options(CommandContext shell) {
     return shell.variable(OPTIONS).map(o -> List.of(o.split(" +"))).orElse(List.of());
   }
@@ -153,7 +151,7 @@ public final class ServerJvm {
     return command;
   }
 
-  /// By name: a cache fits only the same jars in the same order.
+  /// Sorts the jars by name, because an AOT cache requires an identical class path.
   private static String classPath(Path dir) {
     try (Stream<Path> files = Files.list(dir)) {
       List<String> jars =

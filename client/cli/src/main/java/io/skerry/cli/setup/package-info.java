@@ -1,4 +1,5 @@
-/// A real installation: making a cluster, joining it, running one server in the foreground.
+/// Commands that create or join a cluster or launch server code: `init`, `join`, `server`, `cert`,
+/// `backup restore`, `backup recover` and `node simulate`.
 @NullMarked
 package io.skerry.cli.setup;
 

@@ -6,8 +6,8 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// What a command gets from outside: global options, terminal, environment, current and home
-/// directory, and where the distribution is unpacked.
+/// The execution environment of a command: global options, terminal, environment variables, and the
+/// working, home and installation directories.
 public record CommandContext(
     GlobalOptions globals,
     Terminal terminal,
@@ -16,7 +16,7 @@ public record CommandContext(
     Path home,
     Optional<Path> distribution) {
 
-  /// The one of this process.
+  /// Returns the context of the current process.
   public static CommandContext ofProcess() {
     return new CommandContext(
         new GlobalOptions(),
@@ -27,43 +27,43 @@ public record CommandContext(
         Optional.ofNullable(System.getProperty("skerry.home")).map(Path::of));
   }
 
-  /// Where the command stands, as the client library wants to know it.
+  /// Returns the parts of this context that the client library needs.
   public ProcessEnvironment surroundings() {
     return new ProcessEnvironment(environment, directory, home);
   }
 
-  /// The same with one more variable.
+  /// Returns a copy with an additional environment variable.
   public CommandContext with(String name, String value) {
     Map<String, String> more = new HashMap<>(environment);
     more.put(name, value);
     return new CommandContext(globals, terminal, Map.copyOf(more), directory, home, distribution);
   }
 
-  /// The same for another command line, whose options are its own.
+  /// Returns a copy with the global options reset, for running another command line.
   public CommandContext another() {
     return new CommandContext(
         new GlobalOptions(), terminal, environment, directory, home, distribution);
   }
 
-  /// A variable that is set and not empty.
+  /// Returns an environment variable, treating an empty value as unset.
   public Optional<String> variable(String name) {
     return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
   }
 
-  /// The distribution folder, needed by everything that starts servers.
+  /// Returns the installation directory, which is required to start servers.
   public Path distributionOrFail() {
     return distribution.orElseThrow(
         () ->
             CommandException.of(
-                "start this through bin/skerry of the distribution: its folder is not known"));
+                "cannot locate the installation directory; run this command through bin/skerry"));
   }
 
-  /// Returns the word that runs this program from the user's shell, such as `./skerry`.
+  /// Returns the name by which the user invoked this program, such as `./skerry`.
   public String command() {
     return variable("SKERRY_COMMAND").orElse("skerry");
   }
 
-  /// A local path as the user meant it.
+  /// Resolves a local path against the working directory.
   public Path local(String path) {
     return directory.resolve(path).normalize();
   }

@@ -1,6 +1,6 @@
 package io.skerry.cli.shell;
 
-/// A command cannot go on: one line for a person and the exit code that says why.
+/// Aborts a command with a one-line error message and an exit code.
 public final class CommandException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -11,12 +11,12 @@ public final class CommandException extends RuntimeException {
     this.exitCode = exitCode;
   }
 
-  /// Something did not work.
+  /// Creates an exception for a failed operation (exit code 1).
   public static CommandException of(String message) {
     return new CommandException(message, ExitCode.FAILED);
   }
 
-  /// The command was called in a wrong way.
+  /// Creates an exception for invalid arguments (exit code 2).
   public static CommandException usage(String message) {
     return new CommandException(message, ExitCode.USAGE);
   }

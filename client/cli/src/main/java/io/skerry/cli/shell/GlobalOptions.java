@@ -4,13 +4,13 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
-/// The options that every command understands, before or after its name.
+/// Options that every command accepts, before or after the command name.
 public final class GlobalOptions {
   @Option(
       names = {"-C", "--cluster"},
       paramLabel = "CLUSTER",
       scope = ScopeType.INHERIT,
-      description = "Profile of the configuration file, or host:port[,host:port].")
+      description = "Profile name in the configuration file, or host:port[,host:port].")
   private Optional<String> cluster = Optional.empty();
 
   @Option(
@@ -25,15 +25,14 @@ public final class GlobalOptions {
       paramLabel = "SITE",
       scope = ScopeType.INHERIT,
       description =
-          "Where this client stands, SITE or SITE/RACK: it reads the nearest copies, and sends to"
-              + " other sites once.")
+          "Location of this client (SITE or SITE/RACK), used to read the nearest replica and minimize cross-site traffic.")
   private Optional<String> site = Optional.empty();
 
   @Option(
       names = "--timeout",
       paramLabel = "SECONDS",
       scope = ScopeType.INHERIT,
-      description = "Longest time one call may take, retries included (default: 30).")
+      description = "Timeout per request, including retries (default: 30).")
   private Optional<Integer> timeout = Optional.empty();
 
   @Option(

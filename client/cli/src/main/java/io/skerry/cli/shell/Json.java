@@ -11,7 +11,7 @@ public final class Json {
 
   private Json() {}
 
-  /// An object with these fields: name, value, name, value ... in this order.
+  /// Builds an ordered map from alternating names and values.
   public static Map<String, Object> object(Object... namesAndValues) {
     Map<String, Object> object = new LinkedHashMap<>();
     for (int i = 0; i < namesAndValues.length; i += 2) {
@@ -20,7 +20,7 @@ public final class Json {
     return object;
   }
 
-  /// The text of one value, on one line.
+  /// Serializes a value on a single line.
   public static String text(Object value) {
     Json json = new Json();
     json.value(value);

@@ -4,7 +4,7 @@ import io.skerry.proto.types.Units;
 import java.time.Duration;
 import java.util.Locale;
 
-/// Numbers of bytes and spans of time as people read and write them.
+/// Parses and formats human-readable sizes and durations.
 public final class Quantity {
   private static final String UNITS = "KMGTPE";
   private static final double UNIT = 1024;
@@ -12,7 +12,7 @@ public final class Quantity {
 
   private Quantity() {}
 
-  /// As `ls -h` prints it: 0, 512, 1.5K, 20M.
+  /// Formats a size as `ls -h` does: 0, 512, 1.5K, 20M.
   public static String ofBytes(long bytes) {
     if (bytes < UNIT) {
       return Long.toString(bytes);
@@ -28,9 +28,9 @@ public final class Quantity {
         : String.format(Locale.ROOT, "%.0f%c", value, UNITS.charAt(unit));
   }
 
-  /// Reads `10`, `4K`, `1.5M`, `2GiB`.
+  /// Parses a size such as `10`, `4K`, `1.5M` or `2GiB`.
   ///
-  /// @throws Failure naming the text when it is none
+  /// @throws CommandException if the text is invalid
   public static long bytes(String text) {
     try {
       return Units.parseSize(text);
@@ -39,23 +39,23 @@ public final class Quantity {
     }
   }
 
-  /// Reads a limit like {@link #bytes} does, or `none`, which is 0.
+  /// Parses a positive size, or `none`, for which it returns 0.
   ///
-  /// @throws Failure naming the text when it is neither
+  /// @throws CommandException if the text is invalid
   public static long limit(String text) {
     if (text.equals(NO_LIMIT)) {
       return 0;
     }
     long limit = bytes(text);
     if (limit == 0) {
-      throw CommandException.usage("a limit is more than 0; for none say \"" + NO_LIMIT + '"');
+      throw CommandException.usage("a limit must be positive; to remove it, use \"" + NO_LIMIT + '"');
     }
     return limit;
   }
 
-  /// Reads `90s`, `30m`, `12h`, `7d`.
+  /// Parses a duration such as `90s`, `30m`, `12h` or `7d`.
   ///
-  /// @throws Failure naming the text when it is none
+  /// @throws CommandException if the text is invalid or not a whole number of seconds
   public static Duration duration(String text) {
     Duration duration;
     try {
@@ -69,12 +69,12 @@ public final class Quantity {
     return duration;
   }
 
-  /// As {@link #duration} reads it.
+  /// Formats a duration in the syntax of [#parseDuration].
   public static String ofDuration(Duration time) {
     return Units.formatDuration(time.withNanos(0));
   }
 
-  /// Seconds with as many digits as help: 0.08 s, 2.4 s, 31 s.
+  /// Formats seconds with a precision that suits the magnitude: 0.08 s, 2.4 s, 31 s.
   public static String seconds(double seconds) {
     if (seconds < 1) {
       return String.format(Locale.ROOT, "%.2f s", seconds);

@@ -3,7 +3,7 @@ package io.skerry.cli.shell;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Rows of text in aligned columns, the way status commands print them.
+/// Prints rows of text in aligned columns.
 public final class Table {
   private final List<List<String>> rows = new ArrayList<>();
 

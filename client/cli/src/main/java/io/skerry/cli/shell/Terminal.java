@@ -7,8 +7,8 @@ import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
-/// Where a command writes: data on standard output, everything else on standard error. Text is
-/// UTF-8 whatever the locale says, because names are.
+/// Command output: data goes to standard output and diagnostics to standard error. Always uses
+/// UTF-8, the encoding of file names, regardless of the locale.
 public final class Terminal {
   private static final int BUFFER_BYTES = 64 * 1024;
 
@@ -22,8 +22,8 @@ public final class Terminal {
     this.interactive = interactive;
   }
 
-  /// The one of this process. Whether a person is watching is found out by the launcher, cheaper
-  /// than here.
+  /// Returns the terminal of this process. The launcher script detects a TTY, which is cheaper
+  /// there.
   public static Terminal ofProcess() {
     return new Terminal(
         new BufferedOutputStream(new FileOutputStream(FileDescriptor.out), BUFFER_BYTES),
@@ -31,14 +31,14 @@ public final class Terminal {
         Boolean.getBoolean("skerry.terminal"));
   }
 
-  /// One line of data.
+  /// Prints a line to standard output.
   public void line(String text) {
     out.print(shown(text));
     out.print('\n');
   }
 
-  /// Text as it may be written. Names are chosen by others, and their control characters would be
-  /// orders to a terminal; programs get them as they are.
+  /// Replaces control characters if the output is a TTY, so that untrusted file names cannot inject
+  /// escape sequences. Piped output is unchanged.
   public String shown(String text) {
     return interactive ? harmless(text) : text;
   }
@@ -53,25 +53,25 @@ public final class Terminal {
     return new String(signs);
   }
 
-  /// One line that should be seen at once, such as a step of a longer job.
+  /// Prints a line to standard output and flushes it.
   public void step(String text) {
     line(text);
     flush();
   }
 
-  /// For bytes and unterminated text.
+  /// Returns the raw standard output stream.
   public PrintStream out() {
     return out;
   }
 
-  /// One line about something that went wrong, in the form `skerry: what`.
+  /// Prints `skerry: text` to standard error as a single line.
   public void error(String text) {
     flush();
     err.print("skerry: " + harmless(text.replace('\n', ' ').replace('\r', ' ')) + '\n');
     err.flush();
   }
 
-  /// One line of progress that is not data.
+  /// Prints an informational line to standard error.
   public void note(String text) {
     flush();
     err.print(harmless(text) + '\n');
@@ -82,12 +82,12 @@ public final class Terminal {
     out.flush();
   }
 
-  /// True when data could not be written, for instance because the reader of a pipe has gone.
+  /// Returns whether writing to standard output has failed, for example on a broken pipe.
   public boolean broken() {
     return out.checkError();
   }
 
-  /// Whether a person is watching.
+  /// Returns whether the output is a TTY.
   public boolean interactive() {
     return interactive;
   }

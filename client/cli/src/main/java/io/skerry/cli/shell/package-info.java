@@ -1,5 +1,5 @@
-/// What every command shares: global options, terminal, JSON, failures with their exit codes. Knows
-/// no cluster. Start reading at {@link io.skerry.cli.shell.Shell}.
+/// Infrastructure shared by all commands: global options, output formatting, errors and exit codes.
+/// Start with [io.skerry.cli.shell.CommandContext].
 @NullMarked
 package io.skerry.cli.shell;
 

@@ -26,25 +26,25 @@ import picocli.CommandLine.Parameters;
       "  skerry cp /demo/a.txt /demo/b.txt",
       "  skerry cp -r -p /demo/photos /backup",
       "  skerry cp -r --reflink /demo/photos /demo/photos-before",
-      "  skerry put FILE /demo      to copy into the cluster; get copies out of it"
+      "  skerry put FILE /demo      use put and get for local files"
     })
 public final class CopyCommand implements Callable<Integer> {
   @Mixin private final TransferOptions options = new TransferOptions();
 
   @Option(
       names = {"-p", "--preserve"},
-      description = "Keep modification times.")
+      description = "Preserve modification times.")
   private boolean preserve;
 
   @Option(
       names = "--reflink",
-      description = "Share the content instead of copying it, within a namespace.")
+      description = "Create copy-on-write clones instead of copying data. Works within a namespace.")
   private boolean reflink;
 
   @Parameters(
       paramLabel = "SOURCE... TARGET",
       arity = "2..*",
-      description = "The last is the target.")
+      description = "Paths to copy, followed by the destination.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;

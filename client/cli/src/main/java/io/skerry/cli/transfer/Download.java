@@ -20,14 +20,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// Copies files and trees of a cluster to the local disk. A file appears under its name only when
-/// it is complete.
+/// Copies remote files and trees to the local disk. Each file is renamed into place once complete.
 final class Download {
   private static final int BUFFER_BYTES = 256 * 1024;
   private static final int OWNER_ALL = 0700;
   private static final int OTHERS_WRITE = 022;
 
-  // Nobody else reads a file or plants a name meanwhile; it has its own mode when it is complete.
+  // Keep incomplete files and directories private, so that other users cannot read them or plant
+  // entries. The final mode is set on completion.
   private static final FileAttribute<?> PRIVATE_FILE = permissions("rw-------");
   private static final FileAttribute<?> PRIVATE_DIRECTORY = permissions("rwx------");
   private static final Set<StandardOpenOption> NEW =
@@ -45,7 +45,7 @@ final class Download {
     return PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text));
   }
 
-  /// Copies one source, whatever it is, to exactly this path.
+  /// Copies a source of any type to exactly `target`.
   void copy(Source found, Path target) {
     FileStatus source = found.status();
     switch (source.type()) {
@@ -58,7 +58,7 @@ final class Download {
       case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE ->
           job.other(
               () -> {
-                throw CommandException.of(source.path() + ": is a special file; it is not copied");
+                throw CommandException.of(source.path() + ": cannot download a special file");
               });
     }
   }
@@ -78,7 +78,7 @@ final class Download {
         continue;
       }
       if (Name.problem(entry.name()).isPresent()) {
-        job.problem(entry.path() + ": this name cannot be used here");
+        job.problem(entry.path() + ": not a valid local file name");
       } else {
         copy(found.entry(entry), target.resolve(entry.name()));
       }
@@ -86,7 +86,7 @@ final class Download {
   }
 
   private void makeDirectory(FileStatus source, Path target) throws IOException {
-    // A link may be one that was fetched before, and lead wherever its maker wants.
+    // Do not follow links: an earlier download may have created one with an untrusted target.
     if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
@@ -137,7 +137,7 @@ final class Download {
     }
     if (total != source.size()) {
       throw CommandException.of(
-          source.path() + ": ended after " + total + " of " + source.size() + " bytes");
+          source.path() + ": unexpected end of file after " + total + " of " + source.size() + " bytes");
     }
   }
 
@@ -150,7 +150,7 @@ final class Download {
     }
   }
 
-  /// A name in the same folder, so that renaming is atomic.
+  /// Returns a temporary path in the target's directory, so that the rename is atomic.
   private static Path temporary(Path target) {
     String random = Long.toHexString(ThreadLocalRandom.current().nextLong());
     return Optional.ofNullable(target.getParent())

@@ -15,13 +15,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/// Copies files of a cluster to the local disk.
+/// Downloads files from a cluster.
 @Command(
     name = "get",
-    header = "Fetch files and directories to the local disk.",
+    header = "Download files and directories.",
     description = {
-      "Names, modes, times and symbolic links are kept. A file appears only when it is complete.",
-      "Files lose set-id bits, and no link below TARGET is followed."
+      "Preserves modes, modification times and symbolic links. Files appear only when complete.",
+      "Clears the setuid and setgid bits of files, and does not follow links below TARGET."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -35,7 +35,7 @@ public final class GetCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SOURCE... [TARGET]",
       arity = "1..*",
-      description = "Paths in the cluster, then a local one (default: here).")
+      description = "Cluster paths, followed by a local destination (default: the current directory).")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -78,7 +78,7 @@ public final class GetCommand implements Callable<Integer> {
   private static void get(Download download, FileSystem files, RemotePath source, Path target)
       throws IOException {
     if (source.isRoot()) {
-      throw CommandException.of("/: name a namespace, for example /demo");
+      throw CommandException.of("/: specify a namespace, for example /demo");
     }
     download.copy(Source.named(files.stat(source.path())), target);
   }

@@ -10,13 +10,13 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/// What a local file is, with the mode bits that Java's own views leave out.
+/// The attributes of a local file, including the mode bits that Java's POSIX view omits.
 record LocalEntry(Path path, Kind kind, int mode, long size, Instant mtime) {
   private static final int TYPE_MASK = 0170000;
   private static final int PERMISSIONS = 07777;
   private static final String REPLACEMENT = "\uFFFD";
 
-  /// What can be told apart.
+  /// The file type.
   enum Kind {
     REGULAR("file"),
     DIRECTORY("directory"),
@@ -36,7 +36,7 @@ record LocalEntry(Path path, Kind kind, int mode, long size, Instant mtime) {
     }
   }
 
-  /// Looks at the file itself, not through a link.
+  /// Reads the attributes without following symbolic links.
   static LocalEntry of(Path path) throws IOException {
     Map<String, Object> found =
         Files.readAttributes(path, "unix:mode,size,lastModifiedTime", LinkOption.NOFOLLOW_LINKS);
@@ -57,7 +57,7 @@ record LocalEntry(Path path, Kind kind, int mode, long size, Instant mtime) {
     };
   }
 
-  /// The name, unless its bytes are not UTF-8 and so cannot be kept.
+  /// Returns the file name, or empty if it is not valid UTF-8.
   static Optional<String> name(Path path) {
     Path last = path.getFileName();
     String name = last == null ? "" : last.toString();
@@ -65,7 +65,7 @@ record LocalEntry(Path path, Kind kind, int mode, long size, Instant mtime) {
     return kept ? Optional.of(name) : Optional.empty();
   }
 
-  /// Gives a local file mode and time; of a link only the time.
+  /// Sets the modification time and, except on a symbolic link, the mode.
   static void set(Path path, int mode, Instant mtime, boolean link) throws IOException {
     if (!link) {
       Files.setAttribute(path, "unix:mode", mode);

@@ -8,14 +8,14 @@ import io.skerry.proto.types.ErrorCode;
 import java.time.Instant;
 import java.util.Optional;
 
-/// How a transfer makes one directory in the cluster: open to its owner until it is filled. One
-/// that is there already keeps its mode and times, as with `cp -r`.
+/// Creates a remote directory for a transfer, keeping it fully accessible to its owner until it is
+/// populated. As with `cp -r`, an existing directory keeps its mode and times.
 ///
-/// @param mtime empty: that of its last change
+/// @param mtime the modification time to set, or empty to leave it unchanged
 record NewDirectory(Target target, int mode, Optional<Instant> mtime) {
   private static final int OWNER_ALL = 0700;
 
-  /// @return the directory that has the name
+  /// Returns the status of the new or existing directory.
   FileStatus make(TransferJob job, FileSystem files) throws SkerryException {
     FileStatus there = makeOrFind(job, files);
     job.directoryMade();

@@ -9,15 +9,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.function.LongConsumer;
 
-/// How a transfer makes one file in the cluster: whole, or not at all.
+/// Writes one remote file for a transfer, and aborts the write on failure.
 record NewFile(FileSystem files, Target target, CreateOptions options) {
-  /// More than that is not sent before it is known that the name is free.
+  /// Largest file that is uploaded before checking whether the target exists.
   private static final long SMALL_BYTES = 1 << 20;
 
   private static final int SET_ID = 06000;
 
-  /// The mode of a copy. It belongs to whoever makes it, so with set-id bits somebody else's
-  /// program would run with his rights.
+  /// Clears setuid and setgid. The caller owns the copy, so these bits would run another user's
+  /// program with the caller's privileges.
   static int mode(int original) {
     return original & ~SET_ID;
   }
@@ -25,16 +25,16 @@ record NewFile(FileSystem files, Target target, CreateOptions options) {
   static CreateOptions options(long size, boolean force) {
     CreateOptions options = CreateOptions.defaults();
     if (force) {
-      // Others may have put a link there, to a file that only the caller may write.
+      // An attacker may have planted a link to a file that only the caller can write.
       return options.overwriting().withoutFollowing();
     }
     return size <= SMALL_BYTES ? options.appearingAtCommit() : options;
   }
 
-  /// Stores what a stream brings until its end.
+  /// Writes the whole stream to the file.
   ///
-  /// @param moved is told of each piece, in bytes
-  /// @return bytes written
+  /// @param progress receives the byte count of each write
+  /// @return the number of bytes written
   long write(InputStream in, byte[] buffer, LongConsumer moved) throws IOException {
     try {
       FileWriter writer = open();
@@ -58,7 +58,7 @@ record NewFile(FileSystem files, Target target, CreateOptions options) {
     }
   }
 
-  /// A symbolic link is replaced, like any file that is there.
+  /// Opens the target. When overwriting, replaces a symbolic link instead of following it.
   private FileWriter open() throws SkerryException {
     try {
       return files.create(target.pinned(), options);

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.UUID;
 
-/// What to do about targets that are there already.
+/// Handles transfer targets that already exist.
 final class OverwritePolicy {
   private OverwritePolicy() {}
 
@@ -19,15 +19,15 @@ final class OverwritePolicy {
         ErrorCode.ALREADY_EXISTS, path, path + ": File exists (use -f to replace it)");
   }
 
-  /// Makes something under a name.
+  /// Creates an entry at a given path.
   interface Making {
     FileStatus at(String path) throws IOException;
   }
 
-  /// Makes what cannot be written over: a link, a special file, a clone.
+  /// Creates an entry that cannot be overwritten in place: a link, special file or clone.
   ///
-  /// @param force whether what has the name gives way, once the new one is there
-  /// @return what was made, perhaps under another name
+  /// @param force whether to replace an existing entry, by renaming the new one over it
+  /// @return the status of the new entry, which may have its temporary path
   static FileStatus replace(FileSystem files, Target target, boolean force, Making make)
       throws IOException {
     try {
@@ -56,13 +56,13 @@ final class OverwritePolicy {
     return made;
   }
 
-  /// The directory, if sources go into this remote target instead of becoming it.
+  /// Returns the target's status if it is a directory into which the sources are to be copied.
   ///
-  /// @throws Failure when they should but cannot
+  /// @throws SkerryException if the target must be a directory but is not
   static Optional<FileStatus> into(FileSystem files, RemotePath target, int sources)
       throws IOException {
     if (target.isRoot()) {
-      throw CommandException.of("/: name a namespace, for example /demo");
+      throw CommandException.of("/: specify a namespace, for example /demo");
     }
     Optional<FileStatus> there = Target.named(target).status(files);
     Optional<FileStatus> directory = there.filter(FileStatus::isDirectory);

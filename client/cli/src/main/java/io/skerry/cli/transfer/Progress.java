@@ -6,7 +6,7 @@ import me.tongfei.progressbar.ProgressBar;
 import me.tongfei.progressbar.ProgressBarBuilder;
 import me.tongfei.progressbar.ProgressBarStyle;
 
-/// A bar that grows while bytes move, on a terminal; nothing elsewhere.
+/// A transfer progress bar, shown only on a TTY.
 final class Progress implements AutoCloseable {
   private static final long MIB = 1 << 20;
   private static final int UPDATE_MILLIS = 200;
@@ -34,7 +34,7 @@ final class Progress implements AutoCloseable {
                 .build()));
   }
 
-  /// More to do than was known.
+  /// Adds newly discovered bytes to the total.
   void planned(long bytes) {
     bar.ifPresent(
         shown -> {
@@ -44,7 +44,7 @@ final class Progress implements AutoCloseable {
         });
   }
 
-  /// Bytes that have moved.
+  /// Records transferred bytes.
   void moved(long bytes) {
     bar.ifPresent(shown -> shown.stepBy(bytes));
   }

@@ -21,13 +21,11 @@ import picocli.CommandLine.Parameters;
 /// Copies local files into a cluster.
 @Command(
     name = "put",
-    header = "Store local files and directories.",
+    header = "Upload files and directories.",
     description = {
-      "Names, modes, times and symbolic links are kept. TARGET follows the rules of cp: into it"
-          + " when it is a directory, else as it.",
-      "Files lose set-id bits. With -f a symbolic link that has the name is replaced, not"
-          + " followed.",
-      "SOURCE - is standard input; then TARGET names the file.",
+      "Preserves modes, modification times and symbolic links. As with cp, sources are copied into TARGET if it is a directory; otherwise TARGET is the new name.",
+      "Clears the setuid and setgid bits of files. With -f, an existing symbolic link is replaced, not followed.",
+      "If SOURCE is -, reads standard input and writes it to the file TARGET.",
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -42,7 +40,7 @@ public final class PutCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SOURCE... TARGET",
       arity = "2..*",
-      description = "Local files, then a path in the cluster.")
+      description = "Local paths, followed by a destination in the cluster.")
   private List<String> paths = List.of();
 
   private final CommandContext shell;
@@ -69,7 +67,9 @@ public final class PutCommand implements Callable<Integer> {
     }
   }
 
-  /// @param directory what the target is, if sources go into it
+  /// Uploads one source argument.
+  ///
+  /// @param directory the status of the target, if it is an existing directory
   private void put(Upload upload, String typed, RemotePath target, Optional<FileStatus> directory)
       throws IOException {
     boolean into = directory.isPresent();
@@ -77,7 +77,7 @@ public final class PutCommand implements Callable<Integer> {
     if (typed.equals("-")) {
       if (into) {
         throw CommandException.of(
-            target + ": Is a directory; standard input needs the name of a file");
+            target + ": Is a directory; specify a file name to upload standard input");
       }
       upload.stream(System.in, named);
       return;
@@ -99,11 +99,11 @@ public final class PutCommand implements Callable<Integer> {
     }
     String name =
         LocalEntry.name(source)
-            .orElseThrow(() -> CommandException.of(typed + ": the name is not valid UTF-8"));
+            .orElseThrow(() -> CommandException.of(typed + ": file name is not valid UTF-8"));
     if (into && name.isEmpty()) {
-      throw CommandException.of(typed + ": has no name to store it under; name the target");
+      throw CommandException.of(typed + ": has no file name; specify a new name as the target");
     }
-    // With a slash at its end, a link means the directory that it leads to.
+    // A trailing slash dereferences a symbolic link.
     boolean through = contentOnly || typed.endsWith("/");
     upload.copy(through ? source.toRealPath() : source, named.orEntry(directory, name));
   }

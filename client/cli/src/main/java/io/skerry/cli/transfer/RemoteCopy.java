@@ -15,8 +15,8 @@ import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
 
-/// Copies files and trees within a cluster, through this client: content is sealed anew under the
-/// new file's own key.
+/// Copies files and trees within a cluster. Unless it is cloned, data passes through this client
+/// and is re-encrypted with the new file's key.
 final class RemoteCopy {
   private static final int BUFFER_BYTES = 256 * 1024;
   private static final Set<ErrorCode> ONE_BY_ONE =
@@ -31,10 +31,10 @@ final class RemoteCopy {
   private final boolean preserve;
   private final boolean reflink;
 
-  /// Inode of the directory that the present source of the command is copied to.
+  /// Inode of the destination directory of the current source argument.
   private volatile long top;
 
-  /// @param reflink whether content is shared instead of copied
+  /// Creates a copier that clones data instead of copying it if `reflink` is set.
   RemoteCopy(TransferJob job, FileSystem files, boolean preserve, boolean reflink) {
     this.reflink = reflink;
     this.job = job;
@@ -42,7 +42,7 @@ final class RemoteCopy {
     this.preserve = preserve;
   }
 
-  /// Copies one source, whatever it is, to exactly this path.
+  /// Copies a source of any type to exactly `target`.
   void copy(Source found, Target target) {
     FileStatus source = found.status();
     switch (source.type()) {
@@ -65,9 +65,9 @@ final class RemoteCopy {
     if (reflink && job.options().wholeTrees() && cloned(found, target)) {
       return;
     }
-    // Behind a symbolic link the copy may lie in its source, and would grow without an end.
+    // Through a symbolic link, the destination may be inside the source, causing endless recursion.
     if (found.directory().isPresent() && is(source, top, target)) {
-      throw CommandException.of(source.path() + ": is the copy itself, and is left out");
+      throw CommandException.of(source.path() + ": skipped because it is the destination directory");
     }
     int mode = files.attributes().modeAlone(source);
     Optional<Instant> mtime = preserve ? Optional.of(source.mtime()) : Optional.empty();
@@ -88,8 +88,8 @@ final class RemoteCopy {
     }
   }
 
-  /// Whether the service has made the whole tree at once. What it refuses is cloned one by one:
-  /// that shows what stands in the way.
+  /// Tries to clone the whole tree in one server operation. Returns false if the caller should
+  /// instead clone each entry, which also identifies any entry that fails.
   private boolean cloned(Source source, Target target) throws IOException {
     try {
       job.tree(files.cloneTree(source.pinned(), target.pinned(), preserve));
@@ -105,7 +105,7 @@ final class RemoteCopy {
   private FileStatus make(FileStatus source, Target target, OverwritePolicy.Making make)
       throws IOException {
     boolean force = job.options().force();
-    // By another way the target may be the source itself, or what a link that is copied leads to.
+    // The target may be an alias of the source, or the file that a source link points to.
     if (force && same(source, target)) {
       throw sameFile(source, target);
     }
@@ -116,7 +116,8 @@ final class RemoteCopy {
     return CommandException.of(source.path() + " and " + target + " are the same file");
   }
 
-  /// Whether a file is this inode of the target's namespace: each has its own numbers.
+  /// Returns whether `file` is the given inode of the target's namespace. Inode IDs are unique only
+  /// within a namespace.
   private static boolean is(FileStatus file, long inode, Target target) {
     return file.inode() == inode
         && (file.path() + '/').startsWith('/' + target.path().names().getFirst() + '/');
@@ -136,7 +137,7 @@ final class RemoteCopy {
       if (e.errorCode() == ErrorCode.UNAVAILABLE) {
         throw e;
       }
-      return false; // it leads nowhere
+      return false; // dangling link
     }
   }
 

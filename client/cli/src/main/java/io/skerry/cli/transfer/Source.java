@@ -9,29 +9,31 @@ import io.skerry.client.spi.PinnedPath;
 import io.skerry.proto.types.ErrorCode;
 import java.util.OptionalLong;
 
-/// Something in a cluster that is copied. Who may write in its tree cannot have other files copied
-/// by putting a symbolic link in its place, or in that of a directory above it.
+/// A remote entry to copy, pinned by inode. A user with write access to the tree cannot redirect
+/// the copy by replacing the entry or an ancestor with a symbolic link.
 ///
-/// @param directory inode of the one in which it was listed; empty if the caller has named it
+/// @param directory inode of the parent in which the entry was listed; empty for a command-line
+///   argument
 record Source(FileStatus status, OptionalLong directory) {
   private static final int MAX_REPLACEMENTS = 8;
 
-  /// @param status of the name itself, if that is a link
+  /// Creates a source for a command-line argument from its status, taken without following links.
   static Source named(FileStatus status) {
     return new Source(status, OptionalLong.empty());
   }
 
-  /// What was listed in this directory.
+  /// Returns the source for an entry of this directory.
   Source entry(FileStatus listed) {
     return new Source(listed, OptionalLong.of(status.inode()));
   }
 
-  /// A path that leads to nothing else.
+  /// Returns a path that can resolve only to this inode.
   String pinned() throws SkerryException {
     return PinnedPath.of(status);
   }
 
-  /// This file, or the one that has taken its name: many programs save by replacing.
+  /// Opens this file or, if it was replaced, its successor: many programs save by renaming over a
+  /// file.
   FileReader open(FileSystem files) throws SkerryException {
     if (directory.isEmpty()) {
       return files.open(status.path());
@@ -46,7 +48,9 @@ record Source(FileStatus status, OptionalLong directory) {
     }
   }
 
-  /// @param gone is what the caller is told: it has the path that he knows
+  /// Opens the regular file that now has this name.
+  ///
+  /// @param stale thrown if there is none, because it contains the user-visible path
   private FileReader successor(FileSystem files, SkerryException gone) throws SkerryException {
     String path = InodePath.of(status.path(), directory.orElseThrow()) + '/' + status.name();
     for (int attempt = 0; attempt < MAX_REPLACEMENTS; attempt++) {

@@ -10,38 +10,38 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/// A name in a cluster that a copy gets. Who may write in its tree cannot have the copy put
-/// elsewhere by putting a symbolic link in the place of a directory above it.
+/// The remote destination of a copy, pinned to its parent's inode. A user with write access to the
+/// tree cannot redirect the copy by replacing an ancestor with a symbolic link.
 ///
-/// @param directory inode of the one that it is to lie in; empty if the caller has named it
+/// @param directory inode of the parent; empty for a command-line argument
 record Target(RemotePath path, OptionalLong directory) {
   static Target named(RemotePath path) {
     return new Target(path, OptionalLong.empty());
   }
 
-  /// A name in the directory that was found or made here.
+  /// Returns a target inside `parent`, the directory found or created at this target.
   Target entry(FileStatus here, String name) {
     return new Target(path.child(name), OptionalLong.of(here.inode()));
   }
 
-  /// The same if there is a directory here, else this name itself: the rule of `cp`.
+  /// Applies the rule of `cp`: returns an entry of `parent` if present, or else this target.
   Target orEntry(Optional<FileStatus> here, String name) {
     return here.map(directory -> entry(directory, name)).orElse(this);
   }
 
-  /// A path that leads into no other directory.
+  /// Returns a path that can resolve only within the pinned parent.
   String pinned() throws SkerryException {
     return beside(path.name());
   }
 
-  /// The same for another name in its directory.
+  /// Returns the pinned path of another name in the same directory.
   String beside(String name) throws SkerryException {
     String own = path.path();
     String other = own.substring(0, own.lastIndexOf('/') + 1) + name;
     return directory.isEmpty() ? other : PinnedPath.inDirectory(other, directory.orElseThrow());
   }
 
-  /// The status, if there is something.
+  /// Returns the status, or empty if the target does not exist.
   Optional<FileStatus> status(FileSystem files) throws SkerryException {
     try {
       return Optional.of(files.stat(pinned()));
@@ -53,7 +53,7 @@ record Target(RemotePath path, OptionalLong directory) {
     }
   }
 
-  /// Gives what was made for this name the time of its original.
+  /// Sets the modification time of the inode that was created for this target.
   void setMtime(FileSystem files, FileStatus made, Instant mtime) throws SkerryException {
     files.setTimes(PinnedPath.of(path.path(), made.inode()), Optional.empty(), Optional.of(mtime));
   }

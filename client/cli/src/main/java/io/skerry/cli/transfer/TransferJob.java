@@ -19,15 +19,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// One run of put, get or cp: its workers, what it counts, what it could not do. Problems are one
-/// line each as they happen; the run goes on without the file, unless the service is out of reach.
+/// Coordinates the threads, counters and errors of one `put`, `get` or `cp`.
+///
+/// Errors are printed as they occur. The transfer skips the affected file and continues, unless the
+/// error is fatal, such as an unavailable or full cluster.
 final class TransferJob {
   private static final int PROBLEMS_KEPT = 1000;
 
-  /// Each holds a page of a listing, or an open folder, for every level.
+  /// Bounds memory: each traversal thread holds a listing page or an open directory per tree level.
   private static final int MAX_DESCENTS = 8;
 
-  /// Something that may fail.
+  /// A unit of work.
   interface Step {
     void run() throws IOException;
   }
@@ -62,14 +64,14 @@ final class TransferJob {
     return options;
   }
 
-  /// Whether going on makes no sense.
+  /// Returns whether a fatal error or an interrupt has stopped the transfer.
   boolean stopped() {
     return stopped;
   }
 
-  /// Copies one file on one of the workers.
+  /// Submits a file copy to the thread pool.
   ///
-  /// @param copied how the file is named once it is copied, see {@link #named}
+  /// @param label the line that `--verbose` prints on success
   void file(String copied, long size, Step copy) {
     progress.planned(size);
     hand(() -> attempt(told(copied, copy), files));
@@ -84,29 +86,29 @@ final class TransferJob {
     }
   }
 
-  /// Counts a directory that is there now.
+  /// Counts a directory that was created or already existed.
   void directoryMade() {
     directories.incrementAndGet();
   }
 
-  /// Counts a tree that the service has made at once.
+  /// Counts the entries of a tree that the server has cloned.
   void tree(TreeClone made) {
     files.addAndGet(made.files());
     directories.addAndGet(made.directories());
     links.addAndGet(made.others());
   }
 
-  /// Makes one symbolic link on one of the workers.
+  /// Submits the creation of a link to the thread pool.
   void link(String copied, Step make) {
     hand(() -> attempt(told(copied, make), links));
   }
 
-  /// How `cp -v` names a copy.
+  /// Formats a source and target as `cp -v` does.
   static String named(Object source, Object target) {
     return "'" + source + "' -> '" + target + '\'';
   }
 
-  /// The step, and word of it when it has succeeded.
+  /// Wraps a step so that, with `--verbose`, it prints its label on success.
   private Step told(String copied, Step step) {
     if (!options.verbose()) {
       return step;
@@ -119,7 +121,8 @@ final class TransferJob {
     };
   }
 
-  /// Goes through one of the command's sources to its end: the next one may have the same target.
+  /// Traverses one source argument and waits for the traversal, because the next source may have
+  /// the same target.
   void source(Step step) {
     other(step);
     try {
@@ -130,22 +133,22 @@ final class TransferJob {
     }
   }
 
-  /// Copies a directory, perhaps beside the caller. Only within {@link #source}.
+  /// Traverses a directory, possibly on another thread. Call only from within [#runSource].
   void descend(Step step) {
     descents.run(() -> other(step));
   }
 
-  /// Does something here and now that is not counted.
+  /// Runs a step on the calling thread without counting it.
   void other(Step step) {
     attempt(step, new AtomicLong());
   }
 
-  /// Does something after all files are there, in any order and on the workers.
+  /// Schedules a step to run on the pool, in any order, after all files are copied.
   synchronized void afterFiles(Step step) {
     afterFiles.add(step);
   }
 
-  /// Does something after everything else, the last one handed in first.
+  /// Schedules a final step. Final steps run in reverse order of submission.
   synchronized void atEnd(Step step) {
     atEnd.push(step);
   }
@@ -166,7 +169,7 @@ final class TransferJob {
       problem(FailureReason.line(e));
       stopped |= e instanceof SkerryException remote && hopeless(remote);
     } catch (RuntimeException | VirtualMachineError e) {
-      // Whatever ended a thread unnoticed would leave files out of a run that seems complete.
+      // Otherwise the thread would die silently and an incomplete transfer would appear successful.
       problem(FailureReason.line(e));
     }
   }
@@ -178,7 +181,7 @@ final class TransferJob {
     };
   }
 
-  /// Says what could not be done or kept.
+  /// Prints and counts an error, unless the transfer has stopped.
   synchronized void problem(String line) {
     if (stopped) {
       return;
@@ -190,7 +193,7 @@ final class TransferJob {
     }
   }
 
-  /// Waits for the workers, does what was left for the end; the exit code.
+  /// Waits for all copies, runs the deferred steps and returns the exit code.
   int finish() {
     try {
       workers.drain();
@@ -210,7 +213,6 @@ final class TransferJob {
     return problemCount.get() == 0 && !stopped ? ExitCode.DONE : ExitCode.FAILED;
   }
 
-  /// Prints what was done.
   void summary(TransferStatistics statistics) {
     double seconds = (System.nanoTime() - start) / 1e9;
     Terminal terminal = shell.terminal();
@@ -221,7 +223,7 @@ final class TransferJob {
     if (options.quiet()) {
       return;
     }
-    String failed = problemCount.get() == 0 ? "" : ", " + problemCount.get() + " problems";
+    String failed = problemCount.get() == 0 ? "" : ", " + problemCount.get() + " errors";
     terminal.line(
         String.format(
             Locale.ROOT,
@@ -246,7 +248,7 @@ final class TransferJob {
                 node.bytesWritten()));
       }
       terminal.line(
-          "  " + statistics.hedgedReads() + " reads sent to a second node because one was slow");
+          "  " + statistics.hedgedReads() + " hedged reads (sent to a second node because the first was slow)");
     }
   }
 

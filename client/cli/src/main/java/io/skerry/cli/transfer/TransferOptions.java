@@ -11,7 +11,7 @@ final class TransferOptions {
 
   @Option(
       names = {"-r", "-R", "--recursive"},
-      description = "Directories with all they hold.")
+      description = "Copy directories recursively.")
   private boolean recursive;
 
   @Option(
@@ -22,29 +22,29 @@ final class TransferOptions {
   @Option(
       names = "--parallel",
       paramLabel = "N",
-      description = "Files copied at the same time (default: 16).")
+      description = "Number of files to copy concurrently (default: 16).")
   private int parallel = PARALLEL;
 
   @Option(
       names = "--exclude",
       paramLabel = "NAME",
-      description = "Leave out files and directories of this name; can be repeated.")
+      description = "Skip files and directories with this name. Can be repeated.")
   private List<String> excluded = List.of();
 
-  @Option(names = "--stats", description = "Print bytes moved per storage node, too.")
+  @Option(names = "--stats", description = "Also print the bytes transferred per storage node.")
   private boolean statistics;
 
   @Option(
       names = {"-q", "--quiet"},
-      description = "No summary and no progress.")
+      description = "Suppress the progress bar and summary.")
   private boolean quiet;
 
   @Option(
       names = {"-v", "--verbose"},
-      description = "Print each file and link as soon as it is durable at its target.")
+      description = "Print each file and link once it has been copied.")
   private boolean verbose;
 
-  @Option(names = "--json", description = "The summary as one JSON object.")
+  @Option(names = "--json", description = "Print the summary as a JSON object.")
   private boolean json;
 
   boolean recursive() {
@@ -55,7 +55,8 @@ final class TransferOptions {
     return force;
   }
 
-  /// Whether nothing has to be looked at one by one: none is left out, none is named.
+  /// Returns whether a tree can be cloned in one operation, without filtering or printing its
+  /// entries.
   boolean wholeTrees() {
     return excluded.isEmpty() && !verbose;
   }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
-/// A few threads that copy files. Handing over work waits while the queue is full, so that a huge
-/// tree never fills the memory.
+/// A fixed thread pool for file copies. Its queue is bounded, so that a large tree cannot exhaust
+/// memory.
 final class TransferPool {
   private static final int QUEUED_PER_THREAD = 16;
 
@@ -22,7 +22,7 @@ final class TransferPool {
     }
   }
 
-  /// Takes work; waits for room.
+  /// Submits a task, blocking while the queue is full.
   void add(Runnable job) throws InterruptedException {
     synchronized (this) {
       underWay++;
@@ -30,7 +30,7 @@ final class TransferPool {
     queue.put(Optional.of(job));
   }
 
-  /// Returns when all work that was added is done; more may follow.
+  /// Waits for all submitted tasks. The pool remains usable.
   synchronized void drain() throws InterruptedException {
     while (underWay > 0) {
       wait();
@@ -56,7 +56,7 @@ final class TransferPool {
     }
   }
 
-  /// Returns when all work is done.
+  /// Waits for all submitted tasks and stops the threads.
   void finish() throws InterruptedException {
     for (int i = 0; i < threads.size(); i++) {
       queue.put(Optional.empty());

@@ -24,7 +24,7 @@ final class Upload {
     this.files = files;
   }
 
-  /// Copies one source, whatever it is, to exactly this path.
+  /// Copies a source of any type to exactly `target`.
   void copy(Path source, Target target) {
     job.other(() -> dispatch(source, target));
   }
@@ -36,7 +36,7 @@ final class Upload {
           job.file(TransferJob.named(source, target), entry.size(), () -> file(entry, target));
       case LINK -> job.link(TransferJob.named(source, target), () -> link(entry, target));
       case DIRECTORY -> job.descend(() -> directory(entry, target));
-      default -> job.problem(source + ": a " + entry.kind().words() + " cannot be stored");
+      default -> job.problem(source + ": a " + entry.kind().words() + " cannot be uploaded");
     }
   }
 
@@ -49,7 +49,7 @@ final class Upload {
     content(entry.path(), target, made);
   }
 
-  /// Copies what a directory holds into the one that was found or made at the target.
+  /// Copies the entries of a local directory into the remote directory at `target`.
   void content(Path directory, Target target, FileStatus there) throws IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       for (Path entry : entries) {
@@ -63,7 +63,7 @@ final class Upload {
         if (name.isPresent()) {
           copy(entry, target.entry(there, name.get()));
         } else {
-          job.problem(entry + ": the name is not valid UTF-8 and cannot be kept");
+          job.problem(entry + ": file name is not valid UTF-8");
         }
       }
     }
@@ -77,7 +77,7 @@ final class Upload {
     target.setMtime(files, made, entry.mtime());
   }
 
-  /// Stores what a stream brings until its end.
+  /// Uploads a stream of unknown length.
   void stream(InputStream in, Target target) {
     job.file(
         TransferJob.named("-", target),
@@ -110,7 +110,7 @@ final class Upload {
   private void checkUnchanged(LocalEntry before, long read) throws IOException {
     LocalEntry after = LocalEntry.of(before.path());
     if (read != before.size() || !after.mtime().equals(before.mtime())) {
-      throw CommandException.of(before.path() + ": changed while it was read; store it again");
+      throw CommandException.of(before.path() + ": changed during the upload; upload it again");
     }
   }
 }

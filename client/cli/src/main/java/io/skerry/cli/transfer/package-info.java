@@ -1,6 +1,5 @@
-/// Copies of files and trees into, out of and within a cluster: put, get, cp. A plan walks the
-/// source in one thread; bounded workers copy the files; directories get their modes and times at
-/// the end.
+/// The `put`, `get` and `cp` commands. Traversal threads walk the source, a bounded pool copies the
+/// files, and directory modes and times are set last.
 @NullMarked
 package io.skerry.cli.transfer;
 

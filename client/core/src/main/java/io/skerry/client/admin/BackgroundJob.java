@@ -2,9 +2,9 @@ package io.skerry.client.admin;
 
 import java.time.Duration;
 
-/// Work that the cluster does by itself and that an administrator may stop for a while.
+/// A background job, which an administrator can pause.
 ///
-/// @param name as commands take it
-/// @param what it does, for people
-/// @param paused how much longer it rests; zero if it does not
+/// @param name the name accepted by [ClusterAdmin#pauseJob]
+/// @param description human-readable purpose
+/// @param pausedFor remaining pause; zero if the job is not paused
 public record BackgroundJob(String name, String what, Duration paused) {}

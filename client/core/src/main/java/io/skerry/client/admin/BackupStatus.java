@@ -2,9 +2,11 @@ package io.skerry.client.admin;
 
 import java.time.Instant;
 
-/// A backup of the metadata for which storage nodes keep what is deleted after it.
+/// A metadata backup for which storage nodes retain deleted data.
 ///
-/// @param expires when that ends
-/// @param by who took it
-/// @param complete whether all of it was read
+/// @param id the backup ID
+/// @param created creation time
+/// @param expires end of the retention period
+/// @param createdBy the user that created it
+/// @param complete whether it was downloaded completely
 public record BackupStatus(long id, Instant taken, Instant expires, String by, boolean complete) {}

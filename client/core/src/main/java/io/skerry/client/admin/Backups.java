@@ -6,30 +6,30 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/// Backups of the metadata, for administrators. Contents stay on the storage nodes: a backup says
-/// where they are and has the keys to them, wrapped by the cluster's master key.
+/// Metadata backups. File data stays on the storage nodes; a backup contains its locations and its
+/// keys, wrapped by the master key. Requires the admin role. Thread-safe.
 public interface Backups {
-  /// Writes a backup of all metadata while the cluster goes on. It shows every metadata group as of
-  /// one moment and is sealed: who does not have the master key learns its size and the cluster's
-  /// name.
+  /// Writes an online backup with a consistent snapshot of each metadata group. The file is
+  /// encrypted: without the master key, it reveals only its size and the cluster name.
   ///
-  /// From now on storage nodes keep what the backup knows, even if it is deleted, until the backup
-  /// is released or its time is over.
+  /// Storage nodes retain the data that the backup references until it is released or expires.
   ///
-  /// @param file appears when the backup is complete and on the disk; takes the place of another
-  /// @param keep how long data is held for it, ten years at most; zero: 30 days
+  /// @param file created or replaced atomically once the backup is complete and synced
+  /// @param retention how long to retain the data, at most ten years; zero for 30 days
+  /// @throws IOException if a request fails or the file cannot be written
+  /// @throws IllegalArgumentException if `retention` is out of range
   BackupStatus create(Path file, Duration keep) throws IOException;
 
-  /// Backups that data is held for, oldest first.
+  /// Returns the backups for which data is retained, oldest first.
   List<BackupStatus> list() throws SkerryException;
 
-  /// Bytes of deleted data that are held for backups, each copy counted once.
+  /// Returns the bytes of deleted data retained for backups, before replication.
   long heldBytes() throws SkerryException;
 
-  /// Holds nothing for a backup any more. Its file is of little use afterwards.
+  /// Stops retaining data for a backup. Files changed or deleted since the backup can then no
+  /// longer be restored from it.
   void release(long id) throws SkerryException;
 
-  /// Says that a restored cluster is as it should be: what was written after its backup, and is on
-  /// the storage nodes still, may be deleted.
+  /// Confirms a restore, allowing storage nodes to delete data that was written after the backup.
   void acceptRestored() throws SkerryException;
 }

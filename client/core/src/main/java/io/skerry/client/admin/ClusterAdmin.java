@@ -8,37 +8,43 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Administration: reading is open to every user, changing needs the role admin.
+/// Cluster administration. Thread-safe. Unless stated otherwise, any user may query, and changes
+/// require the admin role.
+///
+/// Methods throw a [SkerryException] with ROLE_REFUSED or NOT_PERMITTED if the caller lacks the
+/// role, NOT_FOUND if a named object does not exist, INVALID_ARGUMENT if a value is out of range,
+/// UNAVAILABLE if no leader responds in time, or OUTCOME_UNKNOWN if the result of a change cannot
+/// be determined.
 public interface ClusterAdmin {
-  /// Backups of the metadata; for administrators.
+  /// Returns the backup API.
   Backups backups();
 
-  /// The keys that protect the keys of files; for administrators.
+  /// Returns the key management API.
   Keys keys();
 
-  /// Has all metadata examined while the cluster goes on: every name must lead somewhere,
-  /// everything must be counted right, and nothing left over. For administrators. When the leader
-  /// changes it begins anew, twice at most; only findings beyond the first 100,000 are told again.
+  /// Checks all metadata online for dangling entries, wrong counts and orphaned rows. Requires the
+  /// admin role. After a leader change the check restarts, at most twice; only findings beyond the
+  /// first 100,000 may then be repeated.
   ///
-  /// @param found told of each finding at once
-  /// @return rows that were looked at
+  /// @param onFinding called on the calling thread as findings arrive
+  /// @return the number of rows scanned
   long examine(Consumer<FsckFinding> found) throws SkerryException;
 
-  /// Names the files of which something cannot be read: it lies only on storage nodes that are
-  /// down, or no good copy is known. By what the metadata says; nothing is read. For
-  /// administrators. Outlives a leader as {@link #examine} does.
+  /// Reports files with data that is only on nodes that are down or has no intact replica. Uses
+  /// metadata only and reads no file data. Requires the admin role. Restarts like [#fsck].
   ///
-  /// @param without storage nodes that count as down, too: their names, or `site/SITE`
-  /// @param found told at once, for each name of such a file
-  /// @return rows that were looked at
+  /// @param assumedDown additional storage nodes to treat as down: node names or `site/SITE`
+  /// @param onFinding called for each path of an affected file
+  /// @return the number of rows scanned
   long examineContents(List<String> without, Consumer<FsckFinding> found) throws SkerryException;
 
-  /// Nodes, Raft groups and placement groups.
+  /// Returns the nodes, metadata groups and placement groups.
   ClusterDescription describe() throws SkerryException;
 
-  /// What is wrong now, if anything.
+  /// Returns the current health status and problems.
   HealthReport health() throws SkerryException;
 
+  /// Creates a namespace. Fails with ALREADY_EXISTS if the name is in use.
   NamespaceStatus createNamespace(NamespaceSpec spec) throws SkerryException;
 
   /// Changes settings of a namespace atomically: either all of them change or none. Data movement
@@ -61,131 +67,148 @@ public interface ClusterAdmin {
   NamespaceStatus updateNamespace(List<String> names, NamespaceUpdate update)
       throws SkerryException;
 
-  /// Has workers write anew what lies in fragments of another coding than the namespace has now. It
-  /// ends by itself; [NamespaceStatus#recodingBytes] says what is left. Files stay as they are and
-  /// in use, but clones share those contents no more.
+  /// Starts rewriting data whose erasure scheme differs from the namespace's current setting.
+  /// Workers do this in the background; [NamespaceStatus#transcodeBytes] shows what remains. Files
+  /// stay available, but clones stop sharing the rewritten data.
   ///
-  /// @return bytes that this concerns at most; 0: there is nothing to do
+  /// @return an upper bound on the bytes to rewrite; 0 if there are none
   long startTranscode(String namespace) throws SkerryException;
 
-  /// Leaves the rest as it is.
+  /// Stops transcoding and leaves the remaining data unchanged.
   ///
-  /// @return bytes that were left at the last count; 0: it was not under way
+  /// @return the bytes remaining at the last count; 0 if no transcode was running
   long stopTranscode(String namespace) throws SkerryException;
 
-  /// Gives a role in a namespace instead of the one before; its owners may, too. Of the roles that
-  /// fit somebody the highest counts, and at first everybody is a writer. What is taken away is
-  /// gone everywhere within a minute, for files that are open, too; locks stay until their session
-  /// ends.
+  /// Sets a grantee's role in a namespace. Namespace owners may also call this. A user has the
+  /// highest of all matching roles; initially `everybody` is a writer. Reduced access takes effect
+  /// within a minute, even for open files, but locks remain until their session ends.
   ///
   /// @param grantee `everybody`, `user:NAME` or `group:NAME`
   NamespaceStatus grantRole(String namespace, String grantee, NamespaceRole role)
       throws SkerryException;
 
+  /// Lists the namespaces.
   List<NamespaceStatus> namespaces() throws SkerryException;
 
-  /// Refuses, within a minute, all certificates and join tokens that a user was given until now.
-  /// The user and all files stay; a new token lets the person join again. Nobody revokes his own.
+  /// Revokes all certificates and join tokens issued to a user so far, effective within a minute.
+  /// The account and its files remain, and the user can join again with a new token. Callers cannot
+  /// revoke themselves.
   UserAccount revokeUser(String name) throws SkerryException;
 
-  /// @param uid 0 takes the next free one
-  /// @param groups beside the primary one
+  /// Creates a user.
+  ///
+  /// @param uid the user ID; 0 assigns the next free one
+  /// @param groups names of supplementary groups
+  /// @throws SkerryException ALREADY_EXISTS if the user exists
   UserAccount createUser(String name, int uid, List<String> groups) throws SkerryException;
 
-  /// Says for whom a user may make calls on files, as the mount of a machine with many users does,
-  /// at once and instead of what was allowed before. Never for uid 0.
+  /// Sets the uids that a user may impersonate in file operations, as a multi-user mount does.
+  /// Takes effect immediately. Uid 0 cannot be impersonated.
   ///
-  /// @param ranges none takes the right away
+  /// @param ranges replaces the previous ranges; empty disables impersonation
   UserAccount setActing(String name, List<IdRange> ranges) throws SkerryException;
 
-  /// Says which groups a user is in beside the primary one, instead of those before. It counts
-  /// everywhere within a minute; the user need not join or connect again. What he has open for
-  /// writing, and his locks, stay his until he closes them or is revoked.
+  /// Replaces a user's supplementary groups. Takes effect within a minute, without reconnecting.
+  /// Locks and files open for writing remain usable until they are closed or the user is revoked.
   UserAccount setUserGroups(String name, List<String> groups) throws SkerryException;
 
+  /// Lists the users.
   List<UserAccount> users() throws SkerryException;
 
-  /// @param gid 0 takes the next free one
+  /// Creates a user group.
+  ///
+  /// @param gid the group ID; 0 assigns the next free one
+  /// @throws SkerryException ALREADY_EXISTS if the group exists
   UserGroup createGroup(String name, int gid) throws SkerryException;
 
+  /// Lists the user groups.
   List<UserGroup> groups() throws SkerryException;
 
-  /// The text with which somebody joins once, see `JoinClient`.
+  /// Creates a single-use join token; see `JoinClient`.
   ///
-  /// @param role storage, worker, user or admin
-  /// @param name of the node or user
-  /// @param validFor zero takes the cluster's default of an hour
+  /// @param role `metadata`, `storage`, `worker`, `user` or `admin`
+  /// @param name name of the node or user
+  /// @param site the node's site; may be empty
+  /// @param rack the node's rack; may be empty
+  /// @param ttl validity period; zero for the default of one hour
+  /// @return the token, which is a secret
   String createToken(String role, String name, String site, String rack, Duration validFor)
       throws SkerryException;
 
-  /// Makes a token by which a program acts for a user until it ends, from any machine, see
+  /// Creates a token with which a program can authenticate as a user from any machine; see
   /// `TokenLogin`.
   ///
-  /// @param user empty: the caller; only an administrator names others
-  /// @param note what it is for
-  /// @param validFor at most 30 days
+  /// @param user empty for the caller; only administrators may name another user
+  /// @param note a description shown in listings
+  /// @param ttl validity period, at most 30 days
   default NewAccessToken createAccessToken(String user, String note, Duration validFor)
       throws SkerryException {
     return createAccessToken(user, note, validFor, TokenScope.FULL);
   }
 
-  /// The same for less than the user may do himself.
+  /// Like [#createAccessToken(String, String, Duration)], but restricted to `scope`.
   NewAccessToken createAccessToken(String user, String note, Duration validFor, TokenScope scope)
       throws SkerryException;
 
-  /// @param user empty: the caller
+  /// Lists a user's access tokens.
+  ///
+  /// @param user empty for the caller
   List<AccessTokenStatus> accessTokens(String user) throws SkerryException;
 
-  /// Shuts out, within a minute, every program that acts by this token.
+  /// Revokes an access token. Clients that use it lose access within a minute.
   ///
-  /// @param user whose token it is; empty: the caller
+  /// @param user the token's user; empty for the caller
+  /// @param tokenId see [AccessTokenStatus#id]
   void revokeAccessToken(String user, String tokenId) throws SkerryException;
 
-  /// Moves what a storage node holds to others; it serves until that is done.
+  /// Starts moving a storage node's data to other nodes. The node keeps serving in the meantime.
   ///
-  /// @return placement groups that it is still a member of
+  /// @return the number of placement groups that it still belongs to
   int drainNode(String name) throws SkerryException;
 
-  /// Lets a storage node be away for work on its machine: its copies are not made elsewhere for so
-  /// long, whatever silence usually means. Refused if a chunk would miss more than the copy that
-  /// this node has.
+  /// Puts a storage node into maintenance, during which its data is not re-replicated even if it is
+  /// down. Fails if a chunk on the node already lacks another replica.
   ///
-  /// @param away a minute to 7 days, from now on
+  /// @param duration from one minute to 7 days, starting now
   void maintainNode(String name, Duration away) throws SkerryException;
 
-  /// Lets a metadata server vote, or follow without a vote as a learner: it answers clients at its
-  /// site, and nobody waits for it. Refused if too few would be left to vote.
+  /// Makes a metadata server a voter or a learner. A learner serves reads at its site and is not
+  /// part of the quorum. Fails if too few voters would remain.
   void setNodeVote(String name, boolean votes) throws SkerryException;
 
-  /// What the cluster does by itself.
+  /// Lists the background jobs.
   List<BackgroundJob> jobs() throws SkerryException;
 
-  /// Stops a background job for a while; it goes on by itself.
+  /// Pauses a background job, which resumes automatically.
   ///
-  /// @param pause from now on, at most 7 days; zero: it goes on at once
+  /// @param duration at most 7 days, starting now; zero resumes the job immediately
   void pauseJob(String name, Duration pause) throws SkerryException;
 
-  /// Refuses every certificate that a storage node or worker was given until now. What it holds
-  /// stays its own: it comes back when it joins again with a new token. A server of any role that
-  /// has never reported loses its join tokens, and is removed if it has used one. A metadata server
-  /// that has reported loses its unused tokens only.
+  /// Revokes all certificates issued so far to a storage node or worker. The node keeps its data
+  /// and can join again with a new token.
+  ///
+  /// A server of any role that has never sent a heartbeat loses its join tokens, and is removed if
+  /// it has used one. A metadata server that has sent a heartbeat loses only its unused tokens.
   NodeRevocation revokeNode(String name) throws SkerryException;
 
-  /// Takes a drain or maintenance back.
+  /// Cancels a drain or ends maintenance.
   void resumeNode(String name) throws SkerryException;
 
-  /// Takes a storage node out of the cluster for good, if nobody needs what it holds.
+  /// Permanently removes a node. Fails if its data is still needed.
   ///
-  /// @param lost it is down and will not come back; refused if a chunk has its last copy there
+  /// @param lost whether the node is permanently down; removal still fails if it has the last
+  ///   replica of a chunk
   void removeNode(String name, boolean lost) throws SkerryException;
 
-  /// Whom the cluster takes the caller for.
+  /// Returns the account that the caller is authenticated as.
   UserAccount whoAmI() throws SkerryException;
 
-  /// The format levels of the cluster and its servers.
+  /// Returns the format levels of the cluster and its servers.
   UpgradeStatus upgrade() throws SkerryException;
 
-  /// Raises the cluster to the newest format level, for good: older versions are kept out. Refused
-  /// with `NOT_PERMITTED` unless every server answers and supports it.
+  /// Irreversibly raises the cluster to the newest format level, which excludes older server
+  /// versions.
+  ///
+  /// @throws SkerryException NOT_PERMITTED unless every server responds and supports that level
   UpgradeStatus finalizeUpgrade() throws SkerryException;
 }

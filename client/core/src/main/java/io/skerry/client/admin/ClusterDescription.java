@@ -5,10 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// The cluster as the leader of group 0 sees it.
+/// The cluster topology, as reported by the leader of the root group.
 ///
-/// @param incarnation number drawn at initialisation and anew at every restore
-/// @param mapVersion of the nodes and placement groups
+/// @param cluster the cluster ID
+/// @param incarnation generated at initialization and again at every restore
+/// @param groups the metadata groups
+/// @param nodes the servers of all roles
+/// @param placementGroups the placement groups
+/// @param mapVersion version of the cluster map
 public record ClusterDescription(
     String cluster,
     long incarnation,
@@ -22,10 +26,12 @@ public record ClusterDescription(
     placementGroups = List.copyOf(placementGroups);
   }
 
-  /// One Raft group.
+  /// One Raft group of the metadata service.
   ///
-  /// @param leader name of the node that leads; empty when the answering server knows none
-  /// @param appliedIndex on the server that answered
+  /// @param group its ID; 0 is the root group
+  /// @param leader name of the leader; empty if unknown to the responding server
+  /// @param members names of the member servers
+  /// @param appliedIndex last log index applied by the responding server
   public record MetadataGroup(
       int group, Optional<String> leader, List<String> members, long appliedIndex) {
     public MetadataGroup {
@@ -35,10 +41,12 @@ public record ClusterDescription(
 
   /// One server process.
   ///
-  /// @param role metadata, storage or worker
-  /// @param state up or down
-  /// @param duty serving, draining or in maintenance; of metadata servers serving, joining or
-  ///   leaving
+  /// @param role `metadata`, `storage` or `worker`
+  /// @param address host:port
+  /// @param state `up` or `down`
+  /// @param lastSeenAgo time since the last heartbeat
+  /// @param adminState serving, draining or in maintenance; for metadata servers serving, joining
+  ///   or leaving
   public record Node(
       int id,
       String name,
@@ -51,29 +59,32 @@ public record ClusterDescription(
       long freeBytes,
       Duration lastSeenAgo,
       String duty) {
-    /// Whether what it holds is being moved to other nodes.
+    /// Returns whether the node's data is being moved to other nodes.
     public boolean draining() {
       return duty.equals("draining");
     }
 
-    /// How much of its disk is in use, of 100; empty if it has none for the cluster.
+    /// Returns disk usage in percent; empty if the node reports no capacity.
     public OptionalInt usedPercent() {
       return capacityBytes <= 0
           ? OptionalInt.empty()
           : OptionalInt.of((int) Math.round(100.0 - 100.0 * freeBytes / capacityBytes));
     }
 
-    /// State and, if it is not simply serving, duty, in words: "up, draining".
+    /// Returns the state for display, with the admin state unless it is `serving`: "up, draining".
     public String condition() {
       return duty.isEmpty() || duty.equals("serving") ? state : state + ", " + duty;
     }
   }
 
-  /// One set of storage nodes that keep the same chunks.
+  /// A set of storage nodes that store the same chunks.
   ///
-  /// @param states of each node: full, filling, moving, leaving or surplus
-  /// @param stripe number that all groups have which hold fragments of the same chunks; 0: it holds
-  ///   whole chunks
+  /// @param epoch version of the membership
+  /// @param nodes IDs of the member nodes
+  /// @param states membership state of each node, in the same order, such as `full` or `leaving`
+  /// @param replicas target number of replicas
+  /// @param stripe ID shared by the placement groups that store shards of the same chunks; 0 for
+  ///   replicated data
   public record PlacementGroup(
       int id, int epoch, List<Integer> nodes, List<String> states, int replicas, int stripe) {
     public PlacementGroup {
@@ -81,7 +92,7 @@ public record ClusterDescription(
       states = List.copyOf(states);
     }
 
-    /// How far a node is a member: full, filling, moving, leaving or surplus; empty if it is none.
+    /// Returns a node's membership state; empty if it is not a member.
     public Optional<String> state(int node) {
       int at = nodes.indexOf(node);
       return at < 0 || at >= states.size() ? Optional.empty() : Optional.of(states.get(at));

@@ -1,14 +1,14 @@
 package io.skerry.client.admin;
 
-/// What a directory with a quota has with all below it, and what it may have.
+/// Usage and limits of a directory tree with a quota.
 ///
-/// @param name of the directory in the one above; empty once it is removed
-/// @param inode of the directory
-/// @param contentBytes of all files, each byte counted once, holes not
-/// @param inodes files, directories and other things, the directory itself among them
-/// @param quotaBytes 0: no limit
-/// @param quotaInodes 0: no limit
-/// @param counting whether what was there before is still being counted: the sums are too small
+/// @param name the directory's name in its parent; empty if it was removed
+/// @param inode the directory's inode ID
+/// @param contentBytes logical size of all files, excluding holes and replication
+/// @param inodes number of inodes, including the directory itself
+/// @param quotaBytes limit on `contentBytes`; 0 if unlimited
+/// @param quotaInodes limit on `inodes`; 0 if unlimited
+/// @param scanning whether the initial quota scan is still running, so that usage is underreported
 public record DirectoryQuotaStatus(
     String name,
     long inode,

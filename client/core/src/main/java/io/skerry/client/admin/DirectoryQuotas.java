@@ -3,22 +3,21 @@ package io.skerry.client.admin;
 import io.skerry.client.error.SkerryException;
 import java.util.Optional;
 
-/// What directories may hold, each with all below it. Counted with every change, so that nobody
-/// gets past a limit, not even for a moment; what is deleted counts until it is purged.
+/// Quotas on directory trees. They are enforced with every change and cannot be overshot. Deleted
+/// files count until they are purged. Thread-safe.
 ///
-/// Files with further names, and trees of more than some thousand files, are not moved into such a
-/// directory or out of it, as if it were another file system (`EXDEV`). A tree whose own top has a
-/// quota may go anywhere.
+/// Moving a hard-linked file, or a tree of more than a few thousand files, across a quota boundary
+/// fails with CROSS_NAMESPACE (`EXDEV`). A tree whose root has its own quota can be moved anywhere.
 public interface DirectoryQuotas {
-  /// The nearest directory with a quota that counts this file or directory, if there is one.
+  /// Returns the innermost directory quota that applies to a path, if any.
   Optional<DirectoryQuotaStatus> find(String path) throws SkerryException;
 
-  /// Limits what a directory may hold; for administrators. What is there stays, even if it is more.
-  /// Without limits it goes on being counted.
+  /// Sets a directory's quota. Requires the admin role. Existing data is unaffected even if it
+  /// exceeds the quota. Usage is still tracked if both limits are 0.
   ///
-  /// @param directory if it has more than some thousand files and no quota yet, it is counted in
-  ///   the background first: {@link DirectoryQuotaStatus#counting}
-  /// @param bytes content of all files; 0: no limit
-  /// @param inodes files, directories and other things; 0: no limit
+  /// @param directory absolute path. A tree of more than a few thousand files without a previous
+  ///   quota is first scanned in the background; see [DirectoryQuotaStatus#scanning].
+  /// @param bytes limit on the logical size of all files; 0 for unlimited
+  /// @param inodes limit on the number of inodes; 0 for unlimited
   void set(String directory, long bytes, long inodes) throws SkerryException;
 }

@@ -2,11 +2,11 @@ package io.skerry.client.admin;
 
 import java.util.List;
 
-/// Where the destroyed keys of a namespace are still to be found, wrapped by the master key of
-/// their time.
+/// The locations that may still contain an erased namespace key, wrapped by the master key in use
+/// at the time.
 ///
-/// @param backups that were taken before, as far as the cluster remembers them
-/// @param servers metadata servers whose logs and snapshots may have them for a while
+/// @param backups known backups created before the erasure
+/// @param servers metadata servers whose Raft logs and snapshots may temporarily contain the key
 public record ErasedKeys(List<BackupStatus> backups, List<String> servers) {
   public ErasedKeys {
     backups = List.copyOf(backups);

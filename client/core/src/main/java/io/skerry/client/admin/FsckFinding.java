@@ -1,7 +1,7 @@
 package io.skerry.client.admin;
 
-/// Something in the metadata that does not fit together.
+/// A problem found by [ClusterAdmin#fsck] or [ClusterAdmin#fsckData].
 ///
-/// @param subject a path where there is one
-/// @param what one line about it
+/// @param subject the affected object, as a path if it has one
+/// @param description a one-line explanation
 public record FsckFinding(String subject, String what) {}

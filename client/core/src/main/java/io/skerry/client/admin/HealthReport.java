@@ -2,13 +2,13 @@ package io.skerry.client.admin;
 
 import java.util.List;
 
-/// Whether the cluster keeps its promises now, and what does not.
+/// The current health of the cluster.
 ///
-/// @param status ok, degraded or failed
-/// @param missingReplicas copies that policy asks for and that are not there yet
-/// @param inconsistent replicas that differ; anything but 0 is a defect
-/// @param activities what the cluster does although nothing is wrong, such as moving data to
-///   emptier nodes; a line each
+/// @param status `ok`, `degraded` or `failed`
+/// @param problems the current problems
+/// @param missingReplicas number of required replicas that do not exist yet
+/// @param inconsistent number of inconsistent replicas; any nonzero value indicates a fault
+/// @param activities routine background work, such as rebalancing; one line each
 /// @param warnings configured lack of redundancy, such as a single replica; does not affect the
 ///   status
 public record HealthReport(
@@ -24,6 +24,11 @@ public record HealthReport(
     warnings = List.copyOf(warnings);
   }
 
-  /// One thing that is wrong, what the cluster does about it, and what a person should do.
+  /// One health problem.
+  ///
+  /// @param subject the affected component
+  /// @param description what is wrong
+  /// @param automaticAction what the cluster is doing about it
+  /// @param operatorAction what the operator should do
   public record Problem(String subject, String what, String doing, String todo) {}
 }

@@ -1,6 +1,6 @@
 package io.skerry.client.admin;
 
-/// Numbers of users from one to another, both included.
+/// An inclusive range of user IDs.
 public record IdRange(int first, int last) {
   public boolean contains(int id) {
     return first <= id && id <= last;

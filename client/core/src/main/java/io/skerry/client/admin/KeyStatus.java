@@ -1,10 +1,11 @@
 package io.skerry.client.admin;
 
-/// The key of a namespace, under which the keys of its files are.
+/// The state of a namespace key, which wraps the namespace's file keys.
 ///
-/// @param version counts its changes, from 1
-/// @param formerVersions that still have file keys under them
-/// @param percent of the file keys that are under the present version
-/// @param erased it was destroyed: nobody can read the files any more
+/// @param namespace the namespace name
+/// @param version starts at 1 and increases with each rotation
+/// @param retiredVersions number of retired versions that still wrap file keys
+/// @param percent percentage of file keys wrapped by the current version
+/// @param erased whether the key was destroyed, making the files unreadable
 public record KeyStatus(
     String namespace, int version, int formerVersions, int percent, boolean erased) {}

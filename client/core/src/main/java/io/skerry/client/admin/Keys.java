@@ -3,29 +3,31 @@ package io.skerry.client.admin;
 import io.skerry.client.error.SkerryException;
 import java.util.List;
 
-/// The keys that protect the keys of files, for administrators. None of them is ever shown.
+/// Manages the master key and namespace keys; key material is never returned. Requires the admin
+/// role. Thread-safe. See [ClusterAdmin] for common errors.
 public interface Keys {
-  /// The key of every namespace.
+  /// Returns the key status of every namespace.
   List<KeyStatus> list() throws SkerryException;
 
-  /// Gives a namespace another key. New files are under it when this returns; the servers put the
-  /// keys of all others under it by themselves, and then forget the former one. No file is read or
-  /// written for that, and nobody who works with them notices.
+  /// Rotates a namespace key. New files use the new key immediately. Servers rewrap existing file
+  /// keys in the background and then drop the retired key. File data is not rewritten, and clients
+  /// are unaffected.
   KeyStatus rotate(String namespace) throws SkerryException;
 
-  /// The master key, and which servers have it.
+  /// Returns the status of the master key and which servers have it.
   MasterKeyStatus master() throws SkerryException;
 
-  /// Puts everything under the newest master key that is in the key store of every metadata server.
-  /// If there is no newer one, nothing changes. From then on the former one is needed only for
-  /// backups that were taken before.
+  /// Rewraps all secrets with the newest master key that every metadata server has in its key
+  /// store. Does nothing if there is no newer key. Afterwards, only earlier backups need the
+  /// retired key.
   ///
-  /// @return the master key that is in use now
+  /// @return the master key now in use
   MasterKeyStatus rotateMaster() throws SkerryException;
 
-  /// Destroys the key of a namespace: no byte of its files can be read any more, by anybody. Names
-  /// stay until somebody removes them. It cannot be taken back.
+  /// Irreversibly destroys a namespace key, making all its file data unreadable. Directory entries
+  /// remain until they are deleted.
   ///
-  /// @param confirmation the name of the namespace again
+  /// @param confirmation must equal `namespace`
+  /// @return the backups and servers that may still contain the key
   ErasedKeys erase(String namespace, String confirmation) throws SkerryException;
 }

@@ -4,22 +4,22 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// The master key, which wraps the keys of namespaces and everything else that is secret.
+/// The state of the master key, which wraps namespace keys and all other cluster secrets.
 ///
-/// @param name by which its file tells it from others
-/// @param version counts its changes, from 1
-/// @param since when it came into use; empty: with the cluster
-/// @param servers metadata servers, and what they have said of master keys
+/// @param name identifies the key in the key store
+/// @param version starts at 1 and increases with each rotation
+/// @param since time of the last rotation; empty for the initial key
+/// @param servers the key state reported by each metadata server
 public record MasterKeyStatus(
     String name, int version, Optional<Instant> since, List<Server> servers) {
   public MasterKeyStatus {
     servers = List.copyOf(servers);
   }
 
-  /// A metadata server.
+  /// The master keys of one metadata server.
   ///
-  /// @param keys names of the master keys that it has
-  /// @param version of the one without which it cannot start again
+  /// @param keys names of the keys in its key store
+  /// @param version the key version that it needs to restart
   public record Server(String name, boolean up, List<String> keys, int version) {
     public Server {
       keys = List.copyOf(keys);

@@ -6,15 +6,21 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
 
-/// A namespace to be created; 0 and empty stand for the cluster's defaults.
+/// Settings for a new namespace. Immutable; start from [#of]. Zero and empty values select
+/// defaults.
 ///
-/// @param owner name of the user who owns the root directory; empty: the caller
-/// @param group of the root directory; empty: the owner's
-/// @param mode of the root directory; 0: 0755
-/// @param inlineBytes size up to which the metadata service keeps a file's bytes itself; 0: never
-/// @param compression of what is written
-/// @param sites where the copies lie
-/// @param ownGroup whether a metadata group is made for it alone
+/// @param name the name, without a leading slash
+/// @param owner owner of the root directory; empty for the caller
+/// @param group user group of the root directory; empty for the owner's
+/// @param mode permission bits of the root directory; 0 for 0755
+/// @param replicas number of replicas per chunk
+/// @param minReplicas number of replicas that a commit waits for
+/// @param blockBytes block size, the unit of encryption and random reads
+/// @param chunkBytes maximum chunk size, the unit of replication
+/// @param inlineBytes maximum size of files stored inline in the metadata; 0 disables inlining
+/// @param compression compression for new data
+/// @param sites site constraint for replicas
+/// @param dedicatedGroup whether the namespace gets a dedicated metadata group
 public record NamespaceSpec(
     String name,
     String owner,
@@ -29,6 +35,7 @@ public record NamespaceSpec(
     SiteReplicas sites,
     boolean ownGroup) {
 
+  /// Returns a spec with default settings.
   public static NamespaceSpec of(String name) {
     return new NamespaceSpec(
         name,
@@ -57,6 +64,7 @@ public record NamespaceSpec(
     return with(it -> it.mode = value);
   }
 
+  /// Returns a spec with `count` replicas, of which a commit waits for `minCount`.
   public NamespaceSpec withReplicas(int wanted, int toWaitFor) {
     return with(
         it -> {
@@ -65,6 +73,7 @@ public record NamespaceSpec(
         });
   }
 
+  /// Returns a spec with these block and chunk sizes, in bytes.
   public NamespaceSpec withSizes(int ofBlock, int ofChunk) {
     return with(
         it -> {
@@ -73,7 +82,7 @@ public record NamespaceSpec(
         });
   }
 
-  /// @param bytes 0: storage nodes take everything
+  /// Returns a spec with this maximum size for inline files; 0 disables inlining.
   public NamespaceSpec withInline(int bytes) {
     return with(it -> it.inlineBytes = OptionalInt.of(bytes));
   }
@@ -82,14 +91,15 @@ public record NamespaceSpec(
     return with(it -> it.compression = Optional.of(value));
   }
 
-  /// Binds contents to sites: no copy is ever made elsewhere, not in repair either. Says how many
-  /// copies there are, too.
+  /// Returns a spec that restricts replicas to these sites, even during repair. This also sets the
+  /// replica count.
   public NamespaceSpec withSites(SiteReplicas value) {
     return with(it -> it.sites = value);
   }
 
-  /// Whether it gets a Raft group for itself, for ever: other namespaces do not hold its changes
-  /// up, and its leader and voters can stand elsewhere than theirs.
+  /// Returns a spec with or without a dedicated metadata group, which isolates the namespace from
+  /// the load of others and allows separate leader and voter placement. This cannot be changed
+  /// later.
   public NamespaceSpec withOwnGroup(boolean value) {
     return with(it -> it.ownGroup = value);
   }
@@ -112,7 +122,7 @@ public record NamespaceSpec(
         it.ownGroup);
   }
 
-  /// The same values while some are changed.
+  /// A mutable copy for the `with` methods.
   private final class Draft {
     private String name = name();
     private String owner = owner();

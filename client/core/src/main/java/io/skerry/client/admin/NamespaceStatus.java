@@ -8,24 +8,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// A namespace as the cluster keeps it.
+/// The settings and state of a namespace. See [NamespaceSpec] for the settings chosen at creation.
 ///
-/// @param mode of the root directory when it was created
-/// @param metadataGroup number of the Raft group that holds it
-/// @param inlineBytes size up to which the metadata service keeps a file's bytes itself; 0: never
-/// @param quotaBytes content that all files together may have, each byte counted once; 0: no limit
-/// @param quotaInodes files, directories and other things that there may be; 0: no limit
-/// @param trashSeconds how long what is removed can be brought back; 0: not at all
-/// @param compression of what is written now
-/// @param coding of contents that are not new any more; empty: they stay in copies
-/// @param codingAfterSeconds how old contents are then
-/// @param homeSite where its metadata is led if that is possible; empty: anywhere
+/// @param mode initial permission bits of the root directory
+/// @param metadataGroup ID of the Raft group that stores its metadata
+/// @param inlineBytes maximum size of files stored inline in the metadata; 0 if disabled
+/// @param quotaBytes limit on the logical size of all files; 0 if unlimited
+/// @param quotaInodes limit on the number of inodes; 0 if unlimited
+/// @param trashSeconds trash retention period; 0 if the trash is disabled
+/// @param compression compression for new data
+/// @param erasureCoding erasure scheme for older data; empty if data stays replicated
+/// @param erasureCodingAfterSeconds age at which data is erasure-coded
+/// @param leaderSite preferred site of the metadata leader; empty for no preference
 /// @param voters configured voters of its metadata group; empty if it uses the cluster's voters
-/// @param codedBytes contents that lie in fragments now; told in listings only
-/// @param transcodeBytes left to recode at the last count; 0: that is not under way; told in
-///   listings only
-/// @param sites where the copies lie
-/// @param roles by `everybody`, `user:NAME` and `group:NAME`
+/// @param erasureCodedBytes amount of erasure-coded data; set only in listings
+/// @param transcodeBytes data left to transcode at the last count, or 0 if no transcode is running;
+///   set only in listings
+/// @param sites site constraint for replicas
+/// @param roles roles by grantee: `everybody`, `user:NAME` or `group:NAME`
 public record NamespaceStatus(
     int id,
     String name,

@@ -1,9 +1,9 @@
 package io.skerry.client.admin;
 
-/// An access token that was made just now.
+/// A newly created access token.
 ///
-/// @param text the secret that a program needs to act for the user, see `TokenLogin`; it is told
-///   this once
+/// @param text the secret to pass to `TokenLogin`; it cannot be retrieved again
+/// @param status the token's public attributes
 public record NewAccessToken(String text, AccessTokenStatus status) {
   @Override
   public String toString() {

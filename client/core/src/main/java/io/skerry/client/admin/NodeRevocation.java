@@ -1,13 +1,13 @@
 package io.skerry.client.admin;
 
-/// What {@link ClusterAdmin#revokeNode} has taken from a server, beside its join tokens.
+/// The effect of [ClusterAdmin#revokeNode], in addition to revoking the node's join tokens.
 public enum NodeRevocation {
-  /// Its certificates; it comes back with a new one.
+  /// The certificates were revoked; the node can join again with a new token.
   CERTIFICATES,
 
-  /// Its certificates and its name, since it had never reported.
+  /// The certificates were revoked and the node was removed, because it never sent a heartbeat.
   NAME,
 
-  /// Nothing else: its tokens were unused, and a certificate that it has still counts.
+  /// Only unused tokens were revoked; an existing certificate remains valid.
   TOKENS_ONLY
 }

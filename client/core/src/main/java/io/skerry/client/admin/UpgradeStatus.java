@@ -5,21 +5,22 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// How far an upgrade is.
+/// The progress of a rolling upgrade.
 ///
-/// @param formatLevel of the cluster: servers that support less cannot take part
-/// @param supported the highest level of every server, by `ROLE/NAME`; 0 if it does not answer
+/// @param formatLevel the cluster's format level, which every server must support
+/// @param supported highest level supported by each server, keyed by `ROLE/NAME`; 0 if it does not
+///   respond
 public record UpgradeStatus(int formatLevel, Map<String, Integer> supported) {
   public UpgradeStatus {
     supported = Collections.unmodifiableMap(new TreeMap<>(supported));
   }
 
-  /// The highest level that any server supports.
+  /// Returns the highest level that any server supports.
   public int newest() {
     return supported.values().stream().reduce(formatLevel, Math::max);
   }
 
-  /// Servers that support less than that, or do not answer.
+  /// Returns the servers that do not respond or do not support [#newestLevel].
   public List<String> behind() {
     int newest = newest();
     return supported.entrySet().stream()

@@ -4,13 +4,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// A user: a name that certificates carry, and the numbers that files carry.
+/// A user account, which maps the name in certificates to POSIX IDs.
 ///
-/// @param group the primary group
-/// @param groups all further groups
-/// @param role of the certificate that asked, in answers to whoAmI; empty otherwise
-/// @param revokedAt certificates issued until then are refused; empty: none
-/// @param actsFor users whose calls on files the user may make
+/// @param group name of the primary group
+/// @param groups names of the supplementary groups
+/// @param role role of the caller's certificate; set only by [ClusterAdmin#whoAmI]
+/// @param revokedAt certificates issued up to this time are rejected; empty if never revoked
+/// @param impersonationRanges uids that the user may impersonate in file operations
 public record UserAccount(
     String name,
     int uid,

@@ -12,9 +12,13 @@ import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// The three PEM files of an identity, as joining wrote them.
+/// The PEM files of an identity, as written by `skerry join`.
+///
+/// @param certificate the certificate chain
+/// @param key the private key
+/// @param ca the cluster's CA certificate
 public record IdentityFiles(Path certificate, Path key, Path authority) {
-  /// Under their usual names in one folder.
+  /// Returns the files with their default names in a directory.
   public static IdentityFiles in(Path dir) {
     return new IdentityFiles(
         dir.resolve("certificate.pem"), dir.resolve("key.pem"), dir.resolve("authority.pem"));

@@ -8,8 +8,8 @@ import java.security.GeneralSecurityException;
 import java.security.Signature;
 import java.security.cert.X509Certificate;
 
-/// The certificate of a person whose program runs for longer than one lives: when he joins again,
-/// the new files count. Used by one thread.
+/// Reloads identity files, so that a long-running client picks up a new certificate when its user
+/// joins again. Not thread-safe.
 final class IdentityReloader {
   private final IdentityFiles files;
   private MutualTls present;
@@ -19,7 +19,7 @@ final class IdentityReloader {
     this.present = first;
   }
 
-  /// The certificate to use from now on.
+  /// Returns the credentials on disk if they are a valid replacement, otherwise the current ones.
   MutualTls look() {
     try {
       X509Certificate found = Pem.certificates(IdentityFiles.text(files.certificate())).get(0);
@@ -29,11 +29,11 @@ final class IdentityReloader {
       }
       return present;
     } catch (SkerryException | GeneralSecurityException | IllegalArgumentException e) {
-      return present; // the files are written one after the other
+      return present; // the files are not replaced atomically
     }
   }
 
-  /// Sessions, locks and what is kept in memory are the same person's afterwards.
+  /// Requires the same CA and principal, because sessions, locks and caches carry over.
   private boolean succeeds(MutualTls next) throws GeneralSecurityException {
     X509Certificate certificate = next.chain().get(0);
     certificate.checkValidity();

@@ -12,22 +12,26 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// Turns a join token into an identity: generates a key here and has its certificate signed by the
-/// cluster. The token's secret is shown only to a server that proved to belong to the token's
-/// cluster.
+/// Exchanges a join token for an identity: generates a key pair locally and has the cluster issue a
+/// certificate. The token's secret is sent only after the server has been verified against the
+/// token's CA fingerprint. Thread-safe.
 public final class JoinClient {
   private JoinClient() {}
 
-  /// @param hosts names and addresses under which a server will be reached; empty for a user
+  /// Joins a cluster with a new key pair.
+  ///
+  /// @param tokenText a single-use join token
+  /// @param hosts host names and addresses of a joining server; empty for a user
+  /// @param timeout maximum time to wait for a response
+  /// @throws SkerryException INVALID_ARGUMENT if the token is malformed; TOKEN_REFUSED if it is
+  ///   expired or used; UNAVAILABLE if no server responds
   public static JoinedIdentity join(String tokenText, List<String> hosts, Duration timeout)
       throws SkerryException {
     return join(tokenText, JoinKey.create(), hosts, timeout);
   }
 
-  /// Joins with a key that the caller keeps, so that he can repeat the call with the same token and
-  /// key, as often as it takes, if its answer is lost.
-  ///
-  /// @param hosts as above; the same in every repetition
+  /// Like [#join(String, List, Duration)], with a key supplied by the caller. If the response is
+  /// lost, the call can be retried with the same token, key and hosts.
   public static JoinedIdentity join(
       String tokenText, JoinKey key, List<String> hosts, Duration timeout) throws SkerryException {
     try {

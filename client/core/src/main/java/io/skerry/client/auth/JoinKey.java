@@ -8,8 +8,8 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.spec.ECGenParameterSpec;
 
-/// The key pair of somebody who joins. Whoever keeps it until the answer has arrived can ask again
-/// with the same token when the answer was lost; another key is refused then.
+/// The key pair for a join request. Persist it until the response arrives: a used token can be
+/// retried only with the same key. Immutable.
 public final class JoinKey {
   private final KeyPair pair;
 
@@ -17,34 +17,36 @@ public final class JoinKey {
     this.pair = pair;
   }
 
-  /// A new pair on the curve P-256.
+  /// Generates a P-256 key pair.
   public static JoinKey create() {
     try {
       KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
       generator.initialize(new ECGenParameterSpec("secp256r1"));
       return new JoinKey(generator.generateKeyPair());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java has no P-256", e);
+      throw new IllegalStateException("this JVM does not support P-256", e);
     }
   }
 
-  /// Reads what {@link #pem} wrote.
+  /// Parses the output of [#pem].
+  ///
+  /// @throws SkerryException INVALID_ARGUMENT if the text is not a valid key pair
   public static JoinKey parse(String pem) throws SkerryException {
     try {
       return new JoinKey(new KeyPair(Pem.publicKey(pem), Pem.privateKey(pem)));
     } catch (GeneralSecurityException e) {
       throw new SkerryException(
-          ErrorCode.INVALID_ARGUMENT, "", "the key cannot be read: " + e.getMessage(), e);
+          ErrorCode.INVALID_ARGUMENT, "", "cannot parse the join key: " + e.getMessage(), e);
     }
   }
 
-  /// Both halves as PEM; a secret.
+  /// Returns the private and public keys as PEM. The result is a secret.
   public String pem() {
     return Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded())
         + Pem.encode("PUBLIC KEY", pair.getPublic().getEncoded());
   }
 
-  /// Both halves.
+  /// Returns the key pair.
   public KeyPair pair() {
     return pair;
   }

@@ -6,14 +6,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What somebody who joined a cluster got: certificate, key and where to go.
+/// The credentials and server addresses obtained by joining a cluster.
 ///
-/// @param certificateChain PEM, own certificate first
-/// @param privateKey PEM, PKCS #8; never left this process
-/// @param authority PEM of the cluster's certificate authority
-/// @param role metadata, storage, worker, user or admin
-/// @param metadataServers gRPC addresses, host:port
-/// @param founded what a metadata server must know besides; empty for everybody else
+/// @param role `metadata`, `storage`, `worker`, `user` or `admin`
+/// @param certificateChain PEM, leaf certificate first
+/// @param privateKey PEM, PKCS #8; generated locally and never transmitted
+/// @param ca the cluster's CA certificate, as PEM
+/// @param metadataServers gRPC addresses, as host:port
+/// @param bootstrap configuration for a joining metadata server; empty for other roles
 public record JoinedIdentity(
     String cluster,
     String name,
@@ -25,10 +25,10 @@ public record JoinedIdentity(
     String authority,
     List<String> metadataServers,
     Optional<Founded> founded) {
-  /// The cluster as a new metadata server has to be configured.
+  /// The cluster-wide configuration that a new metadata server needs.
   ///
-  /// @param servers the metadata servers that are there
-  /// @param settings what all of them are configured with alike, by the keys of the configuration
+  /// @param servers the existing metadata servers
+  /// @param settings values that must match on all metadata servers, by configuration key
   public record Founded(
       long incarnation, int dataGroups, List<Server> servers, Map<String, String> settings) {
     public Founded {

@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 
-/// What an access token was exchanged for: a certificate that ends soon, and where to get the next.
+/// A short-lived certificate obtained with an access token.
 ///
-/// @param id of the token; no secret
+/// @param id the token's public ID
 /// @param servers gRPC addresses of metadata servers
-/// @param life from now to the end of the certificate, by the server's clock
-/// @param last the token ends with it
+/// @param ttl the certificate's remaining lifetime when issued, by the server's clock
+/// @param last whether the certificate lasts until the token expires, so that renewal is pointless
 record TokenCertificate(
     AccessToken token,
     String id,
@@ -27,9 +27,10 @@ record TokenCertificate(
     Duration life,
     Instant tokenEnds,
     boolean last) {
-  /// Asks the cluster for a certificate; as often as wanted.
+  /// Requests a certificate. A token can be exchanged any number of times.
   ///
-  /// @throws SkerryException TOKEN_REFUSED if the token is over, UNAVAILABLE if nobody answered
+  /// @throws SkerryException TOKEN_REFUSED if the token is expired or revoked; UNAVAILABLE if no
+  ///   server responds
   static TokenCertificate of(AccessToken token, Duration timeout) throws SkerryException {
     JoinKey key = JoinKey.create();
     try {
@@ -49,7 +50,7 @@ record TokenCertificate(
             Pem.certificates(reply.getCertificateChain()),
             Pem.certificates(reply.getAuthority()).get(0));
     JoinToken place = token.place();
-    // Those that the token names may all have been replaced by the time of the next exchange.
+    // Refresh the addresses: the token's servers may all be replaced before the next renewal.
     JoinToken moved =
         reply.getJoinServersCount() == 0
             ? place

@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/// Acting for a user by an access token. The certificate that the token is exchanged for ends
-/// within an hour; clients ask here for the present one, which is renewed at half its life.
+/// Authenticates with an access token; pass it to `ClientConfig.ofToken`. The token is exchanged
+/// for a certificate that expires within an hour and is renewed at half its lifetime. Thread-safe.
 public final class TokenLogin {
   private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(10);
 
-  /// A refusal is mostly for good, but a server's clock may have been wrong.
+  /// A rejection is usually permanent, but may be caused by a wrong server clock.
   private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofMinutes(1);
 
   private TokenCertificate certificate;
@@ -25,18 +25,19 @@ public final class TokenLogin {
   private long sinceMillis;
   private Supplier<Optional<String>> successors = Optional::empty;
 
-  /// By the texts of tokens, as of System.nanoTime().
+  /// Earliest retry of each rejected token, in `System.nanoTime()` units.
   private final Map<String, Long> refusedUntilNanos = new HashMap<>();
 
   private TokenLogin(TokenCertificate first) {
     take(first);
   }
 
-  /// Exchanges a token for the first time.
+  /// Exchanges a token for its first certificate.
   ///
-  /// @param text from `skerry token create access` or `ClusterAdmin.createAccessToken`
-  /// @throws SkerryException TOKEN_REFUSED if it is expired or revoked, UNAVAILABLE if no server
-  ///   answered
+  /// @param text a token from `skerry token create access` or `ClusterAdmin.createAccessToken`
+  /// @param timeout maximum time to wait for a response
+  /// @throws SkerryException INVALID_ARGUMENT if the token is malformed; TOKEN_REFUSED if it is
+  ///   expired or revoked; UNAVAILABLE if no server responds
   public static TokenLogin begin(String text, Duration timeout) throws SkerryException {
     AccessToken token;
     try {
@@ -53,38 +54,40 @@ public final class TokenLogin {
     sinceMillis = System.currentTimeMillis();
   }
 
-  /// Goes on with another token of the same user and cluster as soon as there is one.
+  /// Enables token rotation: switches to a new token for the same user and cluster when `source`
+  /// supplies one.
   ///
-  /// @param source of the newest token; asked every few seconds
+  /// @param source supplies the newest token; polled every few seconds
   public synchronized void follow(Supplier<Optional<String>> source) {
     successors = source;
   }
 
-  /// The token, for whoever shall act for the user, too; a secret.
+  /// Returns the current token, which is a secret.
   public synchronized String text() {
     return certificate.token().text();
   }
 
-  /// The token's id, by which it is revoked.
+  /// Returns the token's public ID, used to revoke it.
   public synchronized String id() {
     return certificate.id();
   }
 
-  /// Whom the token acts for.
+  /// Returns the user that the token authenticates as.
   public synchronized String user() {
     return certificate.token().user();
   }
 
+  /// Returns the ID of the token's cluster.
   public synchronized String cluster() {
     return certificate.token().place().cluster();
   }
 
-  /// gRPC addresses of metadata servers, host:port.
+  /// Returns the gRPC addresses of the metadata servers, as host:port.
   public synchronized List<String> servers() {
     return certificate.servers();
   }
 
-  /// When the token ends.
+  /// Returns the token's expiry time.
   public synchronized Instant ends() {
     return certificate.tokenEnds();
   }
@@ -94,8 +97,8 @@ public final class TokenLogin {
     return certificate.tls();
   }
 
-  /// The certificate to use from now on, exchanged for a new one when it is time. Without an answer
-  /// the old one stays until the next question.
+  /// Returns the credentials, renewing them first if due. If renewal fails, returns the previous
+  /// credentials and retries on a later call.
   public synchronized MutualTls renewed() {
     Optional<AccessToken> successor = successor().filter(this::worthOffering);
     if (successor.isPresent()) {
@@ -114,7 +117,7 @@ public final class TokenLogin {
           .map(AccessToken::parse)
           .filter(next -> next.user().equals(user()) && next.place().cluster().equals(cluster()));
     } catch (IllegalArgumentException e) {
-      return Optional.empty(); // it is no token; the present one serves as long as it can
+      return Optional.empty(); // malformed; keep the current token
     }
   }
 
@@ -128,14 +131,16 @@ public final class TokenLogin {
     try {
       take(TokenCertificate.of(token, RENEWAL_TIMEOUT));
     } catch (SkerryException e) {
-      // Calls fail with the service's words as soon as the old certificate is refused.
+      // Not reported here: requests fail with the server's error once the old certificate is
+      // rejected.
       if (e.errorCode() == ErrorCode.TOKEN_REFUSED) {
         refusedUntilNanos.put(token.text(), System.nanoTime() + PAUSE_AFTER_REFUSAL.toNanos());
       }
     }
   }
 
-  /// By either clock: one stands still while a machine sleeps, the other may be set back.
+  /// Checks both clocks: the monotonic clock stops during suspend, and the wall clock can be set
+  /// back.
   private boolean due() {
     Duration half = certificate.life().dividedBy(2);
     return System.nanoTime() - sinceNanos >= half.toNanos()

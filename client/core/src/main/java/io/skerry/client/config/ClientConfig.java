@@ -14,32 +14,32 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// How one client reaches its cluster and how much it may use.
+/// The connection settings and resource limits of a client. Immutable; start from [#of],
+/// [#ofIdentity] or [#ofToken]. The constructor and the `with` methods throw
+/// `IllegalArgumentException` for invalid values.
 ///
-/// @param cluster id of the cluster, as in the certificate
-/// @param servers gRPC addresses of metadata servers, host:port; one that runs is enough to start
-/// @param tls certificate, key and authority of the caller
-/// @param site where the client stands; copies at the same site are read first; empty: nowhere
-/// @param rack where it stands at that site; empty: not known
-/// @param callTimeout after which a call that got no answer fails
-/// @param parallelism block ranges fetched at once for each open file; a fast stream has three
-///   times as many while memory is plenty, and up to four more
-/// @param memoryBytes for file contents in flight, over all open files; up to a quarter more stays
-///   in idle buffers
-/// @param metadataCacheBytes of memory, for each namespace in use, for answers about names,
-///   attributes and contents that the service lets this client keep; 0: every question is asked
-/// @param metadataStaleness how old an answer may be although somebody else may have changed
-///   something since; zero: not at all. It may come from that memory, or from a metadata server at
-///   the client's own site that does not lead
-/// @param blockCacheBytes of memory, beside memoryBytes, for blocks that were read here and there;
-///   0: none are kept
-/// @param contentCache keeps what was read of files, for the next time; empty: nothing is kept
-/// @param leaderHints remembers leaders between processes, so that the first call goes right
-/// @param login renews the certificate of who acts by an access token; empty for everybody else
-/// @param identityFiles where the certificate came from: a newer one of the same person that
-///   appears there is used within seconds
-/// @param followerReads whether a metadata server at the client's site is asked though no age is
-///   allowed
+/// @param cluster the cluster ID, as in the certificate
+/// @param servers metadata servers, as host:port; one reachable server is enough
+/// @param tls the client's certificate, private key and CA certificate
+/// @param site the client's site, whose replicas are preferred for reads; empty if unknown
+/// @param rack the client's rack; empty if unknown
+/// @param callTimeout time after which a call without a response fails
+/// @param parallelism concurrent range reads per open file, from 1 to 64. If memory allows, a fast
+///   stream uses three times as many, plus up to four.
+/// @param memoryBytes memory for in-flight data of all open files, at least 4 MiB; idle buffer
+///   pools use additional memory
+/// @param metadataCacheBytes metadata cache size per namespace in use, at least 1 MiB; 0 disables
+///   the cache
+/// @param metadataStaleness maximum staleness of metadata reads; zero for linearizable reads. See
+///   [#withMetadataStaleness].
+/// @param blockCacheBytes memory for caching small random reads, in addition to `memoryBytes`; 0
+///   disables the cache
+/// @param contentCache the on-disk cache of file data; empty disables it
+/// @param leaderHints stores known leaders, so that a new process can avoid a redirect
+/// @param login renews the certificate if the client uses an access token
+/// @param identityFiles files to watch; a new certificate for the same principal is used within
+///   seconds
+/// @param followerReads whether a metadata server at the client's site serves linearizable reads
 public record ClientConfig(
     String cluster,
     List<String> servers,
@@ -63,7 +63,8 @@ public record ClientConfig(
   private static final long MIN_MEMORY_BYTES = 4L << 20;
   private static final long MIN_METADATA_CACHE_BYTES = 1L << 20;
 
-  /// A third of what a removed right may live on.
+  /// Upper limit for `metadataStaleness`: a third of the 60 s within which a revocation must take
+  /// effect (P5).
   public static final Duration MAX_METADATA_STALENESS = Duration.ofSeconds(20);
 
   public ClientConfig {
@@ -86,7 +87,7 @@ public record ClientConfig(
       throw new IllegalArgumentException(
           "metadataCacheBytes "
               + metadataCacheBytes
-              + " is neither 0 nor at least "
+              + " must be 0 or at least "
               + MIN_METADATA_CACHE_BYTES);
     }
     if (blockCacheBytes < 0) {
@@ -107,8 +108,9 @@ public record ClientConfig(
     }
   }
 
-  /// The defaults: no site, 30 s a call, 4 ranges at once, 64 MiB (a quarter of a heap below 192
-  /// MiB), nothing kept of metadata or contents, no hints.
+  /// Returns the default configuration: no site, a 30 s call timeout, parallelism 4, 64 MiB of
+  /// buffers (a quarter of the heap if that is below 192 MiB), no caches and in-memory leader
+  /// hints.
   public static ClientConfig of(String cluster, List<String> servers, MutualTls tls) {
     return new ClientConfig(
         cluster,
@@ -133,24 +135,25 @@ public record ClientConfig(
     return heapBytes >= 3 * MEMORY_BYTES ? MEMORY_BYTES : Math.max(MIN_MEMORY_BYTES, heapBytes / 4);
   }
 
-  /// The defaults for a program that acts by an access token. Its certificates are renewed while it
-  /// runs.
+  /// Returns the default configuration for an access token. Certificates are renewed automatically.
   public static ClientConfig ofToken(TokenLogin login) {
     return of(login.cluster(), login.servers(), login.tls())
         .with(it -> it.login = Optional.of(login));
   }
 
-  /// The defaults for the identity in a folder: certificate.pem, key.pem and authority.pem, as
-  /// joining wrote them. The certificate names the cluster.
+  /// Returns the default configuration for an identity written by `skerry join`. The cluster ID is
+  /// read from the certificate.
   ///
-  /// @throws SkerryException if a file is missing or cannot be used, with a message that names it
+  /// @param dir contains `certificate.pem`, `key.pem` and `authority.pem`
+  /// @param servers metadata servers, as host:port
+  /// @throws SkerryException UNAUTHENTICATED if a file is missing or invalid
   public static ClientConfig ofIdentity(Path dir, List<String> servers) throws SkerryException {
     try {
       IdentityFiles files = IdentityFiles.in(dir);
       MutualTls tls = files.read();
       PeerIdentity identity =
           PeerIdentity.of(tls.chain().get(0))
-              .orElseThrow(() -> new GeneralSecurityException("the certificate names no cluster"));
+              .orElseThrow(() -> new GeneralSecurityException("the certificate has no cluster ID"));
       return of(identity.cluster(), servers, tls).withIdentityFiles(files);
     } catch (GeneralSecurityException e) {
       throw new SkerryException(
@@ -158,19 +161,19 @@ public record ClientConfig(
     }
   }
 
-  /// Goes on with the next certificate of the same person when it appears in these files.
+  /// Returns a configuration that reloads the certificate when these files change.
   public ClientConfig withIdentityFiles(IdentityFiles value) {
     return with(it -> it.identityFiles = Optional.of(value));
   }
 
-  /// Asks these metadata servers.
+  /// Returns a configuration with these metadata servers, as host:port.
   public ClientConfig withServers(List<String> value) {
     return with(it -> it.servers = value);
   }
 
-  /// Says where the client stands.
+  /// Returns a configuration with the client's location.
   ///
-  /// @param value a site, or a site and a rack there: "berlin/r7"
+  /// @param value `SITE` or `SITE/RACK`, such as `berlin/r7`
   public ClientConfig withSite(String value) {
     int slash = value.indexOf('/');
     return with(
@@ -180,42 +183,46 @@ public record ClientConfig(
         });
   }
 
+  /// Returns a configuration with this call timeout, which must be positive.
   public ClientConfig withCallTimeout(Duration value) {
     return with(it -> it.callTimeout = value);
   }
 
+  /// Returns a configuration with this many concurrent range reads per file, from 1 to 64.
   public ClientConfig withParallelism(int value) {
     return with(it -> it.parallelism = value);
   }
 
+  /// Returns a configuration with this much memory for in-flight data, at least 4 MiB.
   public ClientConfig withMemoryBytes(long value) {
     return with(it -> it.memoryBytes = value);
   }
 
-  /// Keeps answers about names, attributes and contents in memory where the service allows it.
+  /// Returns a configuration with this metadata cache size per namespace. Server-granted
+  /// delegations keep the cache consistent.
   public ClientConfig withMetadataCacheBytes(long value) {
     return with(it -> it.metadataCacheBytes = value);
   }
 
-  /// Takes answers of at most this age, from that memory even where the service does not vouch for
-  /// them, and from a metadata server at the client's own site though the leader is elsewhere. What
-  /// this client has changed itself it sees at once.
+  /// Returns a configuration that accepts metadata up to this age, either from the cache without a
+  /// delegation or from a follower at the client's site. The client always sees its own changes.
+  /// Enable the metadata cache first.
   public ClientConfig withMetadataStaleness(Duration value) {
     return with(it -> it.metadataStaleness = value);
   }
 
-  /// Keeps blocks in memory that are read by position, up to 256 KiB at a place, for programs that
-  /// come back to the same places. Streams and long reads pass it by.
+  /// Returns a configuration that caches positional reads of up to 256 KiB in memory. Streams and
+  /// larger reads bypass this cache.
   public ClientConfig withBlockCacheBytes(long value) {
     return with(it -> it.blockCacheBytes = value);
   }
 
-  /// Keeps what is read of files on this machine, so that it need not come over the network again.
+  /// Returns a configuration that caches file data on the local disk.
   public ClientConfig withContentCache(ContentCache value) {
     return with(it -> it.contentCache = Optional.of(value));
   }
 
-  /// Keeps neither answers nor contents, in memory or on disk, and asks leaders only.
+  /// Returns a configuration with all caches and follower reads disabled.
   public ClientConfig withoutCaches() {
     return with(
         it -> {
@@ -227,14 +234,16 @@ public record ClientConfig(
         });
   }
 
+  /// Returns a configuration with this store for leader hints.
   public ClientConfig withLeaderHints(LeaderHints value) {
     return with(it -> it.leaderHints = value);
   }
 
-  /// Has stats, listings and opens answered by a metadata server at the client's own site, as new
-  /// as the leader's: that server asks the leader how far its log is, and waits until it has as
-  /// much. It spares the leader the work and the long line the answer, not the round trip; such
-  /// answers are not kept in memory. Without a site, or a server there, the leader is asked.
+  /// Returns a configuration in which a metadata server at the client's site, if there is one,
+  /// serves stats, listings and opens. Enable the metadata cache first.
+  ///
+  /// Reads stay linearizable through Raft ReadIndex. This saves leader load and WAN bandwidth, but
+  /// not the round trip to the leader. The responses are not cached.
   public ClientConfig withFollowerReads(boolean value) {
     return with(it -> it.followerReads = value);
   }
@@ -261,7 +270,7 @@ public record ClientConfig(
         it.followerReads);
   }
 
-  /// The same values while some are changed.
+  /// A mutable copy for the `with` methods.
   private final class Draft {
     private String cluster = cluster();
     private List<String> servers = servers();

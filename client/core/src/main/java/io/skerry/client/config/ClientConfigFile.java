@@ -11,15 +11,19 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The user's configuration file: clusters by profile name and the identities at each.
+/// The user's configuration file, with cluster profiles and identities. Methods throw
+/// [ConfigurationException] if it is invalid.
 ///
-/// An identity is listed as `NAME`, or as `NAME@PROFILE` when the same name is used at several
-/// clusters; its field `cluster` says which profile it belongs to.
+/// An identity is listed as `NAME`, or as `NAME@PROFILE` if several clusters use the same name. Its
+/// `cluster` field names its profile.
+///
+/// @param path location of the file
+/// @param content the parsed file; empty if it does not exist
 public record ClientConfigFile(Path path, Optional<Yaml> content) {
-  /// Beside the hints.
+  /// Default content cache directory, next to the leader hint files.
   static final String CONTENT_DIR = "content";
 
-  /// The file that this environment selects; it need not exist.
+  /// Loads `$SKERRY_CONFIG` or, if unset, `~/.config/skerry/config.yaml`. The file need not exist.
   public static ClientConfigFile of(ProcessEnvironment environment) {
     Path path =
         environment
@@ -33,21 +37,23 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
     return new ClientConfigFile(path, Optional.of(yaml));
   }
 
-  /// The profile that is used when none is named.
+  /// Returns the name of the default profile, or of the only profile.
   public Optional<String> defaultProfile() {
     return content
         .flatMap(yaml -> yaml.text("default"))
         .or(() -> names().size() == 1 ? names().stream().findFirst() : Optional.empty());
   }
 
-  /// All profile names.
+  /// Returns all profile names.
   public List<String> names() {
     return content
         .map(yaml -> List.copyOf(yaml.section("clusters").values().keySet()))
         .orElse(List.of());
   }
 
-  /// The profile of this name, if the file has it.
+  /// Returns the named profile, if it exists.
+  ///
+  /// @param hints the profile's leader hint file
   public Optional<Profile> profile(String name, Path hints) {
     return content
         .filter(yaml -> yaml.section("clusters").values().containsKey(name))
@@ -73,7 +79,6 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
         Optional.of(hints));
   }
 
-  /// @param usual the directory if none is named
   private Optional<ContentCache> content(Yaml cluster, Path usual) {
     Optional<Path> directory = cluster.text(ClientKey.CONTENT_CACHE_DIR.key).map(dir()::resolve);
     long bytes = ClientKey.CONTENT_CACHE_SIZE.read(cluster, Units::parseSize);
@@ -102,7 +107,7 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
     return new Profile.KeptMetadata(bytes, staleness, followers);
   }
 
-  /// The identities that may be used at this profile, by their plain names.
+  /// Returns the identities available to a profile, by name without the `@PROFILE` suffix.
   public SortedMap<String, Identity> identities(Yaml yaml, String profile) {
     Yaml section = yaml.section("identities");
     SortedMap<String, Identity> usable = new TreeMap<>();
@@ -117,15 +122,17 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
     return usable;
   }
 
-  /// Every identity of the file, for clusters that are named by address only.
+  /// Returns all identities, for use with a cluster that is specified by address.
   public Map<String, Identity> allIdentities() {
     return content
         .map(yaml -> Profile.identities(yaml.section("identities"), dir()))
         .orElseGet(TreeMap::new);
   }
 
-  /// The file's text with one more cluster and identity; what was there stays, but for comments and
-  /// that cluster's servers.
+  /// Returns the file's YAML text with a profile and an identity added. Drops comments and replaces
+  /// the profile's servers; everything else is preserved.
+  ///
+  /// @param identityDir the directory with the identity's PEM files
   public String with(String profile, List<String> servers, String identity, Path files) {
     Map<String, Object> values = new TreeMap<>(content.map(Yaml::values).orElse(Map.of()));
     Map<String, Object> clusters = copy("clusters");

@@ -5,8 +5,8 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 
-/// The configuration names no usable cluster or identity: one line that says which file or key is
-/// wrong and why.
+/// Thrown if the client configuration is missing or invalid. The one-line message names the file or
+/// key and the problem.
 public final class ConfigurationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -14,11 +14,12 @@ public final class ConfigurationException extends RuntimeException {
     super(line);
   }
 
+  /// Returns the message, which is never null.
   public String line() {
     return String.valueOf(getMessage());
   }
 
-  /// Why a file could not be read.
+  /// Returns a short description of an I/O error.
   static String reason(IOException failure) {
     if (failure instanceof NoSuchFileException) {
       return "No such file or directory";

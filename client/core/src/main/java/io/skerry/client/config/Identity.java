@@ -13,18 +13,19 @@ import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
 
-/// Where the three PEM files of one identity are.
+/// The PEM files of a configured identity: certificate chain, private key and CA certificate.
 public record Identity(Path certificate, Path key, Path authority) {
 
-  /// The three files under their usual names in one folder.
+  /// Returns the files with their default names in a directory.
   public static Identity in(Path dir) {
     return new Identity(
         dir.resolve("certificate.pem"), dir.resolve("key.pem"), dir.resolve("authority.pem"));
   }
 
-  /// Reads the files.
+  /// Loads the credentials.
   ///
-  /// @throws ConfigurationException naming the file that is missing, unreadable or out of date
+  /// @throws ConfigurationException if a file is missing or invalid, or the certificate is outside
+  ///   its validity period
   public MutualTls load() {
     try {
       List<X509Certificate> chain = Pem.certificates(read(certificate));
@@ -36,28 +37,30 @@ public record Identity(Path certificate, Path key, Path authority) {
           certificate
               + ": this certificate has expired ("
               + e.getMessage()
-              + "; this machine's clock says "
+              + "; the system time is "
               + Instant.now()
-              + "); set the clock right, or join again with a new token");
+              + "); correct the clock, or join again with a new token");
     } catch (CertificateNotYetValidException e) {
       throw new ConfigurationException(
           certificate
               + ": this certificate is not valid yet ("
               + e.getMessage()
-              + "; this machine's clock says "
+              + "; the system time is "
               + Instant.now()
-              + "); set the clock right");
+              + "); correct the clock");
     } catch (GeneralSecurityException e) {
       throw new ConfigurationException(
           certificate.getParent() + ": unusable identity: " + e.getMessage());
     }
   }
 
-  /// The cluster that the certificate belongs to.
+  /// Returns the cluster ID in the certificate.
+  ///
+  /// @throws ConfigurationException if it is not a Skerry certificate
   public static String cluster(MutualTls tls) {
     return PeerIdentity.of(tls.chain().get(0))
         .map(PeerIdentity::cluster)
-        .orElseThrow(() -> new ConfigurationException("the certificate is not one of Skerry"));
+        .orElseThrow(() -> new ConfigurationException("not a Skerry certificate"));
   }
 
   private static String read(Path file) {

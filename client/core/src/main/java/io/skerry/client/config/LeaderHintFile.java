@@ -10,9 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Leader hints in a small file, lines of "address scope", and "=version address,address" for all
-/// servers. Losing or garbling it costs one round trip, so no failure of it is worth a word to the
-/// user.
+/// Persists leader hints as lines of `address scope`, plus `=version address,address` for the
+/// server list. I/O errors are ignored, because a lost or corrupt file costs only a round trip.
 final class LeaderHintFile implements LeaderHints {
   private static final int MAX_SCOPES = 64;
 
@@ -90,7 +89,7 @@ final class LeaderHintFile implements LeaderHints {
       Files.writeString(fresh, text);
       Files.move(fresh, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
-      // Not kept: the next command asks around once more.
+      // Best effort: the next process discovers the leader again.
     }
   }
 }

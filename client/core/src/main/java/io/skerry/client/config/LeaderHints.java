@@ -5,35 +5,39 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Remembers which address last led a scope: the name of a namespace, or "" for group 0; and which
-/// metadata servers there are, if they are others than those that were configured. Hints may be
-/// wrong or lost; they only save a round trip. Called from any thread, must not block for long.
+/// Stores the last known leader of each scope, and the metadata server list if it differs from the
+/// configured one. A scope is a namespace name, or the empty string for the root group.
+///
+/// Hints only save a round trip and may be stale or lost. Implementations must be thread-safe and
+/// must not block for long.
 public interface LeaderHints {
+  /// Returns the last known leader of a scope, as host:port.
   Optional<String> leader(String scope);
 
+  /// Saves the leader of a scope.
   void remember(String scope, String address);
 
-  /// All metadata servers, host:port, as a version of the cluster has them.
+  /// A versioned list of all metadata servers, as host:port.
   record Servers(long version, List<String> addresses) {
     public Servers {
       addresses = List.copyOf(addresses);
     }
   }
 
-  /// The metadata servers as they were told last; may be none.
+  /// Returns the last saved server list, which may be empty.
   default Servers servers() {
     return new Servers(0, List.of());
   }
 
-  /// The cluster's metadata servers have changed since the client was configured.
+  /// Saves the server list after a membership change.
   default void rememberServers(Servers servers) {}
 
-  /// Forgets everything with the process.
+  /// Returns a store that is not persisted.
   static LeaderHints inMemory() {
     return new InMemory(new ConcurrentHashMap<>());
   }
 
-  /// Hints in a map.
+  /// A store backed by a concurrent map.
   record InMemory(Map<String, String> leaders) implements LeaderHints {
     @Override
     public Optional<String> leader(String scope) {

@@ -6,14 +6,16 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/// The description of a local cluster, `.skerry/cluster.yaml`, as far as clients need it.
+/// Reads the client settings of a local cluster from `.skerry/cluster.yaml`.
+///
+/// @param dir the directory that contains the file
 public record LocalClusterFile(Path dir) {
   public static final String DIR = ".skerry";
   public static final String FILE = "cluster.yaml";
   private static final String OWNER = "unix:uid";
 
-  /// The one that `SKERRY_DIR` names, else the nearest from the current directory upwards that is
-  /// {@link #trusted}.
+  /// Returns the cluster in `SKERRY_DIR` if set, otherwise the nearest trusted one in the working
+  /// directory or its ancestors. See [#isTrusted].
   public static Optional<LocalClusterFile> of(ProcessEnvironment environment) {
     Optional<Path> named = environment.variable("SKERRY_DIR").map(environment::local);
     return named.isPresent()
@@ -21,7 +23,7 @@ public record LocalClusterFile(Path dir) {
         : near(environment, /* trusted= */ true);
   }
 
-  /// The nearest that {@link #of} passes over because it is somebody else's.
+  /// Returns the nearest cluster that [#of] ignores because another user owns it.
   public static Optional<LocalClusterFile> foreign(ProcessEnvironment environment) {
     return environment.variable("SKERRY_DIR").isPresent()
         ? Optional.empty()
@@ -38,8 +40,9 @@ public record LocalClusterFile(Path dir) {
     return Optional.empty();
   }
 
-  /// Whether a folder that nobody has named may be used: it is this user's, root's, or of whoever
-  /// called `sudo`. Anybody can put one into `/tmp`, and would get what others mean to store.
+  /// Returns whether a discovered directory is owned by the current user, root or the user that ran
+  /// `sudo`. Without this check, an attacker could plant one in `/tmp` and receive other users'
+  /// data.
   public static boolean trusted(Path dir, ProcessEnvironment environment) {
     if (!dir.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       return true;
@@ -56,6 +59,7 @@ public record LocalClusterFile(Path dir) {
     }
   }
 
+  /// Reads the cluster's profile. Throws [ConfigurationException] if the file is invalid.
   public Profile profile() {
     Yaml yaml = Yaml.read(dir.resolve(FILE));
     return new Profile(

@@ -5,13 +5,13 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Where a process stands: environment, current and home directory.
+/// The environment variables, working directory and home directory of a process. Immutable.
 public record ProcessEnvironment(Map<String, String> environment, Path directory, Path home) {
   public ProcessEnvironment {
     environment = Map.copyOf(environment);
   }
 
-  /// Those of this process.
+  /// Returns the environment of the current process.
   public static ProcessEnvironment ofProcess() {
     return new ProcessEnvironment(
         System.getenv(),
@@ -19,19 +19,19 @@ public record ProcessEnvironment(Map<String, String> environment, Path directory
         Path.of(System.getProperty("user.home", "/")));
   }
 
-  /// The same with one more variable.
+  /// Returns a copy with a variable set.
   public ProcessEnvironment with(String name, String value) {
     Map<String, String> more = new HashMap<>(environment);
     more.put(name, value);
     return new ProcessEnvironment(more, directory, home);
   }
 
-  /// A variable that is set and not empty.
+  /// Returns a variable's value, unless it is unset or empty.
   public Optional<String> variable(String name) {
     return Optional.ofNullable(environment.get(name)).filter(value -> !value.isEmpty());
   }
 
-  /// A local path as the user meant it.
+  /// Resolves a local path against the working directory.
   public Path local(String path) {
     return directory.resolve(path).normalize();
   }

@@ -11,15 +11,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// One cluster that this user knows: addresses of metadata servers and the identities to use there.
+/// The configured servers, identities and cache settings for one cluster.
 ///
-/// @param name as `-C` selects it
-/// @param site where the client stands, SITE or SITE/RACK; empty: not said
-/// @param identity the default one
-/// @param metadata how answers about names may be kept
-/// @param blockCacheBytes memory for blocks that are read here and there; 0: none
-/// @param content where what is read of files is kept; empty: nowhere
-/// @param hints file for what may be remembered between commands; empty: nothing is
+/// @param name the name that `-C` selects
+/// @param servers metadata servers, as host:port
+/// @param site the client's location, as `SITE` or `SITE/RACK`
+/// @param identity name of the default identity
+/// @param identities available identities by name
+/// @param metadata metadata cache settings
+/// @param blockCacheBytes memory for caching small random reads; 0 disables the cache
+/// @param content on-disk cache settings; empty disables the cache
+/// @param hints the leader hint file; empty if hints are not persisted
 public record Profile(
     String name,
     List<String> servers,
@@ -30,11 +32,11 @@ public record Profile(
     long blockCacheBytes,
     Optional<ContentCache> content,
     Optional<Path> hints) {
-  /// What a client may do with answers about names.
+  /// Metadata cache settings; see [ClientConfig].
   ///
-  /// @param cacheBytes memory for those that the service lets it keep; 0: none
-  /// @param staleness how old they may be even so
-  /// @param followerReads whether a server at the own site is asked in any case
+  /// @param cacheBytes cache size per namespace; 0 disables the cache
+  /// @param staleness maximum staleness of metadata reads
+  /// @param followerReads whether a server at the client's site serves linearizable reads
   public record KeptMetadata(long cacheBytes, Duration staleness, boolean followerReads) {
     static final KeptMetadata NOTHING = new KeptMetadata(0, Duration.ZERO, false);
   }
@@ -44,8 +46,7 @@ public record Profile(
     identities = Map.copyOf(identities);
   }
 
-  /// The same cluster and identities, asked at these servers only: what an earlier command has
-  /// learned of others does not count.
+  /// Returns a profile that uses only these servers and ignores persisted hints.
   Profile withServers(List<String> some) {
     return new Profile(
         name,
@@ -59,7 +60,9 @@ public record Profile(
         Optional.empty());
   }
 
-  /// The identity of this name.
+  /// Returns the requested identity, or else the default or only one.
+  ///
+  /// @throws ConfigurationException if the identity is unknown or the choice is ambiguous
   public Identity identityOrFail(Optional<String> asked) {
     String wanted =
         asked
@@ -70,16 +73,18 @@ public record Profile(
                         ? identities.keySet().stream().findFirst()
                         : Optional.empty())
             .orElseThrow(
-                () -> new ConfigurationException("which identity? use --as, one of: " + known()));
+                () -> new ConfigurationException("no default identity; use --as with one of: " + known()));
     Identity found = identities.get(wanted);
     if (found == null) {
       throw new ConfigurationException(
-          "no identity \"" + wanted + "\" for cluster " + name + "; known: " + known());
+          "no identity \"" + wanted + "\" for cluster " + name + "; available: " + known());
     }
     return found;
   }
 
-  /// How a client connects as this identity, or as the default one.
+  /// Returns the client configuration for the requested or default identity.
+  ///
+  /// @throws ConfigurationException if the identity cannot be selected or loaded
   public ClientConfig clientConfig(Optional<String> asked) {
     Identity files = identityOrFail(asked);
     MutualTls tls = files.load();
@@ -108,7 +113,8 @@ public record Profile(
     return identities.isEmpty() ? "none" : String.join(", ", new TreeMap<>(identities).keySet());
   }
 
-  /// Reads the mapping `identities` of either kind of file; relative paths start at this folder.
+  /// Parses the `identities` mapping of a client or local cluster file. Paths are relative to
+  /// `dir`.
   static SortedMap<String, Identity> identities(Yaml section, Path dir) {
     SortedMap<String, Identity> identities = new TreeMap<>();
     for (String name : section.values().keySet()) {

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// The clusters that can be named from where a process stands: profiles of the configuration file,
-/// the local cluster, and addresses.
+/// Resolves a cluster name to a [Profile] from the configuration file, the local cluster or an
+/// address list. Thread-safe.
 public final class Profiles {
   private static final String NONE = "no cluster is running here; start one with: skerry dev start";
   private static final Pattern ADDRESSES =
@@ -18,7 +18,10 @@ public final class Profiles {
     this.environment = environment;
   }
 
-  /// The cluster of this name, or at these addresses, host:port[,host:port].
+  /// Returns the profile for a cluster.
+  ///
+  /// @param cluster a profile name, the local cluster's name or `host:port[,host:port]`
+  /// @throws ConfigurationException if the cluster is unknown or its configuration is invalid
   public Profile named(String wanted) {
     ClientConfigFile file = ClientConfigFile.of(environment);
     Optional<Profile> profile = file.profile(wanted, hints(wanted));
@@ -33,21 +36,23 @@ public final class Profiles {
       return byAddress(file, List.of(wanted.split(",")), local);
     }
     throw new ConfigurationException(
-        "no cluster \"" + wanted + "\": not in " + file.path() + " and not of the form host:port");
+        "unknown cluster \"" + wanted + "\": not in " + file.path() + " and not of the form host:port");
   }
 
-  /// The one that the configuration file uses when none is named.
+  /// Returns the configuration file's default profile.
+  ///
+  /// @throws ConfigurationException if there is none
   public Profile preset() {
     ClientConfigFile file = ClientConfigFile.of(environment);
     String name = file.defaultProfile().orElseThrow(() -> new ConfigurationException(NONE));
     return file.profile(name, hints(name))
         .orElseThrow(
-            () -> new ConfigurationException(file.path() + ": no cluster \"" + name + "\" in it"));
+            () -> new ConfigurationException(file.path() + ": default cluster \"" + name + "\" is not defined"));
   }
 
   private Profile byAddress(ClientConfigFile file, List<String> servers, Optional<Profile> local) {
     if (local.isPresent() && local.get().servers().containsAll(servers)) {
-      // Only the named ones are asked, as when somebody wants to know what one of them says.
+      // Use only the given addresses, so that the user can query a specific server.
       return local.get().withServers(servers);
     }
     return new Profile(
@@ -66,7 +71,7 @@ public final class Profiles {
     return dir().resolve("hints-" + profile.replaceAll("[^A-Za-z0-9.-]", "_"));
   }
 
-  /// Where contents are kept if nobody says another place.
+  /// Returns the default content cache directory.
   public Path contentCache() {
     return dir().resolve(ClientConfigFile.CONTENT_DIR);
   }

@@ -5,20 +5,21 @@ import io.skerry.client.error.SkerryException;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Acting by an access token, which needs neither a configuration file nor a certificate (ADR
-/// 0040).
+/// Builds a client configuration from an access token, without a configuration file or certificate
+/// (ADR 0040).
 public final class TokenAccess {
-  /// The variable of the environment that holds a token.
+  /// The environment variable that contains the token.
   public static final String VARIABLE = "SKERRY_TOKEN";
 
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private TokenAccess() {}
 
-  /// How to connect by the token of the environment; empty if there is none or an identity was
-  /// chosen, which comes first.
+  /// Logs in with the token in the environment. Fails like [#config].
   ///
-  /// @param cluster as the user named it; empty: the token's
+  /// @param identity an explicitly selected identity, which takes precedence over the token
+  /// @param cluster the cluster selected by the user; empty for the token's cluster
+  /// @return the configuration; empty if no token is set or an identity was selected
   public static Optional<ClientConfig> of(
       ProcessEnvironment environment, Optional<String> identity, Optional<String> cluster) {
     return identity.isPresent()
@@ -28,10 +29,11 @@ public final class TokenAccess {
             .map(token -> config(VARIABLE, token, cluster, environment));
   }
 
-  /// How to connect by a token. A cluster that was named is asked at its own servers, so that a
-  /// token of another one opens nothing there.
+  /// Logs in with a token. If `cluster` is given, its servers are used, so that a token for another
+  /// cluster fails instead of silently connecting there.
   ///
-  /// @param source where the token comes from, for messages
+  /// @param source the token's origin, for error messages
+  /// @throws ConfigurationException if the token is rejected or no server responds
   public static ClientConfig config(
       String source, String token, Optional<String> cluster, ProcessEnvironment environment) {
     try {

@@ -16,13 +16,14 @@ import org.yaml.snakeyaml.error.MarkedYAMLException;
 import org.yaml.snakeyaml.error.YAMLException;
 import org.yaml.snakeyaml.representer.Representer;
 
-/// One mapping of a YAML file, read with a complaint that names file and key when something is
-/// wrong.
+/// Typed access to a YAML mapping. Invalid input causes a [ConfigurationException] that names the
+/// file and key.
 ///
-/// @param where file and key, for complaints
+/// @param location file and key path, for error messages
+/// @param values the entries of the mapping
 public record Yaml(String where, Map<String, Object> values) {
 
-  /// Reads a file whose top is a mapping.
+  /// Reads a file whose root is a mapping.
   public static Yaml read(Path file) {
     try {
       return parse(file.toString(), Files.readString(file));
@@ -32,7 +33,7 @@ public record Yaml(String where, Map<String, Object> values) {
     }
   }
 
-  /// Reads text whose top is a mapping; JSON is YAML, too.
+  /// Parses YAML or JSON text whose root is a mapping.
   public static Yaml parse(String where, String text) {
     Object value;
     try {
@@ -44,7 +45,7 @@ public record Yaml(String where, Map<String, Object> values) {
       throw new ConfigurationException(where + ", line " + line + ": " + e.getProblem());
     } catch (YAMLException e) {
       throw new ConfigurationException(
-          where + ": not YAML: " + String.valueOf(e.getMessage()).split("\n", 2)[0]);
+          where + ": invalid YAML: " + String.valueOf(e.getMessage()).split("\n", 2)[0]);
     }
     return value == null ? new Yaml(where, Map.of()) : new Yaml(where, mapping(where, value));
   }
@@ -66,7 +67,7 @@ public record Yaml(String where, Map<String, Object> values) {
     return typed;
   }
 
-  /// Refuses every key but these.
+  /// Rejects unknown keys and returns this mapping.
   public Yaml onlyKeys(String... known) {
     Set<String> allowed = Set.of(known);
     for (String key : values.keySet()) {
@@ -78,15 +79,18 @@ public record Yaml(String where, Map<String, Object> values) {
     return this;
   }
 
+  /// Returns a string value, unless it is absent or empty.
   public Optional<String> text(String key) {
     return Optional.ofNullable(values.get(key)).map(String::valueOf).filter(s -> !s.isEmpty());
   }
 
+  /// Returns a required string value.
   public String textOrFail(String key) {
     return text(key)
         .orElseThrow(() -> new ConfigurationException(where + ": \"" + key + "\" is missing"));
   }
 
+  /// Returns a required integer value.
   public int number(String key) {
     Object value = values.get(key);
     if (value instanceof Integer number) {
@@ -95,11 +99,12 @@ public record Yaml(String where, Map<String, Object> values) {
     throw new ConfigurationException(where + ": \"" + key + "\" is not a number");
   }
 
-  /// The number, or another one when the key is missing.
+  /// Returns an integer value, or `defaultValue` if the key is absent.
   public int number(String key, int missing) {
     return values.containsKey(key) ? number(key) : missing;
   }
 
+  /// Returns a list of strings, which is empty if the key is absent.
   public List<String> texts(String key) {
     Object value = values.getOrDefault(key, List.of());
     if (!(value instanceof List<?> list)) {
@@ -108,14 +113,14 @@ public record Yaml(String where, Map<String, Object> values) {
     return list.stream().map(String::valueOf).toList();
   }
 
-  /// The mapping under this key; empty when there is none.
+  /// Returns a nested mapping, which is empty if the key is absent.
   public Yaml section(String key) {
     Object value = values.getOrDefault(key, Map.of());
     String inside = where + ": " + key;
     return new Yaml(inside, value.equals("") ? Map.of() : mapping(inside, value));
   }
 
-  /// The mappings in the list under this key.
+  /// Returns a list of mappings, which is empty if the key is absent.
   public List<Yaml> sections(String key) {
     Object value = values.getOrDefault(key, List.of());
     if (!(value instanceof List<?> list)) {
@@ -129,7 +134,7 @@ public record Yaml(String where, Map<String, Object> values) {
     return sections;
   }
 
-  /// False if it is missing.
+  /// Returns a boolean value, or false if the key is absent.
   public boolean flag(String key) {
     if (values.getOrDefault(key, false) instanceof Boolean set) {
       return set;

@@ -3,7 +3,8 @@ package io.skerry.client.error;
 import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 
-/// A call that failed: which error, on which path, and one line for a person.
+/// A failed operation, with an error code, the affected path and a one-line message. Programs
+/// should test [#errorCode] rather than the message.
 public final class SkerryException extends IOException {
   private static final long serialVersionUID = 1L;
 
@@ -22,16 +23,17 @@ public final class SkerryException extends IOException {
     this.path = path;
   }
 
-  /// In the manner of coreutils: "/demo/x: No such file or directory".
+  /// Creates an exception with a coreutils-style message: "/demo/x: No such file or directory".
   public static SkerryException of(ErrorCode errorCode, String path) {
     return new SkerryException(errorCode, path, path + ": " + errorCode.text());
   }
 
+  /// Returns the machine-readable cause.
   public ErrorCode errorCode() {
     return errorCode;
   }
 
-  /// What the call was about; empty when it was about no file.
+  /// Returns the affected path, or an empty string if there is none.
   public String path() {
     return path;
   }

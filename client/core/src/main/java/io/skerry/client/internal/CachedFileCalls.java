@@ -30,7 +30,7 @@ import io.skerry.proto.rpc.StatRequest;
 import java.util.List;
 import java.util.Optional;
 
-/// Looks into the client's memory, and asks for what is to be there when it is needed.
+/// Implements [CachedFiles]: metadata cache lookups and prefetching for front ends.
 final class CachedFileCalls implements CachedFiles {
   private final DataContext data;
   private final FileLocks locks;
@@ -89,7 +89,8 @@ final class CachedFileCalls implements CachedFiles {
       return Optional.empty();
     }
     long inode = reply.getAttributes().getInode();
-    // Names that come in a directory touch its inode. Only a name from a listing needs that mark.
+    // Adding an entry invalidates the directory's inode key. Only a dentry derived from a listing
+    // needs that key.
     List<Long> marks =
         lent.get().marks().stream().filter(it -> it != inode || !reply.hasDelegated()).toList();
     return Optional.of(new Place(inode, marks, lent.get().untilNanos()));
@@ -123,7 +124,7 @@ final class CachedFileCalls implements CachedFiles {
           memory.get().askAnew(parsed.namespace(), principal, CacheableQuery.OPEN, request);
       return Optional.of(
           new OpenedAhead(
-              new ReaderHandle(ContentReader.of(data, parsed, reply, 0, /* held= */ true), locks),
+              new ReaderHandle(ContentReader.of(data, parsed, reply, 0, /* leased= */ true), locks),
               () -> untilNanos(parsed, request, reply) - System.nanoTime() > 0,
               () -> memory.get().forget(parsed.namespace(), principal, request)));
     } catch (CallFailedException e) {

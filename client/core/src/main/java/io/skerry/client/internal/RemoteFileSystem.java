@@ -82,12 +82,12 @@ import java.util.Optional;
 /// Implements the file API: parses paths, sends namespace operations to the metadata servers and
 /// opens readers and writers. No server stores "/"; it is built from the list of namespaces.
 final class RemoteFileSystem implements FileSystem {
-  /// Entries of a page; some 100 bytes each.
+  /// Entries per listing page, at about 100 bytes each.
   private static final int PAGE = 4_000;
 
   private static final int LOCATED_PAGE = 1_000;
 
-  /// Others may remove what was just made, or found.
+  /// Retries are needed because other clients may remove an ancestor concurrently.
   private static final int MKDIR_ATTEMPTS = 8;
 
   private final MetadataCalls calls;
@@ -163,7 +163,7 @@ final class RemoteFileSystem implements FileSystem {
     return DirectoryPage.of(directory, after, calls.query(directory, CacheableQuery.LIST, request));
   }
 
-  /// The namespaces that the caller may enter.
+  /// Lists the namespaces that the caller may access.
   private DirectoryListing listNamespaces() throws SkerryException {
     List<FileStatus> roots = new ArrayList<>();
     for (NamespaceStatus namespace : admin.namespaces()) {
@@ -196,7 +196,7 @@ final class RemoteFileSystem implements FileSystem {
     };
   }
 
-  /// A page that says where contents are, too; never from memory.
+  /// Fetches a page with storage locations, bypassing the cache.
   private DirectoryPage located(RemotePath directory, String after) throws SkerryException {
     ListRequest request =
         DirectoryPage.request(directory, after).setLimit(LOCATED_PAGE).setLocated(true).build();
@@ -210,7 +210,7 @@ final class RemoteFileSystem implements FileSystem {
     return new PagedListing(names(directory, ""), after -> names(directory, after));
   }
 
-  /// A page whose entries have of their attributes only number and kind.
+  /// Fetches a page with only names, inode IDs and file types.
   private DirectoryPage names(RemotePath directory, String after) throws SkerryException {
     return list(directory, after, /* namesOnly= */ true);
   }
@@ -366,10 +366,10 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public void deleteTree(String path) throws SkerryException {
-    deleteTree(changeable(path), /* forGood= */ false);
+    deleteTree(changeable(path), /* permanent= */ false);
   }
 
-  /// @param forGood past the trash
+  /// @param permanent whether to bypass the trash
   private void deleteTree(RemotePath path, boolean forGood) throws SkerryException {
     calls.mutate(
         path,
@@ -384,7 +384,7 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public void deleteTreeForGood(String path) throws SkerryException {
-    deleteTree(changeable(path), /* forGood= */ true);
+    deleteTree(changeable(path), /* permanent= */ true);
   }
 
   @Override

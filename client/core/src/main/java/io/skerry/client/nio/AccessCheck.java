@@ -10,12 +10,12 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.AccessMode;
 import java.util.List;
 
-/// Whether the caller may do something with a file. An answer is true for the moment only; the
-/// service decides anew when it is done.
+/// Implements `checkAccess` on the client. The result is advisory: the metadata service checks
+/// permissions again on every operation.
 final class AccessCheck {
   private AccessCheck() {}
 
-  /// @throws IOException if there is no such file or one of the modes is denied
+  /// @throws IOException if the file does not exist or any of the modes is denied
   static void check(SkerryPath path, AccessMode... modes) throws IOException {
     FileStatus file = Attributes.stat(path, LinkPolicy.FOLLOW);
     int wanted = 0;

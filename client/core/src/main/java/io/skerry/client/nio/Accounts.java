@@ -11,15 +11,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The users and groups of a cluster, by name; a number stands for somebody who has none.
+/// Looks up the cluster's users and groups by name. A numeric name denotes a uid or gid that need
+/// not have an account.
 final class Accounts extends UserPrincipalLookupService {
-  /// Whom entries of access control lists name beside users and groups.
+  /// Special NFSv4 principals that ACL entries can name in addition to users and groups.
   static final User OWNER = new User("OWNER@");
 
   static final User OWNING_GROUP = new User("GROUP@");
   static final User EVERYONE = new User("EVERYONE@");
 
-  /// Groups of a user change seldom, and the service decides in the end.
+  /// TTL of the cached caller account. Group membership rarely changes, and the server's check is
+  /// authoritative.
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final SkerryFileSystem fileSystem;
@@ -30,7 +32,6 @@ final class Accounts extends UserPrincipalLookupService {
     this.fileSystem = fileSystem;
   }
 
-  /// A user.
   record User(String name) implements UserPrincipal {
     @Override
     public String getName() {
@@ -43,7 +44,6 @@ final class Accounts extends UserPrincipalLookupService {
     }
   }
 
-  /// A group.
   record Group(String name) implements GroupPrincipal {
     @Override
     public String getName() {
@@ -56,7 +56,7 @@ final class Accounts extends UserPrincipalLookupService {
     }
   }
 
-  /// Whom the cluster takes this client for.
+  /// Returns the account that this client is authenticated as.
   synchronized UserAccount caller() throws IOException {
     long now = System.nanoTime();
     if (caller.isEmpty() || now - callerKnownNanos > KEPT_NANOS) {

@@ -15,8 +15,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/// Lists of POSIX as lists of NFSv4, which `java.nio.file` knows, and back ([ADR
-/// 0042](docs/adr/0042-acl-view.md)). Both say the same of everybody, or it is refused.
+/// Converts between POSIX ACLs and the NFSv4 ACLs used by `java.nio.file` ([ADR
+/// 0042](docs/adr/0042-acl-view.md)). A conversion either preserves the effective permissions of
+/// every principal or fails.
 final class AclMapping {
   private static final Set<AclEntryFlag> INHERITED =
       EnumSet.of(AclEntryFlag.FILE_INHERIT, AclEntryFlag.DIRECTORY_INHERIT);
@@ -31,7 +32,7 @@ final class AclMapping {
 
   private AclMapping() {}
 
-  /// A list that has no equal in POSIX; the message says why.
+  /// Thrown when an NFSv4 ACL has no POSIX equivalent.
   static final class Inexpressible extends Exception {
     @Serial private static final long serialVersionUID = 1;
 
@@ -40,7 +41,7 @@ final class AclMapping {
     }
   }
 
-  /// Whom an entry is about.
+  /// The principal that an entry applies to.
   private record Subject(Tag tag, String name) {
     static Subject of(UserPrincipal principal) {
       if (principal.equals(Accounts.OWNER)) {
@@ -71,11 +72,13 @@ final class AclMapping {
     }
   }
 
-  /// An entry of NFSv4 in rights of POSIX.
+  /// An NFSv4 entry with its permissions reduced to POSIX rwx bits.
   private record Rule(Subject subject, boolean allows, int rights) {}
 
-  /// @param list a whole list of POSIX; its mask shows in what the entries allow
-  /// @param inherited whether it is what new entries of a directory get
+  /// Converts a POSIX ACL to NFSv4 entries.
+  ///
+  /// @param list a complete POSIX ACL; its mask is applied to the resulting entries
+  /// @param inherited whether it is the default ACL of a directory
   static List<java.nio.file.attribute.AclEntry> toNfs(List<AclEntry> list, boolean inherited) {
     Map<Subject, Integer> rights = effective(list);
     List<Subject> users = rights.keySet().stream().filter(one -> one.tag() == Tag.USER).toList();
@@ -84,7 +87,7 @@ final class AclMapping {
     int anyGroup = groups.stream().mapToInt(one -> right(rights, one)).reduce(0, (a, b) -> a | b);
     int anyUser = users.stream().mapToInt(one -> right(rights, one)).reduce(0, (a, b) -> a | b);
 
-    // Somebody who has an entry gets nothing by a later one: what that would allow is denied.
+    // POSIX stops at the first matching class, so deny whatever a later entry would add.
     List<Rule> rules = new ArrayList<>();
     allowThenDeny(rules, rights, List.of(OWNER), anyUser | anyGroup | others);
     users.forEach(user -> allowThenDeny(rules, rights, List.of(user), anyGroup | others));
@@ -138,9 +141,10 @@ final class AclMapping {
         .build();
   }
 
-  /// @param inherited whether the entries for new entries of a directory are wanted; none of them
-  ///   is an empty list
-  /// @throws Inexpressible if no list of POSIX says the same
+  /// Converts NFSv4 entries to a POSIX ACL.
+  ///
+  /// @param inherited whether to extract the default ACL, which is empty if no entry is inheritable
+  /// @throws UnmappableAclException if there is no equivalent POSIX ACL
   static List<AclEntry> toPosix(List<java.nio.file.attribute.AclEntry> list, boolean inherited)
       throws Inexpressible {
     List<Rule> rules = new ArrayList<>();
@@ -167,7 +171,7 @@ final class AclMapping {
   private static boolean counts(Set<AclEntryFlag> flags, boolean inherited) throws Inexpressible {
     if (!flags.isEmpty() && !flags.equals(INHERITED) && !flags.equals(INHERITED_ONLY)) {
       throw new Inexpressible(
-          "an entry is inherited by files and directories of every depth, or not at all, not by "
+          "an entry must be inherited by files and directories at every depth or not at all, but has flags "
               + flags);
     }
     return inherited ? !flags.isEmpty() : !flags.equals(INHERITED_ONLY);
@@ -175,7 +179,7 @@ final class AclMapping {
 
   private static Rule rule(java.nio.file.attribute.AclEntry entry) throws Inexpressible {
     if (entry.type() != AclEntryType.ALLOW && entry.type() != AclEntryType.DENY) {
-      throw new Inexpressible("there are no entries of type " + entry.type());
+      throw new Inexpressible("unsupported entry type " + entry.type());
     }
     boolean allows = entry.type() == AclEntryType.ALLOW;
     Subject subject = Subject.of(entry.principal());
@@ -183,8 +187,8 @@ final class AclMapping {
         subject, allows, AclPermissions.rights(entry.permissions(), allows, subject.equals(OWNER)));
   }
 
-  /// What somebody may do whom nothing but this and "everyone" means: the first word on each right
-  /// counts.
+  /// Returns the permissions of a caller that matches only `subject` and `EVERYONE@`. The first
+  /// rule that mentions a permission decides it.
   private static int alone(List<Rule> rules, Subject subject) {
     int decided = 0;
     int granted = 0;
@@ -197,9 +201,10 @@ final class AclMapping {
     return granted;
   }
 
-  /// Who is two of them, a user with an entry and a member of a group, must get by the first word
-  /// on each right what POSIX gives: an owner his own, a named user his own, a member of groups
-  /// what any of them has. It is enough to look at pairs, since one entry decides.
+  /// Checks that NFSv4 first-match evaluation agrees with POSIX for a caller that matches both
+  /// subjects. POSIX gives the owner or a named user only that entry's permissions, and a group
+  /// member the union over all matching groups. Checking pairs suffices because a single entry
+  /// decides each permission.
   private static void requireSame(
       List<Rule> rules, Map<Subject, Integer> rights, Subject subject, Subject other)
       throws Inexpressible {
@@ -221,13 +226,13 @@ final class AclMapping {
     }
     if (granted != wanted) {
       throw new Inexpressible(
-          "what "
+          "the permissions of "
               + subject.principal().getName()
-              + " may do would depend on being "
+              + " would depend on whether it also matches "
               + other.principal().getName()
-              + ", too; allow or deny "
+              + "; allow or deny "
               + AclPermissions.denied(granted ^ wanted)
-              + " in an entry of its own, in front");
+              + " explicitly in an earlier entry");
     }
   }
 

@@ -4,8 +4,8 @@ import java.nio.file.attribute.AclEntryPermission;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// Which of the fourteen permissions of NFSv4 the three rights of POSIX are. The others are what
-/// everybody has, what an owner has, or what no entry can give.
+/// Maps the POSIX rwx bits to the fourteen NFSv4 permissions. Permissions without a matching bit
+/// are held by everyone, held by the owner only, or cannot be granted.
 final class AclPermissions {
   static final int READ = 4;
   static final int WRITE = 2;
@@ -22,7 +22,7 @@ final class AclPermissions {
           AclEntryPermission.WRITE_NAMED_ATTRS,
           AclEntryPermission.DELETE_CHILD);
 
-  /// Whoever finds a file may look at it.
+  /// Implied by the ability to look up the file.
   private static final Set<AclEntryPermission> EVERYBODY =
       EnumSet.of(
           AclEntryPermission.READ_ATTRIBUTES,
@@ -34,7 +34,7 @@ final class AclPermissions {
 
   private AclPermissions() {}
 
-  /// What an entry that allows these rights shows.
+  /// Returns the permissions of an ALLOW entry for the given rwx bits.
   static Set<AclEntryPermission> allowed(int rights, boolean owner) {
     Set<AclEntryPermission> all = denied(rights);
     all.addAll(EVERYBODY);
@@ -44,7 +44,7 @@ final class AclPermissions {
     return all;
   }
 
-  /// What an entry that denies these rights shows.
+  /// Returns the permissions of a DENY entry for the given rwx bits.
   static Set<AclEntryPermission> denied(int rights) {
     Set<AclEntryPermission> all = EnumSet.noneOf(AclEntryPermission.class);
     if ((rights & READ) != 0) {
@@ -59,11 +59,11 @@ final class AclPermissions {
     return all;
   }
 
-  /// The rights that permissions are, if they are some.
+  /// Converts NFSv4 permissions to rwx bits.
   ///
-  /// @param allows whether they are given; else they are taken
-  /// @param owner whether to the file's owner
-  /// @throws AclMapping.Inexpressible if not
+  /// @param allows true for an ALLOW entry, false for a DENY entry
+  /// @param owner whether the entry applies to the file's owner
+  /// @throws AclMapping.UnmappableAclException if rwx bits cannot express the permissions
   static int rights(Set<AclEntryPermission> permissions, boolean allows, boolean owner)
       throws AclMapping.Inexpressible {
     int rights = 0;
@@ -73,7 +73,7 @@ final class AclPermissions {
     if (permissions.containsAll(CHANGING)) {
       rights |= WRITE;
     } else if (permissions.stream().anyMatch(CHANGING::contains)) {
-      throw new AclMapping.Inexpressible("WRITE_DATA and APPEND_DATA are one right here");
+      throw new AclMapping.Inexpressible("WRITE_DATA and APPEND_DATA must be set together");
     }
     if (permissions.contains(AclEntryPermission.EXECUTE)) {
       rights |= EXECUTE;
@@ -85,7 +85,7 @@ final class AclPermissions {
       rest.removeAll(EVERYBODY);
     }
     if (allows == owner) {
-      // An owner has them always, nobody else ever.
+      // The owner always has these permissions; other users never do.
       rest.removeAll(OWNER);
     }
     if (!allows) {
@@ -93,7 +93,7 @@ final class AclPermissions {
     }
     if (!rest.isEmpty()) {
       throw new AclMapping.Inexpressible(
-          "no entry can " + (allows ? "allow " : "deny ") + rest + " alone");
+          "cannot " + (allows ? "allow " : "deny ") + rest + " separately");
     }
     return rights;
   }

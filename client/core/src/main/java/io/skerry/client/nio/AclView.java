@@ -12,7 +12,7 @@ import java.nio.file.attribute.UserPrincipal;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Who may do what with a file, and with what will be made in a directory, as a list of NFSv4.
+/// Presents the access and default POSIX ACLs of a file as a single NFSv4 ACL.
 record AclView(SkerryPath path, LinkPolicy links) implements AclFileAttributeView {
 
   @Override
@@ -24,7 +24,8 @@ record AclView(SkerryPath path, LinkPolicy links) implements AclFileAttributeVie
     return path.getFileSystem().files().attributes();
   }
 
-  /// Where the list is: a link has none of its own.
+  /// Returns the client library path. Fails for a symbolic link that is not followed, because links
+  /// have no ACL.
   private String located() throws IOException {
     if (links == LinkPolicy.KEEP && Attributes.stat(path, links).isSymbolicLink()) {
       throw NioExceptions.of(ErrorCode.SYMBOLIC_LINK_LOOP, path);
@@ -49,7 +50,8 @@ record AclView(SkerryPath path, LinkPolicy links) implements AclFileAttributeVie
     return all;
   }
 
-  /// A list as it was read changes nothing, not even a mask that it does not show.
+  /// Writing back the result of {@link #getAcl} is a no-op, so it preserves the POSIX mask, which
+  /// this view does not expose.
   @Override
   public void setAcl(List<AclEntry> wanted) throws IOException {
     String located = located();
@@ -66,7 +68,7 @@ record AclView(SkerryPath path, LinkPolicy links) implements AclFileAttributeVie
     } catch (AclMapping.Inexpressible e) {
       FileSystemException refused =
           new FileSystemException(
-              path.toString(), null, "no ACL of POSIX says the same: " + e.getMessage());
+              path.toString(), null, "no equivalent POSIX ACL: " + e.getMessage());
       refused.initCause(e);
       throw refused;
     }

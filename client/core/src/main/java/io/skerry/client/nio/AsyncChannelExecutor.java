@@ -6,8 +6,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Threads for asynchronous channels that bring none of their own: few, idle ones end, and when all
-/// are busy and the queue is full the caller does the work himself.
+/// Default executor for asynchronous channels: a small pool whose idle threads exit. When the queue
+/// is full, tasks run on the calling thread.
 final class AsyncChannelExecutor {
   private static final int THREADS = 8;
   private static final int QUEUE = 256;
@@ -29,7 +29,8 @@ final class AsyncChannelExecutor {
               thread.setDaemon(true);
               return thread;
             },
-            // Also when it was shut down: who waits is to be told that all is closed.
+            // Unlike CallerRunsPolicy, also run the task after shutdown, so its future fails
+            // instead of hanging.
             (work, full) -> work.run());
     executor.allowCoreThreadTimeOut(true);
     return executor;

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 
-/// Attributes by name, "posix:owner" or "size": which there are, how they are read and set.
+/// Reads and sets attributes by name, such as "posix:owner" or "size".
 final class AttributeNames {
   private static final String ALL = "*";
   private static final Map<String, Function<Attributes, Object>> BASIC = basic();
@@ -63,7 +63,7 @@ final class AttributeNames {
     return known;
   }
 
-  /// A name in front of a colon, "basic" without one, and what is behind.
+  /// A parsed `[view:]names` string. The view defaults to "basic".
   private record Asked(String view, String names) {
     static Asked of(String text) {
       int colon = text.indexOf(':');

@@ -17,10 +17,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The basic, posix and owner view of one path, under the name that was asked for.
+/// Implements the basic, posix and owner views of a path; `name` identifies the requested view.
 record AttributeViews(String name, SkerryPath path, LinkPolicy links)
     implements PosixFileAttributeView {
-  /// The view of this type; null, as the interface has it, if there is none.
+  /// Returns the view of the given type, or null if the type is not supported.
   static <V extends FileAttributeView> @Nullable V of(
       SkerryPath path, Class<V> type, LinkPolicy links) {
     if (type == BasicFileAttributeView.class) {
@@ -50,7 +50,7 @@ record AttributeViews(String name, SkerryPath path, LinkPolicy links)
     return Attributes.read(path, links);
   }
 
-  /// A time of creation is not kept; giving one changes nothing.
+  /// Ignores `created`, because Skerry does not store creation times.
   @Override
   public void setTimes(
       @Nullable FileTime modified, @Nullable FileTime accessed, @Nullable FileTime created)

@@ -11,9 +11,9 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.UserPrincipal;
 import java.util.Set;
 
-/// The attributes of a file as of one moment.
+/// A snapshot of a file's attributes.
 ///
-/// @param fileKey the same for all names of a file
+/// @param fileKey equal for all hard links to the file
 record Attributes(FileStatus status, FileKey fileKey) implements PosixFileAttributes {
   static Attributes of(SkerryPath path, FileStatus status) {
     return new Attributes(status, FileKey.of(path, status));
@@ -33,13 +33,13 @@ record Attributes(FileStatus status, FileKey fileKey) implements PosixFileAttrib
     return FileTime.from(status.mtime());
   }
 
-  /// Changes only when somebody sets it.
+  /// Reads do not update the access time; it changes only when set explicitly.
   @Override
   public FileTime lastAccessTime() {
     return FileTime.from(status.atime());
   }
 
-  /// Not kept: the time of the last modification, as the contract of the interface allows.
+  /// Returns the modification time, as the interface permits when creation times are not stored.
   @Override
   public FileTime creationTime() {
     return lastModifiedTime();
@@ -89,12 +89,13 @@ record Attributes(FileStatus status, FileKey fileKey) implements PosixFileAttrib
     return Modes.permissions(status.mode());
   }
 
-  /// As `st_mode` has it.
+  /// Returns `st_mode`: the permission and file type bits.
   int modeWithType() {
     return status.mode() | Modes.typeBits(status.type());
   }
 
-  /// As `st_rdev` is shown by the default provider of Linux: minor and major in one number.
+  /// Returns `st_rdev`. As in the default Linux provider, one value combines the major and minor
+  /// numbers.
   long device() {
     boolean device =
         status.type() == FileType.CHARACTER_DEVICE || status.type() == FileType.BLOCK_DEVICE;

@@ -5,35 +5,36 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 
-/// Moves bytes between buffers of any kind and contents, which know arrays only.
+/// Transfers bytes between heap or direct `ByteBuffer`s and the array-based {@link ChannelContent}
+/// API.
 final class BufferTransfers {
-  /// Bytes that are copied at once where a copy is needed.
+  /// Size of the intermediate array used when data must be copied.
   static final int BYTES = 256 * 1024;
 
   private BufferTransfers() {}
 
   /// Reads the next bytes into an array.
   private interface Source {
-    /// @param done bytes that came before
+    /// @param done number of bytes already read in this transfer
     int read(int done, byte[] bytes, int offset, int length) throws IOException;
   }
 
-  /// Fills the buffer as far as the stream goes.
+  /// Reads until the buffer is full or the stream ends.
   ///
-  /// @return -1 at the end
+  /// @return the number of bytes read, or -1 at end of stream
   static int read(InputStream in, ByteBuffer target) throws IOException {
     return fill((done, bytes, offset, length) -> in.read(bytes, offset, length), target);
   }
 
-  /// Fills the buffer from a position on, as far as the content goes.
+  /// Reads from offset `from` until the buffer is full or the file ends.
   ///
-  /// @return -1 at the end
+  /// @return the number of bytes read, or -1 at end of file
   static int read(ChannelContent content, ByteBuffer target, long from) throws IOException {
     return fill(
         (done, bytes, offset, length) -> content.read(from + done, bytes, offset, length), target);
   }
 
-  /// The buffer's position moves only when all is well: who tries again gets nothing twice.
+  /// Advances the buffer position only on success, so a retry does not duplicate data.
   private static int fill(Source source, ByteBuffer target) throws IOException {
     int wanted = target.remaining();
     byte[] piece = new byte[target.hasArray() ? 0 : Math.min(BYTES, wanted)];
@@ -56,7 +57,7 @@ final class BufferTransfers {
     return total == 0 && wanted > 0 ? -1 : total;
   }
 
-  /// Writes everything that the buffer has.
+  /// Writes all remaining bytes of `source` at offset `to`.
   static int write(ChannelContent content, ByteBuffer source, long to) throws IOException {
     int total = source.remaining();
     if (source.hasArray()) {
@@ -76,7 +77,8 @@ final class BufferTransfers {
     return total;
   }
 
-  /// Hands a stream to a channel until it ends, or the channel takes no more for now.
+  /// Transfers up to `count` bytes, stopping early at end of stream or when the channel accepts no
+  /// more.
   static long pour(InputStream in, long count, WritableByteChannel target) throws IOException {
     ByteBuffer piece = ByteBuffer.allocate((int) Math.min(BYTES, count));
     long total = 0;

@@ -10,36 +10,36 @@ import java.io.InputStream;
 import java.time.Duration;
 import java.util.Optional;
 
-/// What a channel works on: a file that is read, or an editor.
+/// The open file behind a channel: a read-only file, a writable file or a directory.
 sealed interface ChannelContent
     permits ChannelContent.Directory, ChannelContent.Edited, ReadOnlyContent {
   int read(long position, byte[] bytes, int offset, int length) throws IOException;
 
-  /// The content from a position on, fetched ahead.
+  /// Opens a stream with read-ahead, starting at `position`.
   InputStream stream(long position) throws IOException;
 
   long size() throws IOException;
 
   void write(long position, byte[] bytes, int offset, int length) throws IOException;
 
-  /// Never makes it longer.
+  /// Shrinks the file to `size`; never extends it.
   void truncate(long size) throws IOException;
 
   void sync() throws IOException;
 
   void close() throws IOException;
 
-  /// Takes a lock; empty if somebody else's stands against it.
+  /// Acquires a lock, or returns empty if a conflicting lock is held.
   Optional<FileLock> tryLock(LockSpec wanted) throws IOException;
 
-  /// The same, waiting for so long.
+  /// Like {@link #tryLock}, but waits up to `timeout`.
   Optional<FileLock> lock(LockSpec wanted, Duration timeout)
       throws IOException, InterruptedException;
 
-  /// The same text for every open of a file.
+  /// Returns a key that is equal for all opens of the same file.
   String lockKey();
 
-  /// Whether this is that file.
+  /// Returns whether `file` describes this open file.
   boolean is(FileStatus file);
 
   static String withoutHandle(String byNumber) {
@@ -47,7 +47,8 @@ sealed interface ChannelContent
     return colon < 0 ? byNumber : byNumber.substring(0, colon);
   }
 
-  /// A directory, opened as programs do that want its entries durable. They are already.
+  /// A directory opened in order to fsync it. Syncing is a no-op because directory changes are
+  /// already durable.
   record Directory(SkerryPath path) implements ChannelContent {
     private IOException refusal() {
       return NioExceptions.of(ErrorCode.IS_A_DIRECTORY, path);
@@ -63,7 +64,8 @@ sealed interface ChannelContent
       throw refusal();
     }
 
-    /// As disks say; not 0, or whoever reads would take it for an empty file.
+    /// Returns the size typical of local file systems. With 0, a read would report end of file
+    /// instead of failing.
     @Override
     public long size() {
       return 4096;
@@ -106,7 +108,7 @@ sealed interface ChannelContent
     }
   }
 
-  /// A file that is written.
+  /// A file opened for writing.
   record Edited(FileEditor editor) implements ChannelContent {
     @Override
     public int read(long position, byte[] bytes, int offset, int length) throws IOException {

@@ -14,18 +14,19 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// The locks of all channels of a file system. Within one, ranges that overlap are refused whoever
-/// asks, as the JDK has it; among several, and other clients, they wait for each other.
+/// Tracks the locks of all channels of one file system. As in the JDK, overlapping ranges within it
+/// are rejected with {@link OverlappingFileLockException}. Locks held by other file system
+/// instances or clients block the caller.
 final class ChannelLocks {
-  /// Between two looks at whether the channel is still open.
+  /// How often a blocked lock call checks that its channel is still open.
   private static final Duration STEP = Duration.ofSeconds(2);
 
   private final Map<String, List<SkerryFileLock>> byFile = new HashMap<>();
 
-  /// Takes a lock for a channel.
+  /// Acquires a lock for a channel.
   ///
-  /// @param waits whether to wait for it
-  /// @return null if somebody else's stands against it
+  /// @param blocking whether to wait for conflicting locks
+  /// @return the lock, or null if a conflicting lock is held
   @Nullable SkerryFileLock lock(SkerryFileLock wanted, ChannelContent content, boolean waits)
       throws IOException {
     String file = content.lockKey();
@@ -78,7 +79,7 @@ final class ChannelLocks {
     known.add(wanted);
   }
 
-  /// A channel was closed, and its locks have ended with it.
+  /// Removes the locks of closed channels on this file.
   synchronized void closed(ChannelContent content) {
     if (!byFile.isEmpty()) {
       String file = content.lockKey();

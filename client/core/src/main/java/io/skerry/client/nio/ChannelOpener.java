@@ -9,13 +9,13 @@ import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.util.OptionalInt;
 
-/// Opens the content of files as the options ask.
+/// Opens or creates a file according to NIO open options.
 final class ChannelOpener {
   private static final int FILE_MODE = 0644;
 
   private ChannelOpener() {}
 
-  /// @param located the path as the library takes it
+  /// @param clientPath `path` in the form that the client library accepts
   static ChannelContent open(
       SkerryPath path, String located, Options.Opening opening, OptionalInt mode)
       throws IOException {
@@ -33,8 +33,8 @@ final class ChannelOpener {
           files.edit(located, opening.create() ? there : there.withoutCreating()));
     }
     if (opening.append()) {
-      // Made first, so that nobody else's file is taken for it; then opened again, whatever its
-      // mode.
+      // Create exclusively, then reopen for append by inode handle, which works regardless of the
+      // file mode.
       try (FileEditor first = files.edit(located, made)) {
         return new ChannelContent.Edited(
             files.edit(first.byNumber(), made.appending().withoutCreating()));

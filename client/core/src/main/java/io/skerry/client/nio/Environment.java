@@ -11,25 +11,26 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// What `FileSystems.newFileSystem` takes beside the URI. Everything has a default: without any key
-/// a cluster is found as the command line finds it.
+/// Parses the `env` map of `FileSystems.newFileSystem`. All keys are optional; by default the
+/// cluster is resolved in the same way as by the CLI.
 final class Environment {
-  /// A {@link ClientConfig} made by the application; the other keys are then refused.
+  /// An application-supplied {@link ClientConfig}. Cannot be combined with other keys.
   static final String CLIENT = "client";
 
   /// Path of the configuration file.
   static final String CONFIG = "config";
 
-  /// Name of the identity; else `SKERRY_AS`, else the profile's default.
+  /// Identity name. Defaults to `SKERRY_AS`, then to the profile's default.
   static final String IDENTITY = "identity";
 
-  /// Where the client stands.
+  /// Site in which the client runs.
   static final String SITE = "site";
 
-  /// A {@link Duration} or seconds, after which a call that got no answer fails.
+  /// Request timeout, as a {@link Duration} or in seconds.
   static final String TIMEOUT = "timeout";
 
-  /// Bytes for contents in flight; else an eighth of the heap, at most 64 MiB.
+  /// Memory limit in bytes for file data in flight. Defaults to an eighth of the heap, at most 64
+  /// MiB.
   static final String MEMORY = "memoryBytes";
 
   private static final Set<String> KNOWN = Set.of(CLIENT, CONFIG, IDENTITY, SITE, TIMEOUT, MEMORY);
@@ -38,20 +39,20 @@ final class Environment {
 
   private final Map<String, ?> values;
 
-  /// @throws IllegalArgumentException for a key that is not known
+  /// @throws IllegalArgumentException if a key is unknown, or "client" is combined with another key
   Environment(Map<String, ?> values) {
     this.values = values;
     for (String key : values.keySet()) {
       if (!KNOWN.contains(key)) {
-        throw new IllegalArgumentException("unknown key \"" + key + "\"; known: " + KNOWN);
+        throw new IllegalArgumentException("unknown key \"" + key + "\"; supported keys: " + KNOWN);
       }
     }
     if (values.containsKey(CLIENT) && values.size() > 1) {
-      throw new IllegalArgumentException("\"" + CLIENT + "\" says everything; leave out the rest");
+      throw new IllegalArgumentException("\"" + CLIENT + "\" cannot be combined with other keys");
     }
   }
 
-  /// How to connect to this cluster.
+  /// Builds the client configuration for the named cluster.
   ClientConfig clientConfig(String cluster) {
     @Nullable Object made = values.get(CLIENT);
     if (made != null) {

@@ -2,7 +2,7 @@ package io.skerry.client.nio;
 
 import io.skerry.client.FileStatus;
 
-/// What makes two names the same file.
+/// Identifies a file independently of its path.
 ///
 /// @param namespace empty for "/"
 record FileKey(String cluster, String namespace, long inode) {
@@ -12,8 +12,8 @@ record FileKey(String cluster, String namespace, long inode) {
         path.getFileSystem().cluster(), names.length > 1 ? names[1] : "", status.inode());
   }
 
-  /// A number for the namespace, as `st_dev` is one: equal within one, most likely different
-  /// between two.
+  /// Returns a value for `st_dev`: constant within a namespace and very likely different between
+  /// namespaces.
   long volume() {
     return Integer.toUnsignedLong(31 * cluster.hashCode() + namespace.hashCode());
   }

@@ -4,8 +4,8 @@ import java.nio.file.PathMatcher;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
-/// Path matchers of the syntaxes "glob" and "regex", as {@link java.nio.file.FileSystem} describes
-/// them.
+/// Creates path matchers for the "glob" and "regex" syntaxes specified by {@link
+/// java.nio.file.FileSystem}.
 final class Globs {
   private static final String META = "\\^$.|?*+()[]{}";
 
@@ -95,7 +95,7 @@ final class Globs {
     inGroup = false;
   }
 
-  /// Characters and ranges; none of them matches a slash.
+  /// Translates a bracket expression, which never matches a slash.
   private void bracket() {
     regex.append("[[^/]&&[");
     if (at < glob.length() && glob.charAt(at) == '!') {

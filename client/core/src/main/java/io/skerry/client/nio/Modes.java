@@ -6,13 +6,12 @@ import java.util.Collection;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// Permission bits as numbers and as sets.
+/// Converts between numeric modes and sets of {@link PosixFilePermission}.
 final class Modes {
   private static final int HIGHEST = 0400;
 
   private Modes() {}
 
-  /// The constants stand in the order of their bits, the owner's right to read first.
   static Set<PosixFilePermission> permissions(int mode) {
     Set<PosixFilePermission> permissions = EnumSet.noneOf(PosixFilePermission.class);
     for (PosixFilePermission permission : PosixFilePermission.values()) {
@@ -45,7 +44,7 @@ final class Modes {
     };
   }
 
-  /// The bits of `st_mode` that say what a file is.
+  /// Returns the file type bits of `st_mode`.
   static int typeBits(FileType type) {
     return switch (type) {
       case REGULAR -> 0100000;

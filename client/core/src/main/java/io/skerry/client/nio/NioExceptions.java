@@ -12,7 +12,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/// Failures of the library as `java.nio.file` has them, about the path as the caller gave it.
+/// Translates client library errors to `java.nio.file` exceptions that name the path passed by the
+/// caller.
 final class NioExceptions {
   private NioExceptions() {}
 
@@ -44,14 +45,14 @@ final class NioExceptions {
     };
   }
 
-  /// The library's own line begins with its path, which is not the one that the caller gave.
+  /// Returns the message without its leading path, which may differ from the caller's path.
   private static String words(SkerryException failure) {
     String line = String.valueOf(failure.getMessage());
     String own = failure.path() + ": ";
     return !failure.path().isEmpty() && line.startsWith(own) ? line.substring(own.length()) : line;
   }
 
-  /// What an iteration of the library had to wrap.
+  /// Unwraps and translates an error thrown by a client library iterator.
   static IOException unwrapped(UncheckedIOException wrapped, Path path) {
     IOException cause = wrapped.getCause();
     if (cause instanceof SkerryException failure) {
@@ -60,12 +61,12 @@ final class NioExceptions {
     return cause == null ? new IOException(wrapped) : cause;
   }
 
-  /// A call of the library.
+  /// A client library call that returns a value.
   interface Call<T> {
     T run() throws IOException;
   }
 
-  /// Runs a call about this path.
+  /// Runs the call and translates any error, reporting it against `path`.
   static <T> T about(Path path, Call<T> call) throws IOException {
     try {
       return call.run();
@@ -74,7 +75,7 @@ final class NioExceptions {
     }
   }
 
-  /// A call of the library that answers nothing.
+  /// A client library call without a result.
   interface Action {
     void run() throws IOException;
   }

@@ -14,7 +14,7 @@ import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/// What callers ask for, checked: options of opening and copying, attributes of new files.
+/// Parses and validates open options, copy options and initial file attributes.
 final class Options {
   private Options() {}
 
@@ -27,11 +27,11 @@ final class Options {
     return LinkPolicy.FOLLOW;
   }
 
-  /// How a file is opened.
+  /// Validated open options.
   ///
-  /// @param create a file that is not there is made
-  /// @param fresh it must not be there
-  /// @param synced every write is durable when it returns
+  /// @param create create the file if it does not exist
+  /// @param createNew create the file, failing if it exists
+  /// @param sync make every write durable before it returns
   record Opening(
       boolean read,
       boolean write,
@@ -80,7 +80,7 @@ final class Options {
     }
   }
 
-  /// How a file is copied or moved.
+  /// Validated copy or move options.
   record Copying(boolean replace, boolean attributes, boolean atomic, LinkPolicy links) {
     static Copying of(CopyOption... options) {
       boolean replace = false;
@@ -105,14 +105,14 @@ final class Options {
     }
   }
 
-  /// The permission bits that a new file shall have, if the caller gives some.
+  /// Returns the permission bits requested for a new file, if any.
   static OptionalInt mode(FileAttribute<?>... attributes) {
     OptionalInt mode = OptionalInt.empty();
     for (FileAttribute<?> attribute : attributes) {
       if (!attribute.name().equals("posix:permissions")
           || !(attribute.value() instanceof Set<?> wanted)) {
         throw new UnsupportedOperationException(
-            "'" + attribute.name() + "' cannot be set when a file is made");
+            "'" + attribute.name() + "' not supported as initial attribute");
       }
       Set<PosixFilePermission> bits = new HashSet<>();
       for (Object bit : wanted) {

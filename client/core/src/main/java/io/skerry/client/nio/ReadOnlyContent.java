@@ -16,17 +16,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// A file that is only read: the version that was opened, and after a lock the one of that time.
-/// What was opened before may be the half of a change that its writer made under his lock.
+/// A file opened read-only. Reads see the version current at open, and move to the latest version
+/// whenever a lock is acquired: the earlier one may contain half of an update that a writer made
+/// under its lock.
 final class ReadOnlyContent implements ChannelContent {
   private final FileSystem files;
 
-  /// Owns the locks, and so stays open.
+  /// The reader from the initial open. Stays open because it owns the locks.
   private final FileReader first;
 
   private volatile FileReader present;
 
-  /// How many need each reader that is open: reads and streams end with the version they began.
+  /// Reference count of each open reader. Reads and streams finish on the version they started
+  /// with.
   private final Map<FileReader, Integer> uses = new HashMap<>();
 
   private boolean closed;
@@ -117,7 +119,7 @@ final class ReadOnlyContent implements ChannelContent {
       try {
         show(files.open(first.byNumber()));
       } catch (SkerryException e) {
-        if (e.errorCode() != ErrorCode.STALE) { // what is gone has no newer version
+        if (e.errorCode() != ErrorCode.STALE) { // a deleted file has no newer version
           lock.get().close();
           throw e;
         }

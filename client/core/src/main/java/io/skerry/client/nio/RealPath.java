@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/// Follows the names of a path one by one, as the kernel does: ".." leads out of the directory that
-/// a symbolic link leads into, not out of the one that holds the link. Costs a call for each name,
-/// so it is done only where a caller asks for it or a path has "..".
+/// Resolves a path component by component, as the kernel does: ".." after a symbolic link refers to
+/// the parent of the link's target. This costs one request per component, so it is used only for
+/// `toRealPath` and for paths that contain "..".
 final class RealPath {
   private static final int MAX_LINKS = 40;
 
@@ -22,14 +22,14 @@ final class RealPath {
     this.fileSystem = fileSystem;
   }
 
-  /// The path without links, "." and "..", of what must be there.
+  /// Returns the path of an existing file without symbolic links, "." or "..".
   ///
-  /// @param last what happens to a link in the last name
+  /// @param last whether to follow a symbolic link in the final component
   SkerryPath resolve(SkerryPath path, LinkPolicy last) throws IOException {
     return SkerryPath.parse(fileSystem, walk(path, path.toAbsolutePath().names(), last));
   }
 
-  /// The same place without "..": only what comes before the last one is looked up.
+  /// Returns an equivalent path without "..". Only components before the last ".." are looked up.
   String withoutUps(SkerryPath path) throws IOException {
     List<String> names = path.names();
     int after = names.lastIndexOf("..") + 1;

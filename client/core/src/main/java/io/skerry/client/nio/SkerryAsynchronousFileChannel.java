@@ -13,8 +13,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import org.jspecify.annotations.Nullable;
 
-/// A file channel whose reads and writes are done by an executor; who waits for a lock has a thread
-/// of his own.
+/// Runs the reads and writes of a {@link SkerryFileChannel} on an executor.
 final class SkerryAsynchronousFileChannel extends AsynchronousFileChannel {
   private final SkerryFileChannel channel;
   private final ExecutorService executor;
@@ -143,7 +142,7 @@ final class SkerryAsynchronousFileChannel extends AsynchronousFileChannel {
     return Objects.requireNonNull(channel.lock(wanted, /* waits= */ true));
   }
 
-  /// Waiting for a lock may take long, and the threads of the executor are few.
+  /// Lock waits get a dedicated thread because they could otherwise exhaust the executor.
   private static void start(Runnable task) {
     Thread thread = new Thread(task, "skerry-lock");
     thread.setDaemon(true);

@@ -26,12 +26,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// The entries of a directory, fetched page by page while somebody iterates, and what programs do
-/// with them there: in this directory, whatever has become of its name since it was opened.
+/// A directory stream that fetches entries lazily, page by page. Relative operations address the
+/// directory by inode, so they still apply to it after it is renamed.
 final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
   private final SkerryPath directory;
 
-  /// The directory itself, as the library takes it; empty for "/".
+  /// Inode path of the directory; empty for "/".
   private final String start;
 
   private final DirectoryListing listing;
@@ -52,7 +52,7 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
     return open(directory, directory.located(), LinkPolicy.FOLLOW, filter);
   }
 
-  /// @param shown what the entries' paths begin with
+  /// @param displayPath the path that returned entries are resolved against
   private static SkerryDirectoryStream open(
       SkerryPath shown, String located, LinkPolicy links, Filter<? super Path> filter)
       throws IOException {
@@ -69,7 +69,7 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
     return stream;
   }
 
-  /// A path as callers give it here: what is relative starts in this directory.
+  /// Anchors a relative path at this directory.
   private SkerryPath here(Path path) {
     if (closed) {
       throw new ClosedDirectoryStreamException();
@@ -116,7 +116,7 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
   public void move(Path source, SecureDirectoryStream<Path> targetDirectory, Path target)
       throws IOException {
     if (!(targetDirectory instanceof SkerryDirectoryStream other)) {
-      throw new ProviderMismatchException("the target is no directory of Skerry");
+      throw new ProviderMismatchException("the target is not a Skerry directory stream");
     }
     provider().move(here(source), other.here(target), StandardCopyOption.ATOMIC_MOVE);
   }
@@ -138,7 +138,7 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
       throw new IllegalStateException("the directory stream is closed");
     }
     if (taken) {
-      throw new IllegalStateException("the iterator was taken before");
+      throw new IllegalStateException("iterator already obtained");
     }
     taken = true;
     return new Entries(listing.iterator());
@@ -150,7 +150,7 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
     directory.getFileSystem().ended(this);
   }
 
-  /// Looks one entry ahead, because the filter decides whether there is one.
+  /// Reads one entry ahead, because `hasNext` depends on the filter.
   private final class Entries implements Iterator<Path> {
     private final Iterator<FileStatus> all;
     private Optional<Path> ahead = Optional.empty();

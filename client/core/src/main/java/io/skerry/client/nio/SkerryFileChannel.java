@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// An open file. Reads of any position go side by side; those at the channel's own position are
-/// fetched ahead. Closing commits what was written, and ends reads that wait.
+/// A channel on an open file. Positional reads run concurrently; reads at the channel position use
+/// read-ahead. Closing commits pending writes and aborts blocked reads.
 final class SkerryFileChannel extends FileChannel {
   private final SkerryPath path;
   private final String located;
@@ -32,12 +32,12 @@ final class SkerryFileChannel extends FileChannel {
   private final ChannelContent content;
   private final Object positionLock = new Object();
 
-  /// Grows with every write, so that nothing is read that was fetched before it.
+  /// Incremented on every modification to invalidate read-ahead data.
   private final AtomicLong changes = new AtomicLong();
 
   private long position;
 
-  /// Taken by whoever closes it, without the lock.
+  /// Atomic because `close` takes the stream without holding `positionLock`.
   private final AtomicReference<@Nullable InputStream> ahead = new AtomicReference<>();
 
   private long aheadAt;
@@ -89,7 +89,7 @@ final class SkerryFileChannel extends FileChannel {
     }
   }
 
-  /// Runs something that may take time. Whoever interrupts the thread closes the channel.
+  /// Runs a blocking call. Interrupting the thread closes the channel.
   private <T> T blocking(NioExceptions.Call<T> call) throws IOException {
     boolean completed = false;
     try {
@@ -102,8 +102,8 @@ final class SkerryFileChannel extends FileChannel {
       throw NioExceptions.of(e, path);
     } finally {
       if (!completed && Thread.currentThread().isInterrupted()) {
-        // Any other channel that this thread used meanwhile has unmarked it, and so nobody closed
-        // this one.
+        // Using another channel during the call clears the thread's interrupt hook, leaving this
+        // channel open. Register again to close it.
         begin();
       }
       end(completed);
@@ -140,7 +140,7 @@ final class SkerryFileChannel extends FileChannel {
         throw new ClosedChannelException();
       }
     }
-    aheadAt = -1; // after a failure nobody knows where the stream stands
+    aheadAt = -1; // the stream position is unknown if the read fails
     int count = BufferTransfers.read(known, target);
     aheadAt = position + Math.max(0, count);
     return count;
@@ -195,7 +195,7 @@ final class SkerryFileChannel extends FileChannel {
     return blocking(() -> writeAt(source, to));
   }
 
-  /// What was fetched ahead is old after a change, even if it was asked for in its midst.
+  /// Runs a modification, then invalidates read-ahead data, including data requested while it ran.
   private <T> T changing(NioExceptions.Call<T> change) throws IOException {
     try {
       return change.run();
@@ -222,7 +222,7 @@ final class SkerryFileChannel extends FileChannel {
     return total;
   }
 
-  /// Of a channel that appends: the end of the file.
+  /// In append mode, returns the file size.
   @Override
   public long position() throws IOException {
     requireOpen();
@@ -271,7 +271,7 @@ final class SkerryFileChannel extends FileChannel {
     }
   }
 
-  /// Durable and visible to everybody when it returns, attributes included.
+  /// Commits data and attributes. They are durable and visible to all clients on return.
   @Override
   public void force(boolean metaData) throws IOException {
     requireOpen();
@@ -330,7 +330,7 @@ final class SkerryFileChannel extends FileChannel {
   @Override
   public MappedByteBuffer map(MapMode mode, long from, long size) {
     throw new UnsupportedOperationException(
-        "no mapping: the kernel cannot page in what only this library can decrypt");
+        "memory mapping is not supported: the kernel cannot page in data that the client library must decrypt");
   }
 
   @Override
@@ -344,7 +344,7 @@ final class SkerryFileChannel extends FileChannel {
     return lock(new SkerryFileLock(this, from, size, shared), /* waits= */ false);
   }
 
-  /// @return null if somebody else's stands against it
+  /// @return the lock, or null if a conflicting lock is held
   @Nullable SkerryFileLock lock(SkerryFileLock wanted, boolean waits) throws IOException {
     if (wanted.isShared()) {
       requireReadable();
@@ -353,7 +353,7 @@ final class SkerryFileChannel extends FileChannel {
     }
     try {
       SkerryFileLock lock = path.getFileSystem().locks().lock(wanted, content, waits);
-      changes.incrementAndGet(); // what was fetched before it is old
+      changes.incrementAndGet(); // data read ahead before the lock may be stale
       return lock;
     } catch (SkerryException e) {
       throw NioExceptions.of(e, path);
@@ -380,7 +380,7 @@ final class SkerryFileChannel extends FileChannel {
     try {
       FileSystem files = path.getFileSystem().filesWhileClosing();
       FileStatus there = files.stat(located);
-      // Or another file has taken the name.
+      // Do not delete a different file that now has this name.
       if (content.is(there.isSymbolicLink() ? files.stat(located, LinkPolicy.FOLLOW) : there)) {
         files.delete(PinnedPath.of(located, there.inode()));
       }

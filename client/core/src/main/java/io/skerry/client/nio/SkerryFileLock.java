@@ -9,12 +9,12 @@ import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.util.Optional;
 
-/// A lock of a channel on bytes of its file.
+/// A byte-range lock held by a channel.
 final class SkerryFileLock extends java.nio.channels.FileLock {
   private Optional<FileLock> lock = Optional.empty();
   private Runnable whenReleased = () -> {};
 
-  /// One that is still to be taken.
+  /// Creates a lock that has not been acquired yet.
   SkerryFileLock(FileChannel channel, long position, long size, boolean shared) {
     super(channel, position, size, shared);
   }
@@ -35,7 +35,7 @@ final class SkerryFileLock extends java.nio.channels.FileLock {
     whenReleased = released;
   }
 
-  /// Asks the service if it has not been heard of for long.
+  /// May contact the metadata service if the session has not been confirmed recently.
   @Override
   public synchronized boolean isValid() {
     Channel channel = acquiredBy();

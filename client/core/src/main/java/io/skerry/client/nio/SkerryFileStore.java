@@ -14,8 +14,8 @@ import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// A namespace as a store. Its room is that of the storage nodes that serve it, divided by the
-/// copies that its policy asks for.
+/// Presents a namespace as a file store. Capacity and free space are those of its storage nodes,
+/// divided by its replica count.
 final class SkerryFileStore extends FileStore {
   private static final Set<Class<? extends FileAttributeView>> VIEWS =
       Set.of(
@@ -28,7 +28,7 @@ final class SkerryFileStore extends FileStore {
   private final SkerryFileSystem fileSystem;
   private final String namespace;
 
-  /// @param namespace empty: the directory of all namespaces, which has no room
+  /// @param namespace empty for the root directory, which lists the namespaces and has no capacity
   SkerryFileStore(SkerryFileSystem fileSystem, String namespace) {
     this.fileSystem = fileSystem;
     this.namespace = namespace;

@@ -21,8 +21,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 
-/// One cluster, connected as one identity. Its only root "/" holds the namespaces; relative paths
-/// start there. Closing it closes what is open in it.
+/// A connection to one cluster under one identity. The single root "/" contains the namespaces and
+/// is the base of relative paths. Closing the file system closes its channels, directory streams
+/// and watch services.
 final class SkerryFileSystem extends FileSystem {
   private final ChannelLocks locks = new ChannelLocks();
   private static final Set<String> VIEWS = Set.of("basic", "posix", "owner", "unix", "user", "acl");
@@ -35,7 +36,7 @@ final class SkerryFileSystem extends FileSystem {
   private Optional<ExecutorService> executor = Optional.empty();
   private volatile boolean closed;
 
-  /// @param cluster as URIs name it
+  /// @param cluster the cluster name used in URIs
   SkerryFileSystem(SkerryFileSystemProvider provider, String cluster, ClientConfig config) {
     this.provider = provider;
     this.cluster = cluster;
@@ -47,7 +48,7 @@ final class SkerryFileSystem extends FileSystem {
     return cluster;
   }
 
-  /// The library, while this is open.
+  /// Returns the client, or throws if this file system is closed.
   Skerry skerry() {
     if (closed) {
       throw new ClosedFileSystemException();
@@ -59,7 +60,8 @@ final class SkerryFileSystem extends FileSystem {
     return skerry().files();
   }
 
-  /// The files also while this is being closed, for what is open in it.
+  /// Like {@link #files} without the closed check, for resources that clean up during {@link
+  /// #close}.
   io.skerry.client.FileSystem filesWhileClosing() {
     return skerry.files();
   }
@@ -68,7 +70,7 @@ final class SkerryFileSystem extends FileSystem {
     return accounts;
   }
 
-  /// Threads for asynchronous channels that bring none of their own.
+  /// Returns the default executor for asynchronous channels, creating it on first use.
   synchronized ExecutorService executor() {
     skerry();
     if (executor.isEmpty()) {
@@ -77,7 +79,7 @@ final class SkerryFileSystem extends FileSystem {
     return executor.get();
   }
 
-  /// Remembers something that is to be closed with this, unless it is closed before.
+  /// Registers a resource to be closed together with this file system.
   void opened(Closeable one) throws IOException {
     open.add(one);
     if (closed) {
@@ -146,7 +148,7 @@ final class SkerryFileSystem extends FileSystem {
     return SkerryPath.parse(this, "/");
   }
 
-  /// One for each namespace.
+  /// Returns one store per namespace.
   @Override
   public Iterable<FileStore> getFileStores() {
     try {
@@ -199,7 +201,6 @@ final class SkerryFileSystem extends FileSystem {
     return SkerryUri.SCHEME + "://" + cluster;
   }
 
-  /// The locks of all channels.
   ChannelLocks locks() {
     return locks;
   }

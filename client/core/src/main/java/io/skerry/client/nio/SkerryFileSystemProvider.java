@@ -38,15 +38,18 @@ import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import org.jspecify.annotations.Nullable;
 
-/// The scheme `skerry`. A file system is opened by `FileSystems.newFileSystem` with the keys of
-/// {@link Environment}, or by the first path of its cluster, as the command line would connect.
+/// File system provider for `skerry://CLUSTER/NAMESPACE/PATH` URIs. Thread-safe.
+///
+/// A file system is opened explicitly by `FileSystems.newFileSystem` with the keys defined in
+/// {@link Environment}, or implicitly with the CLI's configuration when the first path of a cluster
+/// is requested.
 public final class SkerryFileSystemProvider extends FileSystemProvider {
   private static final int DIRECTORY_MODE = 0777;
   private static final int UMASK = 022;
 
   private final Map<String, SkerryFileSystem> open = new HashMap<>();
 
-  /// For `ServiceLoader`; does nothing that costs time.
+  /// Called by `ServiceLoader`. Performs no I/O.
   public SkerryFileSystemProvider() {}
 
   @Override
@@ -59,7 +62,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     String cluster = SkerryUri.cluster(uri);
     if (!SkerryUri.path(uri).equals("/")) {
       throw new IllegalArgumentException(
-          uri + ": a file system is a whole cluster, skerry://" + cluster + "/");
+          uri + ": a file system URI must name a whole cluster; use skerry://" + cluster + "/");
     }
     Environment environment = new Environment(env);
     synchronized (open) {
@@ -98,7 +101,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     }
   }
 
-  /// Opens the cluster's file system if need be.
+  /// Opens the cluster's file system if it is not open yet.
   @Override
   public Path getPath(URI uri) {
     String cluster = SkerryUri.cluster(uri);
@@ -183,15 +186,16 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
                 .makeDirectory(located, mode.orElse(DIRECTORY_MODE), mode.isPresent() ? 0 : UMASK));
   }
 
-  /// What is directly below "/" is a namespace, and those are made by administrators.
+  /// Returns the error for creating a directory directly under "/". Entries there are namespaces,
+  /// which only administrators create.
   private static FileSystemException namespaceWanted(SkerryPath given) throws IOException {
     try {
       FileStatus there = stat(given, LinkPolicy.KEEP);
-      return new FileAlreadyExistsException(given.toString(), null, there.type() + " is there");
+      return new FileAlreadyExistsException(given.toString(), null, there.type() + " already exists");
     } catch (NoSuchFileException e) {
       FileSystemException refused =
           new FileSystemException(
-              given.toString(), null, "namespaces are made by: skerry namespace create");
+              given.toString(), null, "top-level directories are namespaces; create one with: skerry namespace create");
       refused.initCause(e);
       return refused;
     }
@@ -201,7 +205,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
   public void createSymbolicLink(Path link, Path target, FileAttribute<?>... attributes)
       throws IOException {
     if (attributes.length > 0) {
-      throw new UnsupportedOperationException("a symbolic link has no attributes of its own");
+      throw new UnsupportedOperationException("initial attributes are not supported for symbolic links");
     }
     SkerryPath given = SkerryPath.of(link);
     String text = SkerryPath.of(target).toString();
@@ -269,7 +273,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     return first.equals(FileKey.of(two, stat(two, LinkPolicy.FOLLOW)));
   }
 
-  /// As in Unix: a name that begins with a dot.
+  /// Follows the Unix convention: names that start with a dot are hidden.
   @Override
   public boolean isHidden(Path path) {
     SkerryPath name = SkerryPath.of(path).getFileName();

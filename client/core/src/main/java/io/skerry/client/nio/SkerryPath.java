@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// A path of one cluster, "/namespace/a/b" or relative to "/". Behaves as a path of Unix does; the
-/// empty path has one empty name, the root none.
+/// A path in one cluster, either absolute ("/namespace/a/b") or relative to "/". Follows Unix path
+/// semantics: the empty path has one empty name and the root has none.
 final class SkerryPath implements Path {
   private static final int MAX_BYTES = 4096;
   private static final String HERE = ".";
@@ -29,7 +29,7 @@ final class SkerryPath implements Path {
   private final boolean absolute;
   private final List<String> names;
 
-  /// Where a relative path starts, as the library takes it: an open directory, or empty for "/".
+  /// Base of a relative path: the inode path of an open directory, or empty for "/".
   private final String start;
 
   private SkerryPath(
@@ -40,16 +40,16 @@ final class SkerryPath implements Path {
     this.names = !absolute && names.isEmpty() ? List.of("") : List.copyOf(names);
   }
 
-  /// Doubled and trailing slashes mean nothing.
+  /// Parses a path, ignoring repeated and trailing slashes.
   ///
-  /// @throws InvalidPathException for what can never be a path here
+  /// @throws InvalidPathException if the text contains NUL or an unpaired surrogate
   static SkerryPath parse(SkerryFileSystem fileSystem, String text) {
     int nul = text.indexOf('\0');
     if (nul >= 0) {
       throw new InvalidPathException(text, "Nul character not allowed", nul);
     }
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(text)) {
-      throw new InvalidPathException(text, "Not valid Unicode: half of a surrogate pair");
+      throw new InvalidPathException(text, "Invalid Unicode: unpaired surrogate");
     }
     List<String> names = new ArrayList<>();
     for (String name : text.split("/", -1)) {
@@ -60,24 +60,24 @@ final class SkerryPath implements Path {
     return new SkerryPath(fileSystem, text.startsWith("/"), names, "");
   }
 
-  /// The path as one of this provider.
+  /// Casts a path to this provider's type.
   ///
-  /// @throws ProviderMismatchException if it is another's
+  /// @throws ProviderMismatchException if it belongs to another provider
   static SkerryPath of(Path path) {
     Objects.requireNonNull(path);
     if (path instanceof SkerryPath own) {
       return own;
     }
-    throw new ProviderMismatchException(path + " is no path of Skerry");
+    throw new ProviderMismatchException(path + " is not a Skerry path");
   }
 
   private SkerryPath with(boolean isAbsolute, List<String> some) {
     return new SkerryPath(fileSystem, isAbsolute, some, start);
   }
 
-  /// The same path; if it is relative it starts at an open directory.
+  /// Returns this path anchored at an open directory. Absolute paths are unaffected.
   ///
-  /// @param directory as the library takes it
+  /// @param directory inode path of the directory
   SkerryPath from(String directory) {
     return new SkerryPath(fileSystem, absolute, names, directory);
   }
@@ -123,7 +123,7 @@ final class SkerryPath implements Path {
   @Override
   public SkerryPath getName(int index) {
     if (index < 0 || index >= names.size()) {
-      throw new IllegalArgumentException("index " + index + " of " + names.size() + " names");
+      throw new IllegalArgumentException("index " + index + " is out of range for " + names.size() + " names");
     }
     return with(false, List.of(names.get(index)));
   }
@@ -131,7 +131,7 @@ final class SkerryPath implements Path {
   @Override
   public SkerryPath subpath(int begin, int end) {
     if (begin < 0 || begin >= end || end > names.size()) {
-      throw new IllegalArgumentException(begin + " to " + end + " of " + names.size() + " names");
+      throw new IllegalArgumentException(begin + " to " + end + " is not a valid range for " + names.size() + " names");
     }
     return with(false, names.subList(begin, end));
   }
@@ -209,7 +209,7 @@ final class SkerryPath implements Path {
     return all;
   }
 
-  /// An entry of this directory.
+  /// Returns the path of the named entry in this directory.
   SkerryPath child(String name) {
     return isEmpty() ? with(false, List.of(name)) : with(absolute, joined(names, List.of(name)));
   }
@@ -236,7 +236,7 @@ final class SkerryPath implements Path {
     }
     List<String> left = from.subList(same, from.size());
     if (left.contains(UP)) {
-      throw new IllegalArgumentException("no relative path leads from " + this + " to " + other);
+      throw new IllegalArgumentException("cannot compute a relative path from " + this + " to " + other);
     }
     List<String> result = new ArrayList<>();
     left.forEach(name -> result.add(UP));
@@ -249,7 +249,7 @@ final class SkerryPath implements Path {
     return SkerryUri.of(fileSystem.cluster(), toAbsolutePath().toString());
   }
 
-  /// Relative paths start at "/".
+  /// Resolves a relative path against "/".
   @Override
   public SkerryPath toAbsolutePath() {
     if (absolute) {
@@ -263,12 +263,12 @@ final class SkerryPath implements Path {
     return new RealPath(fileSystem).resolve(this, Options.links(options));
   }
 
-  /// The path as the library takes it, which knows no "..".
+  /// Returns the path to pass to the client library, which does not accept "..".
   String located() throws IOException {
     if (!start.isEmpty()) {
       if (goesUp()) {
         throw new FileSystemException(
-            toString(), null, "a path from an open directory does not lead out of it");
+            toString(), null, "a path relative to an open directory must not contain \"..\"");
       }
       return isEmpty() ? start : start + '/' + this;
     }
@@ -284,12 +284,12 @@ final class SkerryPath implements Path {
       WatchService watcher, WatchEvent.Kind<?>[] events, WatchEvent.Modifier... modifiers)
       throws IOException {
     if (!(watcher instanceof SkerryWatchService own)) {
-      throw new ProviderMismatchException("a watch service of another file system");
+      throw new ProviderMismatchException("the watch service belongs to another provider");
     }
     return own.register(this, events, modifiers);
   }
 
-  /// In byte order of the UTF-8 form, as listings are.
+  /// Compares UTF-8 bytes, matching the order of directory listings.
   @Override
   public int compareTo(Path other) {
     return Arrays.compareUnsigned(utf8(), of(other).utf8());

@@ -7,12 +7,12 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/// `skerry://CLUSTER/namespace/path`, where the cluster is a profile or addresses. Names are
-/// written byte by byte, so that every name comes back as it was.
+/// Parses and formats `skerry://CLUSTER/namespace/path` URIs, where CLUSTER is a profile name or a
+/// list of addresses. Paths are percent-encoded byte by byte so that every name round-trips.
 final class SkerryUri {
   static final String SCHEME = "skerry";
 
-  /// What stands for itself in the path of a URI.
+  /// Punctuation that needs no escaping in a URI path.
   private static final String PLAIN = "/-._~!$&'()*+,;=:@";
 
   private SkerryUri() {}
@@ -31,9 +31,9 @@ final class SkerryUri {
     return URI.create(text.toString());
   }
 
-  /// The cluster that a URI names.
+  /// Returns the cluster part of a URI.
   ///
-  /// @throws IllegalArgumentException if it is no URI of Skerry
+  /// @throws IllegalArgumentException if it is not a valid Skerry URI
   static String cluster(URI uri) {
     if (!SCHEME.equalsIgnoreCase(uri.getScheme())) {
       throw new IllegalArgumentException(uri + ": the scheme is not " + SCHEME);
@@ -41,19 +41,19 @@ final class SkerryUri {
     String authority = uri.getRawAuthority();
     if (uri.isOpaque() || authority == null || authority.isEmpty()) {
       throw new IllegalArgumentException(
-          uri + ": names no cluster (skerry://CLUSTER/NAMESPACE/PATH)");
+          uri + ": missing cluster (expected skerry://CLUSTER/NAMESPACE/PATH)");
     }
     if (authority.indexOf('@') >= 0) {
       throw new IllegalArgumentException(
-          uri + ": an identity is chosen by the key \"identity\" or by SKERRY_AS, not in the URI");
+          uri + ": user info is not allowed in the URI; set the \"identity\" key or SKERRY_AS");
     }
     if (uri.getRawQuery() != null || uri.getRawFragment() != null) {
-      throw new IllegalArgumentException(uri + ": has a query or a fragment");
+      throw new IllegalArgumentException(uri + ": a query or fragment is not allowed");
     }
     return authority;
   }
 
-  /// The path that a URI names.
+  /// Returns the decoded path of a URI.
   static String path(URI uri) {
     String raw = uri.getRawPath();
     if (raw == null || raw.isEmpty()) {

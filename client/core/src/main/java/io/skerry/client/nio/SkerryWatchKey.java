@@ -10,10 +10,11 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// One watched directory: what has happened in it since its events were taken last. It is in the
-/// queue of its service from its first event until it is reset.
+/// A watched directory and its pending events. The key is signalled from its first event until it
+/// is reset.
 final class SkerryWatchKey implements WatchKey {
-  /// Events that are kept; beyond that a program must look for itself, as with the JDK's own.
+  /// Maximum number of pending events. Beyond this the key reports OVERFLOW, like the JDK's
+  /// implementation.
   static final int MAX_EVENTS = 512;
 
   private final SkerryWatchService service;
@@ -26,7 +27,7 @@ final class SkerryWatchKey implements WatchKey {
   private boolean signalled;
   private volatile boolean valid = true;
 
-  /// @param tree whether everything below counts, not only the directory's entries
+  /// @param recursive whether to watch the whole subtree instead of only the directory's entries
   SkerryWatchKey(SkerryWatchService service, SkerryPath directory, long inode, boolean tree) {
     this.service = service;
     this.directory = directory;
@@ -34,7 +35,7 @@ final class SkerryWatchKey implements WatchKey {
     this.tree = tree;
   }
 
-  /// One or several equal events. Only the key's lock changes the count.
+  /// An event with a repeat count, which is modified only under the key's lock.
   private static final class Happened implements WatchEvent<Path> {
     private final Kind<?> kind;
     private final @Nullable Path context;
@@ -54,7 +55,8 @@ final class SkerryWatchKey implements WatchKey {
     }
 
     @Override
-    @SuppressWarnings("unchecked") // an overflow, the only one without a path, has no context
+    // OVERFLOW, the only kind that is not Kind<Path>, has a null context
+    @SuppressWarnings("unchecked") 
     public Kind<Path> kind() {
       return (Kind<Path>) kind;
     }
@@ -82,24 +84,25 @@ final class SkerryWatchKey implements WatchKey {
     return directory;
   }
 
-  /// Says, perhaps anew, what is of interest.
+  /// Sets or replaces the event kinds to report.
   ///
-  /// @param from number of the event behind which it counts
+  /// @param from only events with a higher sequence number are reported; applies to the first
+  ///   registration only
   synchronized void want(Set<WatchEvent.Kind<?>> wanted, long from) {
     since = kinds.isEmpty() ? from : since;
     kinds = Set.copyOf(wanted);
   }
 
-  /// Something has happened in the directory.
+  /// Queues an event if it matches the registration.
   synchronized void tell(WatchEvent.Kind<?> kind, Path context, long number) {
     if (valid && number > since && kinds.contains(kind)) {
       add(kind, context);
     }
   }
 
-  /// Nobody knows what has happened.
+  /// Reports that events may have been lost.
   synchronized void overflow() {
-    since = 0; // a restored cluster counts from an earlier number
+    since = 0; // sequence numbers go back when a cluster is restored
     if (valid) {
       events.clear();
       add(StandardWatchEventKinds.OVERFLOW, null);
@@ -118,7 +121,8 @@ final class SkerryWatchKey implements WatchKey {
     signal();
   }
 
-  /// Counts an event that is like the last one about the same name.
+  /// Increments the count of the latest event for this path if it has the same kind, and returns
+  /// whether it did.
   @SuppressWarnings("NonAtomicVolatileUpdate") // under the key's lock
   private boolean repeated(WatchEvent.Kind<?> kind, @Nullable Path context) {
     for (int i = events.size() - 1; i >= 0; i--) {
@@ -141,7 +145,7 @@ final class SkerryWatchKey implements WatchKey {
     }
   }
 
-  /// The directory is gone, or out of reach: who waits for it hears of it.
+  /// Invalidates and signals the key after the directory is deleted or becomes inaccessible.
   synchronized void invalidate() {
     if (valid) {
       valid = false;

@@ -24,21 +24,22 @@ import java.util.concurrent.LinkedBlockingDeque;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// Directories that a program watches, over the change feeds of their namespaces. All directories
-/// of a namespace share one thread and one feed, however many they are; a whole tree has its own.
+/// A watch service backed by change feeds. All watched directories of a namespace share one thread
+/// and one feed; each recursive watch has its own.
 final class SkerryWatchService implements WatchService, Closeable {
-  /// `com.sun.nio.file.ExtendedWatchEventModifier.FILE_TREE`, by its name: the module that has it
-  /// is not everywhere.
+  /// Name of `com.sun.nio.file.ExtendedWatchEventModifier.FILE_TREE`. Matched by name because its
+  /// module may be absent.
   private static final String FILE_TREE = "FILE_TREE";
 
-  /// `com.sun.nio.file.SensitivityWatchEventModifier`, for services that look now and then.
+  /// Names of `com.sun.nio.file.SensitivityWatchEventModifier`. Ignored, as they apply only to
+  /// polling implementations.
   private static final Set<String> SENSITIVITIES = Set.of("HIGH", "MEDIUM", "LOW");
 
   private final SkerryFileSystem fileSystem;
   private final BlockingDeque<SkerryWatchKey> signalled = new LinkedBlockingDeque<>();
   private final Map<String, WatchReader> readers = new HashMap<>();
 
-  /// Wakes those who wait when the service is closed.
+  /// Sentinel that wakes blocked threads when the service is closed.
   private final SkerryWatchKey end;
 
   private volatile boolean closed;
@@ -78,7 +79,7 @@ final class SkerryWatchService implements WatchService, Closeable {
           ErrorCode.NOT_SUPPORTED, located, "the list of namespaces cannot be watched");
     }
     String watched = wanted.tree() ? located : "/" + namespace;
-    // Also asks whether the caller may list the directory; what happens from here on is told.
+    // Get the current feed position. This also checks that the caller may list the directory.
     long since;
     try (ChangeFeed now = fileSystem.files().watch(located)) {
       since = now.number();
@@ -92,7 +93,8 @@ final class SkerryWatchService implements WatchService, Closeable {
     return reader.add(wanted, kinds, since);
   }
 
-  /// Trees by their inode, since a path may lead elsewhere later.
+  /// The key of a recursive watch includes the inode, because the path may later refer to another
+  /// directory.
   private static String reader(SkerryWatchKey key, String watched) {
     return key.tree() ? watched + "/" + key.inode() : watched;
   }
@@ -106,7 +108,7 @@ final class SkerryWatchService implements WatchService, Closeable {
             StandardWatchEventKinds.ENTRY_MODIFY,
             StandardWatchEventKinds.OVERFLOW);
     if (!known.containsAll(kinds)) {
-      throw new UnsupportedOperationException("kinds of events: " + kinds);
+      throw new UnsupportedOperationException("unsupported event kind in " + kinds);
     }
     kinds.remove(StandardWatchEventKinds.OVERFLOW);
     if (kinds.isEmpty()) {
@@ -121,7 +123,7 @@ final class SkerryWatchService implements WatchService, Closeable {
       if (modifier.name().equals(FILE_TREE)) {
         tree = true;
       } else if (!SENSITIVITIES.contains(modifier.name())) {
-        throw new UnsupportedOperationException("modifier " + modifier.name());
+        throw new UnsupportedOperationException("unsupported modifier " + modifier.name());
       }
     }
     return tree;
@@ -133,14 +135,14 @@ final class SkerryWatchService implements WatchService, Closeable {
     }
   }
 
-  /// Ends the threads and feeds that no key needs any more.
+  /// Closes the readers that no longer have a valid key.
   synchronized void endUnwanted() {
     List<WatchReader> unwanted = readers.values().stream().filter(it -> !it.wanted()).toList();
     unwanted.forEach(WatchReader::close);
     readers.values().removeAll(unwanted);
   }
 
-  /// A key has events that nobody knows of.
+  /// Queues a key that has new events.
   void signal(SkerryWatchKey key) {
     signalled.offer(key);
   }
@@ -166,7 +168,7 @@ final class SkerryWatchService implements WatchService, Closeable {
 
   private @Nullable SkerryWatchKey live(@Nullable SkerryWatchKey key) {
     if (key == end) {
-      signalled.offer(end); // for the next one who waits
+      signalled.offer(end); // wake the next blocked thread
     }
     requireOpen();
     return key;

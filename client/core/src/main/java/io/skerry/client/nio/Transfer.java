@@ -23,12 +23,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 
-/// One copy or move of a file, link or empty directory. Within a namespace a copy is a clone and a
-/// move a rename; elsewhere the content passes through this client.
+/// Copies or moves one file, symbolic link or empty directory. Within a namespace, a copy is a
+/// clone and a move is a rename; otherwise the data is streamed through this client.
 final class Transfer {
   private static final int PIECE = 256 * 1024;
 
-  /// Attributes that a copy may lose, because the copier has no right to give them away.
+  /// Errors ignored when copying ownership and ACLs, which the caller may not be able to set on the
+  /// target.
   private static final Set<ErrorCode> NOT_GRANTED =
       EnumSet.of(
           ErrorCode.NOT_PERMITTED,
@@ -65,7 +66,7 @@ final class Transfer {
 
   void copy() throws IOException {
     if (options.atomic()) {
-      throw new UnsupportedOperationException("ATOMIC_MOVE is not for copying");
+      throw new UnsupportedOperationException("ATOMIC_MOVE is not a valid copy option");
     }
     copy(options.links());
   }
@@ -108,7 +109,8 @@ final class Transfer {
     return FileKey.of(source, original).equals(FileKey.of(target, there));
   }
 
-  /// A file that is replaced stays until the copy is whole; then it gives way in one step.
+  /// Copies a regular file. An existing target file is replaced atomically once the copy is
+  /// complete.
   private void copyFile(FileStatus original, Optional<FileStatus> there) throws IOException {
     if (there.isPresent() && !there.get().isDirectory()) {
       replace(original);
@@ -123,7 +125,7 @@ final class Transfer {
       if (e.errorCode() != ErrorCode.ALREADY_EXISTS || !options.replace()) {
         throw e;
       }
-      replace(original); // somebody has made it meanwhile
+      replace(original); // the target was created concurrently
     }
   }
 
@@ -154,7 +156,7 @@ final class Transfer {
     }
   }
 
-  /// False if it lies in more pieces than the service clones at once.
+  /// Returns false if the file has too many extents to clone in one operation.
   private boolean cloned(String made, int mode) throws SkerryException {
     try {
       to.cloneFile(sourcePath, made, mode);
@@ -167,7 +169,7 @@ final class Transfer {
     }
   }
 
-  /// Without the access list, which a plain copy does not get.
+  /// Returns the permission bits for a plain copy, which does not inherit the source's ACL.
   private int modeAlone(FileStatus original) throws SkerryException {
     return from.attributes().modeAlone(original) & 0777;
   }
@@ -230,8 +232,8 @@ final class Transfer {
         made, Optional.of(original.atime()), Optional.of(original.mtime()), LinkPolicy.KEEP);
   }
 
-  /// Where the access lists cannot be set, as when nobody there knows their names, the group gets
-  /// no more than it has.
+  /// Copies the mode and ACLs. If the ACLs cannot be set, for example because their principals are
+  /// unknown in the target cluster, the owning group gains no permissions.
   private void copyRights(FileStatus original, String made) throws IOException {
     FileStatus now = to.setMode(made, from.attributes().modeAlone(original));
     if (!original.hasAcl() && !now.hasAcl() && !original.isDirectory()) {
@@ -313,7 +315,8 @@ final class Transfer {
     new Transfer(source, target, whole).copy(LinkPolicy.KEEP);
     try {
       if (from.stat(sourcePath, LinkPolicy.KEEP).inode() != original.inode()) {
-        return; // it is the copy, if two addresses lead to one cluster; or somebody else's file
+        // replaced by another client, or by the copy itself if both URIs name one cluster
+        return; 
       }
       String copied = PinnedPath.of(sourcePath, original.inode());
       if (original.isDirectory()) {
@@ -328,7 +331,7 @@ final class Transfer {
     }
   }
 
-  /// Only an empty directory can be moved by copying it, as everywhere in `java.nio.file`.
+  /// As elsewhere in `java.nio.file`, only an empty directory can be moved by copying.
   private void requireEmpty() throws IOException {
     Iterator<FileStatus> entries =
         NioExceptions.about(source, () -> from.list(sourcePath).iterator());

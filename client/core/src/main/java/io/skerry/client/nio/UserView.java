@@ -12,7 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// The extended attributes of a file whose names begin with "user.", without that.
+/// Exposes a file's `user.*` extended attributes, without the prefix.
 record UserView(SkerryPath path, LinkPolicy links) implements UserDefinedFileAttributeView {
   private static final String PREFIX = "user.";
 
@@ -25,7 +25,8 @@ record UserView(SkerryPath path, LinkPolicy links) implements UserDefinedFileAtt
     return path.getFileSystem().files().attributes();
   }
 
-  /// Where the attributes are: a link has none of its own.
+  /// Returns the client library path. Fails for a symbolic link that is not followed, because links
+  /// have no extended attributes.
   private String located() throws IOException {
     if (links == LinkPolicy.KEEP && Attributes.stat(path, links).isSymbolicLink()) {
       throw NioExceptions.of(ErrorCode.SYMBOLIC_LINK_LOOP, path);
@@ -79,9 +80,9 @@ record UserView(SkerryPath path, LinkPolicy links) implements UserDefinedFileAtt
       throw new FileSystemException(
           path.toString(),
           null,
-          "the attribute has "
+          "buffer too small: the attribute has "
               + value.length
-              + " bytes, the buffer room for "
+              + " bytes, but the buffer can hold only "
               + target.remaining());
     }
     target.put(value);

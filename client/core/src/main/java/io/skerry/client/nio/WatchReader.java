@@ -15,11 +15,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/// The thread that follows one change feed and tells the keys of the directories concerned.
+/// A thread that reads one change feed and dispatches its events to watch keys.
 final class WatchReader {
   private static final Duration WAIT = Duration.ofSeconds(30);
 
-  /// Between tries when no server answers, or the answer is a surprise.
+  /// Delay before retrying after a timeout or an unexpected error.
   private static final long PAUSE_MILLIS = 500;
 
   private final SkerryWatchService service;
@@ -29,7 +29,7 @@ final class WatchReader {
   private volatile boolean closed;
   private volatile boolean over;
 
-  /// @param watched path of the feed: a namespace, or a tree that one key wants
+  /// @param watched root of the feed: a namespace, or the directory of a recursive watch
   WatchReader(SkerryWatchService service, ChangeFeed feed, String watched) {
     this.service = service;
     this.feed = feed;
@@ -42,7 +42,7 @@ final class WatchReader {
     thread.start();
   }
 
-  /// Whether it has ended by itself.
+  /// Returns whether the thread has exited.
   boolean over() {
     return over;
   }
@@ -51,7 +51,8 @@ final class WatchReader {
     return keys.stream().anyMatch(SkerryWatchKey::isValid);
   }
 
-  /// The key of a directory: the one that it has, if it is still good.
+  /// Registers a key. If the directory already has a valid key, updates and returns that one
+  /// instead.
   SkerryWatchKey add(SkerryWatchKey wanted, Set<WatchEvent.Kind<?>> kinds, long since) {
     keys.removeIf(key -> !key.isValid());
     for (SkerryWatchKey key : keys) {
@@ -101,7 +102,8 @@ final class WatchReader {
     }
   }
 
-  /// Goes on from now; what was between is not known. A tree may have lost its name meanwhile.
+  /// Reopens the feed at its current position and reports OVERFLOW. Stops if the root of a
+  /// recursive watch has been replaced in the meantime.
   private void again() throws SkerryException {
     FileSystem files = service.fileSystem().files();
     long there = files.stat(watched, LinkPolicy.FOLLOW).inode();
@@ -155,7 +157,7 @@ final class WatchReader {
     }
   }
 
-  /// A directory has gone: those below it, too.
+  /// Invalidates the key if its directory, or an ancestor, was removed.
   private void forget(SkerryWatchKey key, ChangeEvent event) {
     if (key.inode() == event.subject().inode()) {
       key.invalidate();

@@ -1,6 +1,6 @@
-/// Skerry as a provider of `java.nio.file`: what Java programs use by `Path.of(URI)` and `Files`.
-/// Knows only the public library; found by `ServiceLoader`. Start reading at {@link
-/// io.skerry.client.nio.SkerryFileSystemProvider}.
+/// The `java.nio.file` provider, which lets Java applications use Skerry through `Path.of(URI)` and
+/// `Files`. It is discovered by `ServiceLoader` and depends only on the public client API. The
+/// entry point is {@link io.skerry.client.nio.SkerryFileSystemProvider}.
 @NullMarked
 package io.skerry.client.nio;
 

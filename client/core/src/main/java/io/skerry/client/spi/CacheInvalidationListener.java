@@ -2,15 +2,16 @@ package io.skerry.client.spi;
 
 import java.util.List;
 
-/// Somebody who gives answers of this client again without asking it, such as a kernel that shows a
-/// mount. Only what {@link LeasedStatus} or {@link CachedFiles.Place} allows may be kept, and no
-/// longer than it says.
+/// Receives invalidations for an external cache of this client's metadata, such as the kernel's
+/// cache for a mount. That cache may serve only what a [LeasedStatus] or [CachedFiles.DentryLease]
+/// covers, and only until it expires. Implementations must be thread-safe.
 @FunctionalInterface
 public interface CacheInvalidationListener {
-  /// Forgets everything that is known of these inodes. Others may change them as soon as this
-  /// returns; they wait for it, at most until the client's right to keep anything is over.
+  /// Invalidates everything cached under these keys. Conflicting changes are blocked until this
+  /// returns or the client's delegation lease expires.
   ///
-  /// @param inodes their numbers, and marks of {@link CachedFiles.Place}; empty: all of the
-  ///   namespace
+  /// @param namespace the namespace name
+  /// @param keys inode IDs and invalidation keys from [CachedFiles.DentryLease]; empty for the
+  ///   whole namespace
   void forget(String namespace, List<Long> inodes);
 }

@@ -7,59 +7,67 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/// For doors that save round trips: what the client knows without asking, and files that are opened
-/// before anybody wants them (ADR 0123). A link in the last name is not followed. There is nothing
-/// here without `ClientConfig.withMetadataCacheBytes`.
+/// Metadata cache access and prefetching, which let front ends save round trips (ADR 0123). Nothing
+/// is cached unless `ClientConfig.withMetadataCacheBytes` is set. Thread-safe.
+///
+/// No method follows a final symbolic link. Methods that contact a server fail as described in
+/// [FileSystem]; the others fail only for an invalid path.
 public interface CachedFiles {
-  /// Returns the cache hooks of a file system, acting for the same user.
+  /// Returns the cache hooks of a file system, with the same user's permissions.
   static CachedFiles of(FileSystem files) {
     return files.extension(CachedFiles.class);
   }
 
-  /// A file as it is now.
+  /// The current attributes of a file, from the cache.
   ///
-  /// @param bare whether it is known to have no extended attributes
-  /// @param marks as of a {@link Place}, for its name and its attributes
+  /// @param leased the attributes and their expiry
+  /// @param noXattrs whether the file is known to have no extended attributes
+  /// @param invalidationKeys keys that invalidate its name or attributes; see [DentryLease]
   record Remembered(LeasedStatus kept, boolean bare, List<Long> marks) {}
 
-  /// That a name leads to an inode. It stays so for 300 ms at least, unless the {@link
-  /// CacheInvalidationListener} is first asked to forget one of the marks.
+  /// A lease on the mapping from a name to an inode. It holds for at least 300 ms, unless the
+  /// [CacheInvalidationListener] first receives one of its keys.
   ///
-  /// @param untilNanos of {@link System#nanoTime}; then the right to pass it on ends
+  /// @param inode the inode ID
+  /// @param invalidationKeys keys that invalidate the mapping
+  /// @param untilNanos the {@link System#nanoTime} after which it must not be passed to an external
+  ///   cache
   record Place(long inode, List<Long> marks, long untilNanos) {}
 
-  /// A file that is open as by {@link FileSystem#openHeld}, and must be closed.
+  /// A file opened speculatively, as with [FileSystem#openWithLease].
   ///
-  /// @param current whether opening its path at this moment would be allowed and give the same.
-  ///   Never true after 2.5 s
-  /// @param forget frees the memory that it takes to tell that
+  /// @param reader the open file, which the caller must close
+  /// @param current tests whether opening the path now would succeed with the same result; always
+  ///   false after 2.5 s
+  /// @param evict frees the cache entry that `current` relies on
   record OpenedAhead(FileReader reader, BooleanSupplier current, Runnable forget) {}
 
-  /// Whether asking ahead pays: the leader of the path's namespace is 5 to 280 ms away. Known after
-  /// about a second of use.
+  /// Returns whether prefetching is worthwhile: the round trip to the namespace's leader takes 5 to
+  /// 280 ms. The estimate needs about a second of activity.
   boolean far(String path) throws SkerryException;
 
-  /// What has this name, if that is in memory and nobody can have changed it.
+  /// Returns a file's attributes if they are cached under a valid delegation. Sends no request.
   Optional<Remembered> stat(String path) throws SkerryException;
 
-  /// What this name leads to, if that is in memory and nobody can have changed it. Of a directory
-  /// that [#find] has found it is known while names come and go in there.
+  /// Returns a path's dentry if it is cached under a valid delegation. Sends no request. The dentry
+  /// of a directory resolved by [#lookup] stays cached while the directory's entries change.
   Optional<Place> place(String path) throws SkerryException;
 
-  /// Brings so many entries of a directory into memory by one call, as far as they are delegated.
+  /// Fetches directory entries with one request and caches those that the server delegates.
   ///
-  /// @param after the name before the first of them
+  /// @param after the name after which to start; empty for the beginning
+  /// @param count maximum number of entries
   void listAhead(String directory, String after, int count) throws SkerryException;
 
-  /// Opens a file that will probably be wanted.
+  /// Opens a file that is likely to be read soon. Returns empty if the cache is disabled.
   Optional<OpenedAhead> openAhead(String path) throws SkerryException;
 
-  /// The attributes of a file, directory or link, and how long they may be given again by somebody
-  /// whom [#keeper] knows.
+  /// Returns a file's attributes and how long an external cache may serve them. That cache must be
+  /// registered with [#setInvalidationListener].
   LeasedStatus statKept(String path) throws SkerryException;
 
-  /// The same for who only needs to know what the name stands for: times, size and links of a
-  /// directory may be out of date, and then nobody may give them again.
+  /// Like [#statWithLease], for path resolution. A directory's timestamps, size and link count may
+  /// be stale, in which case the returned lease has already expired.
   LeasedStatus find(String path) throws SkerryException;
 
   /// Registers the listener for cache invalidations of this connection, replacing any other.

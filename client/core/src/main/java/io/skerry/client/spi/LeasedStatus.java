@@ -2,7 +2,9 @@ package io.skerry.client.spi;
 
 import io.skerry.client.FileStatus;
 
-/// A status, and until when it may be given again without asking for it.
+/// File attributes with a lease for caching them outside the client.
 ///
-/// @param untilNanos of {@link System#nanoTime}; a moment that has passed if it may not
+/// @param status the attributes
+/// @param untilNanos the {@link System#nanoTime} at which the lease expires; in the past if they
+///   must not be cached
 public record LeasedStatus(FileStatus status, long untilNanos) {}

@@ -2,9 +2,9 @@ package io.skerry.client.stats;
 
 import java.util.Optional;
 
-/// What a client's content cache was good for; all 0 if there is none.
+/// Counters of the on-disk content cache; all zero if it is disabled.
 ///
-/// @param hitBytes sealed bytes that were read from it
-/// @param missedBytes of those that could be there and were not
-/// @param problem why nothing could be kept lately; files are read even so
+/// @param hitBytes ciphertext bytes served from the cache
+/// @param missedBytes cacheable bytes that were not in the cache
+/// @param problem the most recent cache I/O error, if unresolved; reads still succeed
 public record ContentCacheStatistics(long hitBytes, long missedBytes, Optional<String> problem) {}

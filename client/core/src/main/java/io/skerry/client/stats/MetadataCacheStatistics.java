@@ -1,9 +1,9 @@
 package io.skerry.client.stats;
 
-/// What a client's memory for metadata was good for; all 0 if it keeps nothing.
+/// Counters of the metadata cache; all zero if it is disabled.
 ///
-/// @param hits questions answered from memory
-/// @param misses questions that went to the service
-/// @param nearby those of them that a server at the client's own site answered, which was no leader
-/// @param recalls requests of the service to forget something
+/// @param hits requests served from the cache
+/// @param misses requests sent to a server
+/// @param followerReads misses served by a follower at the client's site
+/// @param recalls delegation recalls received
 public record MetadataCacheStatistics(long hits, long misses, long nearby, long recalls) {}

@@ -4,8 +4,9 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 
-/// A change of a file's content that the service makes, without a byte from here.
+/// A server-side change to file data that uploads no bytes, such as punching a hole or cloning a
+/// range.
 public interface ContentChange {
-  /// @return the file after it
+  /// Applies the change and returns the file's new status.
   FileStatus make(FileSystem files, String path) throws SkerryException;
 }

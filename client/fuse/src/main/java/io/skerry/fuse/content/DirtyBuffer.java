@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What was written to a file and not yet handed on, by place. Pieces do not overlap; what is
-/// written in order grows into pieces of a mebibyte.
+/// Buffers a file's writes by offset until they are flushed to the client library. Segments never
+/// overlap, and sequential writes are coalesced into segments of up to 1 MiB. Not thread-safe.
 final class DirtyBuffer {
   private static final long MAX_BYTES = 4L << 20;
   private static final long MAX_TOTAL_BYTES = 64L << 20;
@@ -21,12 +21,12 @@ final class DirtyBuffer {
   private final AtomicLong total;
   private long bytes;
 
-  /// @param total counts the bytes of all files
+  /// @param total counter of dirty bytes shared by all files
   DirtyBuffer(AtomicLong total) {
     this.total = total;
   }
 
-  /// Bytes of one stretch; more may be added at its end.
+  /// A growable run of contiguous bytes.
   private static final class Piece {
     private byte[] content;
     private int length;
@@ -46,7 +46,7 @@ final class DirtyBuffer {
     }
   }
 
-  /// A stretch that is handed on.
+  /// Dirty bytes together with their file offset.
   static final class Stretch {
     private final long position;
     private final byte[] content;
@@ -75,7 +75,7 @@ final class DirtyBuffer {
     }
   }
 
-  /// Takes over the array.
+  /// Buffers a write, taking ownership of the array.
   void put(long position, byte[] content) {
     if (content.length == 0) {
       return;
@@ -94,7 +94,7 @@ final class DirtyBuffer {
     }
   }
 
-  /// Makes room between two places.
+  /// Removes the buffered bytes in `[from, to)`.
   private void cut(long from, long to) {
     Map.Entry<Long, Piece> before = pieces.lowerEntry(from);
     if (before != null) {
@@ -123,13 +123,13 @@ final class DirtyBuffer {
     }
   }
 
-  /// Keeps a part of a piece as one of its own.
+  /// Stores `[from, to)` of the segment at offset `start` as a separate segment.
   private void put(Piece piece, long from, long to, long start) {
     byte[] kept = Arrays.copyOfRange(piece.content, (int) (from - start), (int) (to - start));
     pieces.put(from, new Piece(kept, kept.length));
   }
 
-  /// Whether it is time to hand them on.
+  /// Returns whether a per-file or mount-wide limit has been reached.
   boolean many() {
     return bytes >= MAX_BYTES || count() >= MAX_PIECES || total.get() > MAX_TOTAL_BYTES;
   }
@@ -146,13 +146,13 @@ final class DirtyBuffer {
     return pieces.size();
   }
 
-  /// End of the last piece; 0 if there is none.
+  /// Returns the end offset of the last segment, or 0 if the buffer is empty.
   long end() {
     Map.Entry<Long, Piece> last = pieces.lastEntry();
     return last == null ? 0 : last.getKey() + last.getValue().length;
   }
 
-  /// Copies of everything between two places.
+  /// Returns a copy of the buffered bytes in `[from, to)`.
   List<Stretch> between(long from, long to) {
     List<Stretch> found = new ArrayList<>();
     Long first = pieces.floorKey(from);
@@ -172,7 +172,7 @@ final class DirtyBuffer {
     return found;
   }
 
-  /// Hands everything on, from front to back; nothing is left.
+  /// Removes and returns all buffered ranges in offset order.
   List<Stretch> takeAll() {
     List<Stretch> all = new ArrayList<>(pieces.size());
     pieces.forEach((at, piece) -> all.add(new Stretch(at, piece.content, piece.length)));

@@ -2,9 +2,9 @@ package io.skerry.fuse.content;
 
 import io.skerry.client.FileSystem;
 
-/// An open file as one user may use it.
+/// One user's access to an open file.
 ///
-/// @param files as that user sees them
-/// @param path leads to the file while it is open, whatever becomes of its names; for these files
-///   alone
+/// @param files the file system view of that user
+/// @param path inode path that survives rename and unlink while the file is open; valid only with
+///   `files`
 public record FileAccess(FileSystem files, String path) {}

@@ -18,9 +18,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// How an open file is reached whatever becomes of its names: by what an open has left, as the user
-/// who opened it. Who may read it need not be allowed to write, so the last open for each is kept.
-/// One part of {@link OpenedFile}, which guards it.
+/// Keeps an open file reachable after rename or unlink by recording the inode path returned by each
+/// open, together with the user it is valid for. The latest read and write opens are tracked
+/// separately because a reader may lack write permission. Guarded by the owning {@link OpenedFile}.
 final class FileLease {
   private static final int SET_ID = 06000;
 
@@ -31,13 +31,14 @@ final class FileLease {
   private volatile Optional<FileAccess> reading = Optional.empty();
   private volatile Optional<FileAccess> newest = Optional.empty();
 
-  /// Of everybody: by its name his `fchmod` could be led to another file.
+  /// Inode path for each user that opened the file. Resolving by name could direct `fchmod` to a
+  /// different file.
   private final Map<FileSystem, String> ways = new ConcurrentHashMap<>();
 
-  /// The same of opens for writing, which hold whatever becomes of the mode.
+  /// Inode paths from opens for writing, which remain valid after a mode change.
   private final Map<FileSystem, String> waysToWrite = new HashMap<>();
 
-  /// The reader that was opened last: the service holds the file while there is one.
+  /// The most recently opened reader. The metadata service retains the file while a reader is open.
   private Optional<SharedReader> reader = Optional.empty();
 
   private Optional<FileStatus> last = Optional.empty();
@@ -48,14 +49,15 @@ final class FileLease {
     this.node = node;
   }
 
-  /// As who opened it last to write, or to read; as who did the other if nobody did. Empty while
-  /// the first open is under way.
+  /// Returns the access of the latest open in the requested mode, falling back to the other mode.
+  /// Empty until the first open completes.
   Optional<FileAccess> access(boolean toWrite) {
     Optional<FileAccess> wanted = toWrite ? writing : reading;
     return wanted.isPresent() ? wanted : toWrite ? reading : writing;
   }
 
-  /// A path that leads there for these files, of their last open; empty if only others opened it.
+  /// Returns the inode path from this user's latest open, or empty if only other users opened the
+  /// file.
   Optional<String> byNumber(FileSystem as) {
     return Optional.ofNullable(ways.get(as));
   }
@@ -66,22 +68,22 @@ final class FileLease {
     return newest;
   }
 
-  /// The last way there, whoever opened it.
+  /// Returns the access of the latest open by any user.
   Optional<FileAccess> newest() {
     return newest;
   }
 
-  /// For whoever changes the content.
+  /// Returns the access to use for modifying data.
   FileAccess writer() {
     return access(true).orElseThrow();
   }
 
-  /// The file as it was seen last.
+  /// Returns the last known status. The file must have been opened.
   FileStatus last() {
     return last.orElseThrow();
   }
 
-  /// The same; empty while the first open is under way, or when it has failed.
+  /// Returns the last known status, or empty if no open has succeeded yet.
   Optional<FileStatus> known() {
     return last;
   }
@@ -90,7 +92,7 @@ final class FileLease {
     return last.isPresent() && (last.get().mode() & SET_ID) != 0;
   }
 
-  /// Unless the content is known to have changed since the file looked like this.
+  /// Records the status unless a newer version is already known.
   void seen(FileStatus status) {
     if (last.isEmpty() || status.version() >= last.get().version()) {
       last = Optional.of(status);
@@ -115,7 +117,7 @@ final class FileLease {
     return reader.get();
   }
 
-  /// To be used by {@link #uses}, or closed.
+  /// Opens an editor, which the caller must pass to {@link #registerEditor} or close.
   FileEditor edit(FileSystem as, String path) throws SkerryException, FuseException {
     FileEditor opened = as.edit(path, CreateOptions.defaults().updating().withoutCreating());
     try {
@@ -123,7 +125,7 @@ final class FileLease {
       ways.putIfAbsent(as, opened.byNumber());
       waysToWrite.put(as, opened.byNumber());
     } catch (FuseException e) {
-      opened.abort(); // or the right to write that other file would last as long as the mount
+      opened.abort(); // otherwise write access to the wrong file would last until unmount
       throw e;
     }
     return opened;
@@ -141,12 +143,12 @@ final class FileLease {
     seen(editor.status());
   }
 
-  /// For one who has opened it for writing.
+  /// Returns the inode path of a user that has opened the file for writing.
   String wayToWrite(FileSystem as) {
     return Objects.requireNonNull(waysToWrite.get(as));
   }
 
-  /// One more editor.
+  /// Opens another editor as the latest writer.
   FileEditor editAgain(CreateOptions options) throws SkerryException {
     FileAccess access = writer();
     FileEditor opened = access.files().edit(access.path(), options.withoutCreating());
@@ -154,9 +156,9 @@ final class FileLease {
     return opened;
   }
 
-  /// What was committed last.
+  /// Reopens the file at its latest committed version.
   ///
-  /// @param position of the bytes that are read first
+  /// @param position offset of the first read
   SharedReader openAgain(long position, int length) throws SkerryException, FuseException {
     FileAccess access = access(false).orElseThrow();
     FileSystem as = access.files();
@@ -167,7 +169,7 @@ final class FileLease {
           && e.errorCode() != ErrorCode.PERMISSION_DENIED) {
         throw e;
       }
-      // The handle has expired and leads there no more: the name counts.
+      // The handle has expired; fall back to opening by name.
       return use(as, as.openHeld(nodes.path(node), position, length));
     }
   }

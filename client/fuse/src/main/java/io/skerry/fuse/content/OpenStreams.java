@@ -8,8 +8,9 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/// The streams from which a mount's files are read, and the bound of their memory. Programs keep
-/// files open for days that they have read once, so those that rest make way for a new one.
+/// Limits the number of read-ahead streams in a mount, and thereby their memory. Applications may
+/// keep a file open for days after reading it, so idle streams are closed whenever a new one
+/// starts.
 final class OpenStreams {
   static final int MAX_STREAMS = 16;
   static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -17,18 +18,21 @@ final class OpenStreams {
   private final LongSupplier clock;
   private final List<StreamWindows> streams = new ArrayList<>();
 
-  /// @param clock as System.nanoTime()
+  /// @param clock monotonic time in nanoseconds
   OpenStreams(LongSupplier clock) {
     this.clock = clock;
   }
 
-  /// @param content the file from a position on; does not wait
-  /// @param position the first byte that is wanted
-  /// @param size of the file
-  /// @return null while too many others are read
+  /// Starts a read-ahead stream.
+  ///
+  /// @param content opens the file at an offset; must not block
+  /// @param position offset of the first byte to read
+  /// @param size file size in bytes
+  /// @return the stream, or null if too many are active
   synchronized @Nullable StreamWindows begin(
       LongFunction<InputStream> content, long position, long size) {
-    // Even if there is room here: what they have fetched ahead counts against the library's memory.
+    // Close idle streams even below the limit: their buffers count against the client's memory
+    // budget.
     streams.stream().filter(it -> it.rests(REST_NANOS)).forEach(StreamWindows::end);
     streams.removeIf(StreamWindows::ended);
     if (streams.size() == MAX_STREAMS) {

@@ -22,10 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongConsumer;
 
-/// One file that is open in the mount, whoever has it open: all see at once what one writes. What
-/// is written waits here, is handed on to the library when it is much, and committed by {@link
-/// #commit}. Reads go to the version that was opened last, with what waits laid over it. An error
-/// of writing sticks until the file is opened for writing again.
+/// State shared by all handles of one open file, so a write through any handle is immediately
+/// visible to the others. Thread-safe.
+///
+/// Writes are buffered, flushed to the client library when the buffer fills, and made durable by
+/// {@link #commit}. Reads overlay the buffered writes on the most recently opened version. A write
+/// error is sticky until the file is reopened for writing.
 public final class OpenedFile {
   private static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final int MAX_READS = 64;
@@ -43,7 +45,7 @@ public final class OpenedFile {
   private final Writers writers;
   private Optional<ReadAhead> version = Optional.empty();
 
-  /// Of the last version that is known.
+  /// Size of the latest known committed version.
   private long committedSize;
 
   private long calmNanos = System.nanoTime();
@@ -62,23 +64,23 @@ public final class OpenedFile {
     return node;
   }
 
-  /// The file as who opened it last to write, or to read, may use it; as who did the other if
-  /// nobody did. Empty while the first open is under way.
+  /// Returns the access of the latest open in the requested mode, falling back to the other mode.
+  /// Empty until the first open completes.
   public Optional<FileAccess> access(boolean toWrite) {
     return hold.access(toWrite);
   }
 
-  /// The last way there, whoever opened it: enough to look at its attributes.
+  /// Returns the access of the latest open by any user, which suffices for reading attributes.
   public Optional<FileAccess> newest() {
     return hold.newest();
   }
 
-  /// A path that leads there for these files while it is open; empty if only others opened it.
+  /// Returns this user's inode path for the file, or empty if only other users opened it.
   public Optional<String> byNumber(FileSystem as) {
     return hold.byNumber(as);
   }
 
-  /// Opens what was committed last.
+  /// Opens the latest committed version.
   synchronized void openToRead(FileSystem as, String path) throws SkerryException, FuseException {
     if (uncommitted.partlyAppended()) {
       commit();
@@ -107,7 +109,7 @@ public final class OpenedFile {
     version = Optional.of(new ReadAhead(opened, all.streams, all.early));
   }
 
-  /// Goes on with the file as it was seen last; the next read opens it.
+  /// Switches to the latest known version, which the next read opens.
   private void catchUp() {
     forgetVersion();
     committedSize = hold.last().size();
@@ -119,28 +121,30 @@ public final class OpenedFile {
     version = Optional.empty();
   }
 
-  /// The size with everything that was written here; before it is open, the one that others tell.
+  /// Returns the size including uncommitted writes. Uses `reported` until the first open completes.
   public synchronized long size(long told) {
     return uncommitted.size(hold.known().isPresent() ? committedSize : told);
   }
 
-  /// The same without holes, and never too little: `tar` does not read a file without blocks.
+  /// Returns the size excluding holes. Never underestimates, because `tar` skips reading a file
+  /// with zero blocks.
   public synchronized long storedBytes(FileStatus told) {
     boolean known = uncommitted.isEmpty() && node.mappers() == 0;
     return known ? hold.known().orElse(told).storedBytes() : size(told.size());
   }
 
-  /// Whether it is open for writing.
+  /// Returns whether the file has an open editor or uncommitted writes.
   public synchronized boolean written() {
     return !writers.isEmpty() || !uncommitted.isEmpty();
   }
 
-  /// When something was written that is not yet committed.
+  /// Returns the time of the last uncommitted write, if any.
   public synchronized Optional<Instant> changed() {
     return uncommitted.lastWrite();
   }
 
-  /// Takes note of what the service says: whoever reads next sees what others have committed.
+  /// Applies a status from the metadata service, so that subsequent reads see other clients'
+  /// commits.
   public synchronized void noticed(FileStatus status) {
     Optional<FileStatus> before = hold.known();
     hold.seen(status);
@@ -153,17 +157,17 @@ public final class OpenedFile {
     }
   }
 
-  /// Whether it has several handles, and was appended to or changed elsewhere a moment ago.
+  /// Returns whether the file has several handles and was recently appended to or changed remotely.
   public synchronized boolean contended() {
     return holders.get() > 1 && calmNanos - System.nanoTime() > 0;
   }
 
-  /// As it was seen last.
+  /// Returns whether the latest known version is sparse.
   public synchronized boolean hasHoles() {
     return hold.last().storedBytes() < hold.last().size();
   }
 
-  /// Looks at what others have committed, as who has just got a lock must.
+  /// Fetches the current status to pick up other clients' commits. Required after acquiring a lock.
   public synchronized void look() throws SkerryException {
     if (uncommitted.partlyAppended()) {
       commit();
@@ -172,20 +176,21 @@ public final class OpenedFile {
     noticed(access.files().stat(access.path()));
   }
 
-  /// The file as it was seen last, for when the service has nothing left of it but contents.
+  /// Records that the metadata service has deleted the inode and retains only its data. Returns the
+  /// last known status.
   public synchronized FileStatus last() {
     gone = true;
     return hold.last();
   }
 
-  /// Whether the service has forgotten the file, its last name being gone.
+  /// Returns whether the inode was deleted after its last link was removed.
   public synchronized boolean gone() {
     return gone;
   }
 
-  /// Reads all that is there of a stretch as long as the target.
+  /// Reads until `target` is full or the file ends, and returns the number of bytes read.
   ///
-  /// @param sized is told the size of the content that is read, before anything can change that
+  /// @param sizeListener called under this file's lock with the file size that the read sees
   public int read(long position, MemorySegment target, LongConsumer sized)
       throws SkerryException, FuseException {
     for (int tries = 1; ; tries++) {
@@ -193,7 +198,8 @@ public final class OpenedFile {
         if (tries == 1) {
           return readOnce(position, target, sized);
         }
-        // That version can no longer be had: on with the present one, which stays for our part.
+        // That version is no longer available. Retry on the latest one, holding the lock so that
+        // local commits cannot replace it.
         synchronized (this) {
           show(hold.openAgain(position, (int) target.byteSize()));
           return readOnce(position, target, sized);
@@ -214,7 +220,7 @@ public final class OpenedFile {
     int wanted;
     synchronized (this) {
       if (uncommitted.hide(to, committedSize)) {
-        writeBack(); // an outage or a full quota is no reason for a reader to lose them
+        writeBack(); // unlike commit(), keeps the writes after an outage or quota error
       }
       if (uncommitted.hide(to, committedSize)) {
         throw new FuseException(Errno.EIO);
@@ -240,9 +246,9 @@ public final class OpenedFile {
     return version;
   }
 
-  /// Bytes that are appended go to the end, whatever their position.
+  /// Buffers a write. Appends go to the end of the file regardless of their offset.
   ///
-  /// @param thread that writes them
+  /// @param thread ID of the writing thread
   public synchronized void write(FileSystem as, Operation.Write write, int thread)
       throws SkerryException {
     failures.requireUsable();
@@ -253,13 +259,13 @@ public final class OpenedFile {
     byte[] content = write.data().toArray(ValueLayout.JAVA_BYTE);
     boolean many = uncommitted.put(write.offset(), content, write.append());
     if (write.append()) {
-      pages.outdate(); // the kernel does not know where they go
+      pages.outdate(); // the kernel does not know the final offset
       calmNanos = System.nanoTime() + CONTENDED_NANOS;
     } else if (!write.mapped()) {
       pages.written(new Range(write.offset(), write.offset() + content.length), thread);
     }
     if (hold.setsIds()) {
-      // Whoever looks sees at once that the file is no such program any more.
+      // Commit now so that the cleared setuid and setgid bits are visible immediately.
       commit();
     } else if (many) {
       sticking(this::handOn);
@@ -272,7 +278,7 @@ public final class OpenedFile {
     } catch (SkerryException | RuntimeException | Error e) {
       failures.happened(e);
       uncommitted.clear();
-      pages.outdate(); // the kernel has what was never committed
+      pages.outdate(); // the page cache contains data that was never committed
       writers.drop();
       catchUp();
       throw e;
@@ -283,8 +289,8 @@ public final class OpenedFile {
     writers.write(uncommitted.appending(), uncommitted.handOn());
   }
 
-  /// Makes everything that was written durable and visible to all; answers the file as it is seen
-  /// here; empty if it was never opened.
+  /// Makes all writes durable and visible to other clients. Returns the last known status, or empty
+  /// if the file was never opened.
   public synchronized Optional<FileStatus> commit() throws SkerryException {
     failures.requireUsable();
     if (!uncommitted.isEmpty()) {
@@ -293,24 +299,25 @@ public final class OpenedFile {
     return hold.known();
   }
 
-  /// How often something that was written has been lost.
+  /// Returns the number of errors that have discarded written data.
   public synchronized int failures() {
     return failures.count();
   }
 
-  /// Makes everything that was written durable for one who has had the file open for a while.
+  /// Commits on behalf of a handle and reports any data loss since the handle was opened.
   ///
-  /// @param failuresKnown how many there had been when he opened it
-  /// @throws SkerryException also if something was lost since then, whoever was told
+  /// @param failuresAtOpen value of {@link #failureCount} when the handle was opened
+  /// @throws SkerryException if the commit fails or data was lost since then, even if another
+  ///   handle already reported it
   public synchronized void commitFor(int failuresKnown) throws SkerryException {
     commit();
     failures.requireNoneSince(failuresKnown);
   }
 
-  /// The same as {@link #commit()}; the file gets these attributes in the same step if the caller
-  /// owns it and it was he who opened it for writing last.
+  /// Like {@link #commit()}, but also sets attributes in the same operation if the caller owns the
+  /// file and was the last to open it for writing.
   ///
-  /// @return the file after it; empty if it has not got them by this
+  /// @return the new status, or empty if this commit did not set the attributes
   public synchronized Optional<FileStatus> commit(FileSystem as, CommitAttributes given)
       throws SkerryException {
     failures.requireUsable();
@@ -332,7 +339,8 @@ public final class OpenedFile {
     catchUp();
   }
 
-  /// Commits though nobody has asked for it. What was all here waits on after a passing refusal.
+  /// Commits without an application request. After a transient error the writes stay buffered,
+  /// provided none had been flushed earlier.
   synchronized void writeBack() throws SkerryException {
     if (!uncommitted.isEmpty()) {
       sticking(this::storeOrKeep);
@@ -348,14 +356,14 @@ public final class OpenedFile {
         throw e;
       }
       writers.failed(uncommitted.appending());
-      all.log.accept("what was written is not committed yet: " + e.getMessage());
+      all.log.accept("write-back failed, data remains buffered: " + e.getMessage());
       uncommitted.restore(kept);
     }
   }
 
-  /// Commits, then finds where data begins, or a hole; the end of the file is one.
+  /// Commits, then implements `SEEK_DATA` or `SEEK_HOLE`. The end of the file counts as a hole.
   ///
-  /// @throws FuseException ENXIO if there is none from this place on
+  /// @throws FuseException ENXIO if there is no match at or after `offset`
   public synchronized long seek(long offset, boolean hole) throws SkerryException, FuseException {
     commit();
     if (offset < 0 || offset >= committedSize) {
@@ -364,7 +372,7 @@ public final class OpenedFile {
     return version().orElseThrow().next(offset, hole);
   }
 
-  /// Commits, then cuts the file or extends it by zeros.
+  /// Commits, then truncates or zero-extends the file.
   public synchronized FileStatus truncate(FileSystem as, long size) throws SkerryException {
     commit();
     writers.become(as);
@@ -373,17 +381,17 @@ public final class OpenedFile {
     return hold.last();
   }
 
-  /// Commits, then has the content changed.
+  /// Commits, then applies a server-side change.
   public synchronized void change(FileSystem as, ContentChange change) throws SkerryException {
     commit();
     writers.become(as);
-    forgetVersion(); // it may be made though it fails
+    forgetVersion(); // the change may take effect even if the call fails
     FileAccess access = hold.writer();
     hold.seen(change.make(access.files(), access.path()));
     catchUp();
   }
 
-  /// Commits the rest and ends.
+  /// Commits remaining writes and releases all resources.
   synchronized void close() throws SkerryException {
     try {
       if (!failures.sticks()) {

@@ -14,7 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
-/// All files that are open in the mount, one object for each file, and what they may use together.
+/// The mount's open file table: one reference-counted {@link OpenedFile} per node, plus the
+/// resources they share. Thread-safe.
 public final class OpenedFiles {
   final NodeTable nodes;
   final PrefetchedFiles early;
@@ -33,10 +34,10 @@ public final class OpenedFiles {
     return List.copyOf(open.values());
   }
 
-  /// Takes a handle for a file; it must be given back by {@link #release}.
+  /// Opens a file and takes a reference, which the caller must {@link #release}.
   ///
-  /// @param files as the caller may use them
-  /// @throws SkerryException if it cannot be opened so; then no handle was taken
+  /// @param files the caller's file system view
+  /// @throws SkerryException if the open fails; no reference is taken in that case
   public OpenedFile open(FileSystem files, Node node, String path, boolean read, boolean write)
       throws SkerryException, FuseException {
     OpenedFile file = hold(node);
@@ -54,8 +55,8 @@ public final class OpenedFiles {
     }
   }
 
-  /// To open it: by its name, so that the way there counts; without any only what is open is opened
-  /// again.
+  /// Returns the path for opening a node. Prefers the name, so that directory permissions are
+  /// checked. A node without a name can be reopened only by a user that has it open.
   public String path(FileSystem files, Node node) throws FuseException {
     try {
       return nodes.path(node);
@@ -64,7 +65,7 @@ public final class OpenedFiles {
     }
   }
 
-  /// Takes a handle for a file that was just made.
+  /// Takes a reference to a newly created file.
   public OpenedFile created(FileSystem files, Node node, FileEditor editor) {
     OpenedFile file = hold(node);
     file.made(files, editor);
@@ -82,17 +83,17 @@ public final class OpenedFiles {
         });
   }
 
-  /// The open file of a node.
+  /// Returns the node's file if it is open.
   public Optional<OpenedFile> of(Node node) {
     return Optional.ofNullable(open.get(node.id()));
   }
 
-  /// How many it has.
+  /// Returns the number of open handles on the node.
   public int handles(Node node) {
     return of(node).map(file -> file.holders.get()).orElse(0);
   }
 
-  /// Gives a handle back. What was written is committed with the last one.
+  /// Releases a reference. Releasing the last one commits pending writes.
   public void release(OpenedFile file) {
     Node node = file.node();
     open.computeIfPresent(
@@ -111,23 +112,24 @@ public final class OpenedFiles {
     try {
       file.close();
     } catch (SkerryException e) {
-      // Nobody is left to be told; closing it has told already, unless it was a mapping.
-      log.accept("what was written last is lost: " + e.getMessage());
+      // There is no caller to report to. close(2) has already returned the error, except for mmap
+      // writes.
+      log.accept("uncommitted writes were lost: " + e.getMessage());
     }
   }
 
-  /// Commits everything, for the end of the mount.
+  /// Commits all open files at unmount.
   public void commitAll() {
     for (OpenedFile file : all()) {
       try {
         file.commit();
       } catch (SkerryException e) {
-        log.accept("what was written last is lost: " + e.getMessage());
+        log.accept("uncommitted writes were lost: " + e.getMessage());
       }
     }
   }
 
-  /// Ends what is still open, for the end of the mount.
+  /// Closes all remaining files at unmount.
   public void closeAll() {
     for (OpenedFile file : all()) {
       if (open.remove(file.node().id(), file)) {

@@ -14,18 +14,19 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Reads one version of a file. Whoever reads in order is served from a stream, which fetches
-/// ahead: the kernel asks for half a mebibyte or less at a time, which would wait for one storage
-/// node after the other.
+/// Reads one version of a file, switching to a read-ahead stream on sequential access. The kernel
+/// requests at most 512 KiB at a time, so without read-ahead the storage nodes would be read one
+/// after another.
 final class ReadAhead {
-  /// Reads in order before a stream is begun.
+  /// Number of sequential reads before a stream is started.
   private static final int STREAK = 2;
 
-  /// Then a read asks for its bytes by itself. Less would fetch them twice over a thin line.
+  /// How long a read waits for the stream before fetching directly. A shorter timeout would fetch
+  /// data twice on low-bandwidth links.
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-  /// Searches go twice as far with each step: who walks through all holes of a file must not be
-  /// told all its rest each time.
+  /// Initial span of a hole search, doubled at each step. This avoids fetching all remaining
+  /// extents on every seek when an application iterates over the holes.
   private static final long MIN_SEARCH_BYTES = 64 << 10;
 
   private final SharedReader shared;
@@ -44,7 +45,7 @@ final class ReadAhead {
     this.early = early;
   }
 
-  /// Where the next hole begins, or the next data, from a place within the file on.
+  /// Finds the next hole or data region from an offset within the file.
   ///
   /// @throws FuseException ENXIO if no data follows
   long next(long offset, boolean hole) throws SkerryException, FuseException {
@@ -62,13 +63,14 @@ final class ReadAhead {
     return reader.size();
   }
 
-  /// Announces one {@link #read}, which may then come after {@link #close}.
+  /// Takes a reference for one {@link #read}, which may then run after {@link #close}.
   ReadAhead forOneRead() {
     var _ = shared.retain();
     return this;
   }
 
-  /// Reads all that is there of a stretch as long as the target.
+  /// Reads until `target` is full or the file ends, then releases the reference taken by {@link
+  /// #retainForRead}.
   int read(long position, MemorySegment target) throws SkerryException {
     try {
       return copy(position, target);
@@ -107,8 +109,8 @@ final class ReadAhead {
     }
   }
 
-  /// The kernel's own reading ahead may ask a little out of order: by two requests, if they are
-  /// long.
+  /// Detects sequential access. Kernel read-ahead requests may be reordered, so offsets within one
+  /// window or two request lengths count as sequential.
   private synchronized @Nullable StreamWindows streamFor(long position, long length) {
     boolean near = Math.abs(position - expected) <= Math.max(WINDOW_BYTES, 2 * length);
     expected = near ? Math.max(expected, position + length) : position + length;
@@ -130,7 +132,7 @@ final class ReadAhead {
     }
   }
 
-  /// Gives the stream up. Reads that are under way go on.
+  /// Closes the stream. Reads in progress still complete.
   synchronized void close() {
     closed = true;
     early.forget(reader);

@@ -5,8 +5,8 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.concurrent.TimeUnit;
 
-/// The right of who has opened a descriptor to read on. An open file is read as the user who opened
-/// it last, whom alone the service then judges; so it is asked about the others here (P5).
+/// Periodically rechecks that the user that opened a handle may still read the file. Reads run as
+/// the latest opener, so the metadata service would otherwise check only that user (P5).
 public final class ReadPermission {
   private static final long TRUSTED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
@@ -14,13 +14,13 @@ public final class ReadPermission {
   private final FileSystem as;
   private volatile long judgedNanos = System.nanoTime();
 
-  /// @param as who has just opened it
+  /// @param userFiles view of the user that has just opened the file
   public ReadPermission(OpenedFile file, FileSystem as) {
     this.file = file;
     this.as = as;
   }
 
-  /// @throws SkerryException if he may read it no longer, or nobody can tell
+  /// @throws SkerryException if read permission was revoked or cannot be verified
   public void require() throws SkerryException {
     long now = System.nanoTime();
     if (now - judgedNanos < TRUSTED_NANOS
@@ -30,7 +30,7 @@ public final class ReadPermission {
     try {
       as.open(file.byNumber(as).orElseThrow()).close();
     } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.STALE) { // what is gone gets nothing new
+      if (e.errorCode() != ErrorCode.STALE) { // a deleted file receives no new data
         throw e;
       }
     }

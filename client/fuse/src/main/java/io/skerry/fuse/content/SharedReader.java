@@ -3,18 +3,18 @@ package io.skerry.fuse.content;
 import io.skerry.client.FileReader;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// A reader that is closed with its last use. Until then the service is told of it again and again,
-/// and keeps the chunks of its version.
+/// A reference-counted reader. While it is open, its lease is renewed and the metadata service
+/// retains the chunks of its version.
 final class SharedReader {
   private final FileReader reader;
   private final AtomicInteger uses = new AtomicInteger(1);
 
-  /// With one use.
+  /// Starts with a reference count of one.
   SharedReader(FileReader reader) {
     this.reader = reader;
   }
 
-  /// One more use, for who knows that another one lasts.
+  /// Adds a reference. The caller must ensure that the count cannot reach zero concurrently.
   FileReader retain() {
     uses.incrementAndGet();
     return reader;

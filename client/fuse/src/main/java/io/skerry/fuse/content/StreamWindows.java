@@ -11,10 +11,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 
-/// The last few mebibytes of a stream, for threads that ask for them nearly in order. Whoever wants
-/// more than has been read reads on; the stream fetches ahead by itself.
+/// A ring buffer of the last few MiB of a read-ahead stream, shared by threads that read almost
+/// sequentially. A thread that needs data beyond the buffer advances the stream.
 final class StreamWindows {
-  /// As long as the ranges of a stream, which then opens each right here.
+  /// Matches the stream's range size, so each range is decrypted directly into a window.
   static final int WINDOW_BYTES = 1 << 20;
 
   static final int WINDOWS = 3;
@@ -26,13 +26,13 @@ final class StreamWindows {
   private final ReentrantLock lock = new ReentrantLock();
   private final byte[][] windows = new byte[WINDOWS][0];
 
-  /// Number of the window at which the stream stands.
+  /// Index of the next window to read from the stream.
   private long next;
 
   private volatile long usedAt;
   private volatile boolean ended;
 
-  /// See {@link OpenStreams#begin}.
+  /// See {@link OpenStreams#tryOpen}.
   StreamWindows(LongFunction<InputStream> content, long position, long size, LongSupplier clock) {
     this.first = position / WINDOW_BYTES;
     this.next = first;
@@ -42,11 +42,12 @@ final class StreamWindows {
     this.usedAt = clock.getAsLong();
   }
 
-  /// Fills the target with a stretch that lies within the file.
+  /// Copies a range that lies within the file into `target`.
   ///
-  /// @param timeout with others who read on; the stream has deadlines for each of its ranges only
-  /// @return how many of its first bytes; not all if they are gone or the stream has ended, none if
-  ///   others hold it too long
+  /// @param timeout how long to wait for other threads that are advancing the stream, which has
+  ///   only per-range deadlines
+  /// @return the number of leading bytes copied: short if the data was evicted or the stream is
+  ///   closed, 0 on timeout
   int copy(long position, MemorySegment target, Duration timeout) throws InterruptedException {
     int length = (int) target.byteSize();
     if (!lock.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -87,7 +88,8 @@ final class StreamWindows {
       whole = stream.readNBytes(windows[slot], 0, length) == length;
       next++;
     } catch (IOException e) {
-      // It may be about bytes that nobody wants. Whoever does want them is told when he asks alone.
+      // The error may concern data that is never requested. A caller that needs it falls back to a
+      // direct read, which reports the error.
     } finally {
       if (!whole) {
         end();
@@ -99,27 +101,27 @@ final class StreamWindows {
     return (int) (window % WINDOWS);
   }
 
-  /// Whether nobody reads, nor has for so long.
+  /// Returns whether the stream has been unused for at least `nanos`.
   boolean rests(long nanos) {
     return !lock.isLocked() && clock.getAsLong() - usedAt >= nanos;
   }
 
-  /// Whether it has failed or was ended.
+  /// Returns whether the stream has failed or been closed.
   boolean ended() {
     return ended;
   }
 
-  /// Waits for no read.
+  /// Closes the stream without waiting for reads in progress.
   void end() {
     ended = true;
     if (lock.tryLock()) {
-      Arrays.fill(windows, new byte[0]); // its file may stay open
+      Arrays.fill(windows, new byte[0]); // free the buffers; the file may stay open
       lock.unlock();
     }
     try {
       stream.close();
     } catch (IOException e) {
-      // Nothing is lost of what was only read.
+      // Failing to close an input stream loses no data.
     }
   }
 }

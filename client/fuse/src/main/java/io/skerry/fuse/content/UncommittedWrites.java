@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What was written to a file since its last commit: bytes that wait here, and those that were
-/// handed on to the library. Either all have their places, or all are appended: then places count
-/// from the first of them, since others may append before the commit. One part of {@link
-/// OpenedFile}, which guards it.
+/// A file's writes since its last commit, whether still buffered or already flushed to the client
+/// library. They are either all positional or all appends. Append offsets are relative to the first
+/// appended byte, because other clients may append before the commit. Guarded by the owning {@link
+/// OpenedFile}.
 final class UncommittedWrites {
   private final DirtyBuffer waiting;
   private boolean appending;
 
-  /// 0 if nothing was handed on.
+  /// End offset of the flushed data, or 0 if nothing was flushed.
   private long handedOnEnd;
 
   private Instant lastWrite = Instant.EPOCH;
 
-  /// @param total counts the bytes that wait in all files
+  /// @param total counter of dirty bytes shared by all files
   UncommittedWrites(AtomicLong total) {
     waiting = new DirtyBuffer(total);
   }
@@ -32,7 +32,8 @@ final class UncommittedWrites {
     return appending;
   }
 
-  /// Whether the library may have committed a part of what is appended: a newer size may count it.
+  /// Returns whether the client library may have committed part of an append, so that a newer file
+  /// size may already include it.
   boolean partlyAppended() {
     return appending && handedOnEnd > 0;
   }
@@ -41,10 +42,10 @@ final class UncommittedWrites {
     return isEmpty() ? Optional.empty() : Optional.of(lastWrite);
   }
 
-  /// Takes over the array.
+  /// Buffers a write, taking ownership of the array.
   ///
-  /// @param append as for all that are here
-  /// @return whether it is time to hand them on
+  /// @param append must match the writes already pending
+  /// @return whether the buffer should be flushed
   boolean put(long position, byte[] content, boolean append) {
     appending = append;
     waiting.put(append ? end() : position, content);
@@ -56,32 +57,32 @@ final class UncommittedWrites {
     return Math.max(handedOnEnd, waiting.end());
   }
 
-  /// Of a file that has so many bytes without them.
+  /// Returns the file size including these writes, given the committed size.
   long size(long committed) {
     return appending ? committed + end() : Math.max(committed, end());
   }
 
-  /// Whether such a file cannot be read up to a place before they are committed.
+  /// Returns whether reading up to offset `to` requires a commit first.
   boolean hide(long to, long committed) {
     return handedOnEnd > 0 || (appending && !isEmpty() && to > committed);
   }
 
-  /// How much of such a file can be read if they hide nothing.
+  /// Returns the file size seen by a read that requires no commit.
   long readable(long committed) {
     return appending ? committed : size(committed);
   }
 
-  /// Copies of what lies over the committed bytes between two places.
+  /// Returns a copy of the buffered data that overlays the committed bytes in `[from, to)`.
   List<Stretch> over(long from, long to) {
     return appending ? List.of() : waiting.between(from, to);
   }
 
-  /// Copies of all; none if some were handed on.
+  /// Returns a copy of all writes, or an empty list if some were already flushed.
   List<Stretch> copies() {
     return handedOnEnd == 0 ? waiting.between(0, waiting.end()) : List.of();
   }
 
-  /// These {@link #copies} wait again.
+  /// Restores the buffer from a {@link #snapshot}.
   void restore(List<Stretch> copies) {
     clear();
     copies.forEach(stretch -> waiting.put(stretch.position(), stretch.content()));
@@ -92,7 +93,7 @@ final class UncommittedWrites {
     return waiting.takeAll();
   }
 
-  /// They are committed, or lost.
+  /// Discards the writes after they were committed or lost.
   void clear() {
     waiting.clear();
     handedOnEnd = 0;

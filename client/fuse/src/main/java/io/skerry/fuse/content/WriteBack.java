@@ -10,9 +10,11 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// Commits what programs write and neither sync nor close, such as logs (ADR 0127).
+/// Periodically commits files that applications write without syncing or closing, such as logs (ADR
+/// 0127).
 public final class WriteBack {
-  /// Refusals that may not last, and after which nothing is appended.
+  /// Possibly transient errors after which nothing has been appended, so the commit is safe to
+  /// retry.
   static final Set<ErrorCode> PASSING =
       Set.of(
           ErrorCode.UNAVAILABLE,
@@ -27,14 +29,14 @@ public final class WriteBack {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().name("fuse-write-back").daemon().factory());
 
-  /// Those that had something to commit in the last round. Most files are closed before the next.
+  /// Files that were dirty in the previous round. Most files are closed before the next one.
   private Set<OpenedFile> due = Set.of();
 
   public WriteBack(OpenedFiles files) {
     this.files = files;
   }
 
-  /// @param within of a write; zero: never
+  /// @param maxDelay time from a write to its commit; zero disables write-back
   public void start(Duration within) {
     if (!within.isZero()) {
       long half = within.toNanos() / 2;
@@ -52,24 +54,24 @@ public final class WriteBack {
           file.writeBack();
         }
       } catch (SkerryException | RuntimeException | Error e) {
-        files.log.accept("what was written last is lost: " + e.getMessage());
+        files.log.accept("uncommitted writes were lost: " + e.getMessage());
       }
     }
     due = files.all().stream().filter(file -> file.changed().isPresent()).collect(toSet());
   }
 
-  /// A commit that gets no answer could not be made again.
+  /// Probes the metadata service first, because a commit with an unknown outcome cannot be retried.
   private static boolean serviceAnswers(OpenedFile file) {
     FileAccess access = file.access(/* toWrite= */ true).orElseThrow();
     try {
-      var _ = access.files().space(access.path()); // never from memory
+      var _ = access.files().space(access.path()); // never served from the cache
       return true;
     } catch (SkerryException e) {
       return e.errorCode() != ErrorCode.UNAVAILABLE && e.errorCode() != ErrorCode.UNAUTHENTICATED;
     }
   }
 
-  /// A commit that is under way goes on: an interrupt would lose it.
+  /// Stops the timer without interrupting a commit in progress, which would lose its data.
   public void stop() {
     timer.shutdown();
   }

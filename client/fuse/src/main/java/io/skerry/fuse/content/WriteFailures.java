@@ -4,9 +4,9 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 
-/// Errors of writing one file, each of which has cost what waited then. The last one sticks until
-/// the file is opened for writing again; whoever had it open before is told all the same, as it may
-/// be his bytes that are lost. One part of {@link OpenedFile}, which guards it.
+/// Tracks a file's write errors, each of which discarded the uncommitted data. The last error is
+/// sticky until the file is reopened for writing. Handles opened before the error still report it
+/// afterwards, since the lost data may be theirs. Guarded by the owning {@link OpenedFile}.
 final class WriteFailures {
   private Optional<SkerryException> last = Optional.empty();
   private int count;
@@ -16,13 +16,13 @@ final class WriteFailures {
     return count;
   }
 
-  /// @param reason also what no call of the library is to throw
+  /// @param reason the error; anything other than a {@link SkerryException} is reported as INTERNAL
   void happened(Throwable reason) {
     last =
         Optional.of(
             reason instanceof SkerryException failure
                 ? failure
-                : new SkerryException(ErrorCode.INTERNAL, "", "writing failed: " + reason, reason));
+                : new SkerryException(ErrorCode.INTERNAL, "", "write failed: " + reason, reason));
     count++;
     sticks = true;
   }
@@ -41,7 +41,7 @@ final class WriteFailures {
     }
   }
 
-  /// @param known how many there had been when the caller opened the file
+  /// @param countAtOpen the failure count when the caller opened the file
   void requireNoneSince(int known) throws SkerryException {
     if (count > known) {
       throw again();

@@ -9,21 +9,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The editors of an open file: one writes at any place, the other to the end, where others may
-/// write in between. One part of {@link OpenedFile}, which guards it.
+/// The editors of an open file: one for positional writes and one for appends, which may interleave
+/// with other clients' appends. Guarded by the owning {@link OpenedFile}.
 final class Writers {
   private final FileLease hold;
   private Optional<FileEditor> editor = Optional.empty();
   private Optional<FileEditor> appender = Optional.empty();
 
-  /// One that has failed and still holds the file, and the right to write it.
+  /// A failed editor, left open to preserve the open-file lease and write access.
   private Optional<FileEditor> spent = Optional.empty();
 
   Writers(FileLease hold) {
     this.hold = hold;
   }
 
-  /// A step of writing.
+  /// A write operation that may fail.
   interface Step {
     void run() throws SkerryException;
   }
@@ -32,16 +32,16 @@ final class Writers {
     return editor.isEmpty() && appender.isEmpty();
   }
 
-  /// Goes on with one that was just opened.
+  /// Replaces all editors with a newly opened one.
   void use(FileEditor opened) {
     drop();
     editor = Optional.of(opened);
   }
 
-  /// Before a change, when all is committed. Whether set-id bits stay depends on who makes it, so
-  /// such a file is not changed as whoever opened it last.
+  /// Reopens a setuid or setgid file as the given user, because whether a write clears those bits
+  /// depends on the writer. Call before a modification, with no uncommitted writes.
   ///
-  /// @param as has it open for writing
+  /// @param userFiles view of a user that has the file open for writing
   void become(FileSystem as) throws SkerryException {
     if (hold.setsIds() && hold.writer().files() != as) {
       CreateOptions options = CreateOptions.defaults().updating().withoutCreating();
@@ -70,7 +70,7 @@ final class Writers {
     }
   }
 
-  /// Cuts the file or extends it by zeros.
+  /// Truncates or zero-extends the file.
   FileStatus truncate(long size) throws SkerryException {
     if (editor.isEmpty()) {
       FileAccess access = hold.writer();
@@ -80,7 +80,7 @@ final class Writers {
     return editor.get().status();
   }
 
-  /// That editor is of no more use; the next write opens another.
+  /// Retires a failed editor. The next write opens a new one.
   void failed(boolean appending) {
     Optional<FileEditor> failed = appending ? appender : editor;
     if (failed.isPresent()) {
@@ -105,7 +105,7 @@ final class Writers {
     try {
       dropped.close();
     } catch (SkerryException e) {
-      // It was told when it happened.
+      // The error was reported when it first occurred.
     }
   }
 }

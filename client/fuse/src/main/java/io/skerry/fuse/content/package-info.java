@@ -1,5 +1,5 @@
-/// Contents of open files: one object for each file, whoever has it open in the mount; bytes that
-/// wait to be committed, and bytes fetched ahead.
+/// The data path of open files: per-file state shared by all handles, write buffering, write-back
+/// and read-ahead.
 @NullMarked
 package io.skerry.fuse.content;
 

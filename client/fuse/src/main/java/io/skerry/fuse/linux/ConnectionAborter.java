@@ -11,13 +11,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
-/// The file of the kernel's control file system, `fusectl`, by which a mount's owner ends its
-/// connection: all who wait for an answer get an error. Once opened it means this connection, and
-/// never a later one of the same number.
+/// Aborts a FUSE connection through its `abort` file in `fusectl`, failing all pending requests.
+/// Once opened, the file stays bound to that connection even if the connection number is reused.
 final class ConnectionAborter implements AutoCloseable {
   private static final Path USUAL = Path.of("/sys/fs/fuse/connections");
 
-  // The same on all architectures; the C library has functions for them only since 2022.
+  // System call numbers, identical on all architectures. glibc has had wrappers only since 2022.
   private static final long FSOPEN = 430;
   private static final long FSCONFIG = 431;
   private static final long FSMOUNT = 432;
@@ -37,9 +36,9 @@ final class ConnectionAborter implements AutoCloseable {
     this.ownMount = ownMount;
   }
 
-  /// @param connection the minor number of the mount's device
-  /// @throws IOException if `fusectl` is not mounted, as in containers, and this process may not
-  ///   make one for itself
+  /// @param connection minor device number of the mount
+  /// @throws IOException if `fusectl` is not mounted (common in containers) and this process may
+  ///   not mount it privately
   static ConnectionAborter of(String connection) throws IOException {
     if (Files.isDirectory(USUAL.resolve(connection))) {
       return new ConnectionAborter(USUAL.resolve(connection).resolve("abort"), Optional.empty());
@@ -49,7 +48,7 @@ final class ConnectionAborter implements AutoCloseable {
         Path.of("/proc/self/fd/" + mount.number(), connection, "abort"), Optional.of(mount));
   }
 
-  /// A mount that is in no folder, and ends with its last descriptor.
+  /// Creates a detached `fusectl` mount, which disappears when its last descriptor is closed.
   private static Descriptor unattached() throws IOException {
     try (Arena arena = Arena.ofConfined();
         Descriptor wanted =
@@ -74,7 +73,8 @@ final class ConnectionAborter implements AutoCloseable {
     }
   }
 
-  /// Whatever is written there aborts. To be opened before this is closed.
+  /// Returns the `abort` file; any write to it aborts the connection. Open it before closing this
+  /// object.
   Path file() {
     return file;
   }

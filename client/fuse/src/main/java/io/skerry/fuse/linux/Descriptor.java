@@ -10,7 +10,7 @@ import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// A file descriptor of this process. Programs that it starts do not inherit it.
+/// A native file descriptor, not inherited by child processes.
 final class Descriptor implements AutoCloseable {
   private static final int READ_WRITE = 2;
   private static final int CLOSE_ON_EXEC = 02000000;
@@ -51,8 +51,8 @@ final class Descriptor implements AutoCloseable {
     return number;
   }
 
-  /// @param state takes the error number
-  /// @return bytes read, negative for an error
+  /// @param state receives `errno`
+  /// @return the number of bytes read, or a negative value on error
   long read(MemorySegment state, MemorySegment target) {
     try {
       return (long) READ.invokeExact(state, number, target, target.byteSize());
@@ -69,7 +69,7 @@ final class Descriptor implements AutoCloseable {
     }
   }
 
-  /// @param argument points to the request's argument
+  /// @param argument pointer to the ioctl argument
   void control(String what, long request, MemorySegment argument) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = Libc.state(arena);
@@ -89,7 +89,7 @@ final class Descriptor implements AutoCloseable {
       return;
     }
     try (Arena arena = Arena.ofConfined()) {
-      // Whatever it answers, the descriptor is gone.
+      // Linux releases the descriptor even if close fails.
       int _ = (int) CLOSE.invokeExact(Libc.state(arena), number);
     } catch (Throwable e) {
       throw Libc.impossible(e);

@@ -6,11 +6,10 @@ import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 
-/// One open /dev/fuse: a connection to the kernel for one mount.
+/// An open `/dev/fuse` descriptor: a channel to the kernel for one mount.
 public final class FuseDevice implements FuseChannel {
   static final String PATH = "/dev/fuse";
 
-  /// `FUSE_DEV_IOC_CLONE`.
   private static final long CLONE = 0x8004e500L;
 
   private final Descriptor descriptor;
@@ -31,7 +30,7 @@ public final class FuseDevice implements FuseChannel {
       if (errno == Libc.ENODEV || errno == Libc.ECONNABORTED) {
         return -1;
       }
-      // ENOENT: the request was taken back while it was read.
+      // ENOENT: the request was interrupted while being read.
       if (errno != Libc.EINTR && errno != Libc.EAGAIN && errno != Libc.ENOENT) {
         throw Libc.failed(PATH, errno);
       }
@@ -57,7 +56,7 @@ public final class FuseDevice implements FuseChannel {
     Descriptor clone = Descriptor.open(PATH);
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment source = arena.allocateFrom(ValueLayout.JAVA_INT, descriptor.number());
-      clone.control("a second connection to the mount", CLONE, source);
+      clone.control("cannot clone the FUSE device", CLONE, source);
       return new FuseDevice(clone);
     } catch (IOException e) {
       clone.close();

@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// The program `fusermount3`, which may mount for ordinary users. It opens /dev/fuse itself and
-/// passes the descriptor through a socket, whose number it finds in its environment.
+/// Mounts as an unprivileged user through the `fusermount3` helper. The helper opens `/dev/fuse`
+/// and passes the descriptor back over the socket named by `_FUSE_COMMFD`.
 final class FuserMount {
   private static final String NAME = "fusermount3";
   private static final int UNIX = 1;
@@ -41,12 +41,12 @@ final class FuserMount {
             .orElseThrow(
                 () ->
                     new IOException(
-                        NAME + " is not installed; only root mounts without it (package fuse3)"));
+                        NAME + " is not installed; install the fuse3 package or mount as root"));
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment pair = arena.allocate(JAVA_INT, 2);
-      call("a pair of sockets", arena, s -> (int) SOCKETS.invokeExact(s, UNIX, STREAM, 0, pair));
+      call("cannot create a socket pair", arena, s -> (int) SOCKETS.invokeExact(s, UNIX, STREAM, 0, pair));
       int process;
-      // The other end must be closed here, or nobody would notice that the program has ended.
+      // Close the child's end in this process; otherwise its exit would not produce EOF.
       try (Descriptor theirs = new Descriptor(pair.getAtIndex(JAVA_INT, 1))) {
         List<String> command = List.of(program.toString(), "-o", options, "--", dir.toString());
         process = spawn(arena, command, theirs.number());
@@ -56,7 +56,7 @@ final class FuserMount {
         MemorySegment status = arena.allocate(JAVA_INT);
         call(NAME, arena, s -> (int) WAIT.invokeExact(s, process, status, 0));
         return passed.orElseThrow(
-            () -> new IOException(dir + ": " + NAME + " did not mount (see its message above)"));
+            () -> new IOException(dir + ": " + NAME + " failed (see its message above)"));
       }
     }
   }
@@ -85,7 +85,8 @@ final class FuserMount {
     }
   }
 
-  /// Java's own way to start programs closes descriptors that they shall inherit.
+  /// Uses `posix_spawn` because `ProcessBuilder` would close the socket that the child must
+  /// inherit.
   private static int spawn(Arena arena, List<String> command, int socket) throws IOException {
     MemorySegment id = arena.allocate(JAVA_INT);
     MemorySegment program = arena.allocateFrom(command.getFirst());
@@ -106,7 +107,7 @@ final class FuserMount {
     return id.get(JAVA_INT, 0);
   }
 
-  /// An array of texts as C has it, ended by a null pointer.
+  /// Allocates a null-terminated array of C strings.
   private static MemorySegment strings(Arena arena, List<String> texts) {
     MemorySegment array = arena.allocate(ADDRESS, texts.size() + 1L);
     for (int i = 0; i < texts.size(); i++) {
@@ -115,8 +116,8 @@ final class FuserMount {
     return array;
   }
 
-  /// Takes the descriptor from the socket; empty if the program ended without sending one. The
-  /// layouts of `msghdr` and `cmsghdr` are those of 64-bit machines.
+  /// Receives the descriptor, or returns empty if the helper exited without sending one. Assumes
+  /// the 64-bit layouts of `msghdr` and `cmsghdr`.
   private static Optional<Descriptor> received(Arena arena, int socket) throws IOException {
     MemorySegment data = arena.allocate(1);
     MemorySegment vector = arena.allocate(16, 8);

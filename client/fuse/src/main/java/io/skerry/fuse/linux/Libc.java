@@ -11,11 +11,11 @@ import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 
-/// Functions of the C library, found once. All of them answer a number that is negative when they
-/// failed; then `errno` says why.
+/// Creates downcall handles for C library functions. By convention a function returns a negative
+/// value on failure and sets `errno`.
 ///
-/// Calling C is restricted: a wrong signature breaks the process. All signatures are in this
-/// package.
+/// Native calls are restricted because a wrong signature can crash the process. All signatures are
+/// declared in this package.
 @SuppressWarnings("restricted")
 final class Libc {
   static final int EINTR = 4;
@@ -40,9 +40,9 @@ final class Libc {
         LINKER.defaultLookup().findOrThrow(name), descriptor(result, arguments), CAPTURE);
   }
 
-  /// One whose last arguments are variable.
+  /// Returns a handle for a variadic function.
   ///
-  /// @param first how many are fixed
+  /// @param fixedArguments number of arguments before the variadic ones
   static MethodHandle variadic(
       String name, int first, MemoryLayout result, MemoryLayout... arguments) {
     return LINKER.downcallHandle(
@@ -56,7 +56,7 @@ final class Libc {
     return FunctionDescriptor.of(result, arguments);
   }
 
-  /// Where a call leaves its error number.
+  /// Allocates the segment in which a call captures `errno`.
   static MemorySegment state(Arena arena) {
     return arena.allocate(STATE);
   }
@@ -65,17 +65,17 @@ final class Libc {
     return (int) ERRNO.get(state, 0L);
   }
 
-  /// What a failed call becomes.
+  /// Creates the exception for a failed call.
   static IOException failed(String what, int errno) {
     return new IOException(what + ": " + text(errno));
   }
 
-  /// What a call itself cannot throw, but its handle is declared to.
+  /// Wraps a throwable that `invokeExact` declares but a native call should never throw.
   static IllegalStateException impossible(Throwable thrown) {
     if (thrown instanceof Error error) {
       throw error;
     }
-    return new IllegalStateException("a call of the C library cannot be made", thrown);
+    return new IllegalStateException("cannot invoke a C library function", thrown);
   }
 
   private static final MethodHandle STRERROR =

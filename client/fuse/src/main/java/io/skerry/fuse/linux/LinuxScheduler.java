@@ -10,14 +10,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 
-/// What Linux tells of its time and of the threads of other programs.
+/// Reads the kernel's tick clock and the scheduling state of other processes' threads.
 public class LinuxScheduler {
   private static final int CLOCK_MONOTONIC_COARSE = 6;
   private static final MethodHandle CLOCK =
       Libc.function(
           "clock_gettime", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS);
 
-  /// Answers of any thread, also where `/proc` hides it.
+  /// Works for any thread, even one hidden in `/proc`.
   private static final MethodHandle POLICY =
       Libc.function("sched_getscheduler", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
 
@@ -31,7 +31,8 @@ public class LinuxScheduler {
     this.proc = proc;
   }
 
-  /// Whether `/proc` is there, numbers threads as this process does, and tells their times.
+  /// Returns whether `/proc` is mounted, belongs to this PID namespace and reports thread CPU
+  /// times.
   public boolean showsThreads() {
     int own = (int) ProcessHandle.current().pid();
     try {
@@ -41,7 +42,8 @@ public class LinuxScheduler {
     }
   }
 
-  /// Time as it moves with the kernel's ticks, which come late on a crowded host.
+  /// Returns the coarse monotonic time. It advances with kernel ticks, which can lag on an
+  /// overloaded host.
   public long tickNanos() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment time = arena.allocate(ValueLayout.JAVA_LONG, 2);
@@ -53,17 +55,18 @@ public class LinuxScheduler {
     }
   }
 
-  /// Whether a thread may be running or waiting for a processor: false only if it is known to sleep
-  /// or to have ended.
+  /// Returns whether a thread may be running or waiting for a CPU. False only if it is known to be
+  /// asleep or to have exited.
   public boolean runnable(int thread) {
     String stat = read(thread, "stat");
     if (stat.isEmpty()) {
       return !ended(thread);
     }
-    return stat.startsWith(") R", stat.lastIndexOf(')')); // its name may have brackets, too
+    // the thread name may contain parentheses
+    return stat.startsWith(") R", stat.lastIndexOf(')')); 
   }
 
-  /// Whether there is certainly no such thread.
+  /// Returns true only if the thread definitely does not exist.
   public boolean ended(int thread) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment state = Libc.state(arena);
@@ -73,7 +76,7 @@ public class LinuxScheduler {
     }
   }
 
-  /// How long a thread has had a processor; 0 if that is not told.
+  /// Returns the CPU time consumed by a thread, or 0 if unavailable.
   public long ranNanos(int thread) {
     String times = read(thread, "schedstat");
     return times.isEmpty() ? 0 : Long.parseLong(times, 0, times.indexOf(' '), 10);

@@ -1,15 +1,15 @@
 package io.skerry.fuse.linux;
 
-/// What the kernel is told of a mount, by the word for it.
+/// Mount options passed to the kernel.
 public enum MountFlag {
-  /// Every change is refused.
+  /// Rejects all modifications.
   READ_ONLY("ro"),
-  /// No program in it is run.
+  /// Forbids executing files.
   NO_EXEC("noexec"),
-  /// Others than the user who mounts may enter.
+  /// Allows access by users other than the mount owner.
   ALLOW_OTHER("allow_other"),
-  /// The kernel judges permission bits, too. It alone does so for fifos and sockets, which it opens
-  /// by itself.
+  /// Makes the kernel check permission bits too. This is the only check for FIFOs and sockets,
+  /// which the kernel opens without a FUSE request.
   DEFAULT_PERMISSIONS("default_permissions");
 
   private final String word;

@@ -21,17 +21,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/// A folder over which a file system is mounted: by system calls for root, by `fusermount3` for
-/// everybody else.
+/// Mounts and unmounts a local directory, using system calls as root and `fusermount3` otherwise.
 ///
-/// @param dir absolute
+/// @param dir absolute path of the mount point
 public record MountPoint(Path dir) {
   private static final String TYPE = "fuse.skerry";
   private static final Path TABLE = Path.of("/proc/self/mountinfo");
   private static final long COMMAND_SECONDS = 20;
   private static final long RESPONSE_SECONDS = 5;
 
-  /// More gains nothing, and a fault in a mapped file reads as much.
+  /// Larger values do not improve throughput, and a page fault in a mapped file reads this much.
   private static final int READ_AHEAD_KIB = 512;
 
   private static final long READ_ONLY = 1;
@@ -46,17 +45,17 @@ public record MountPoint(Path dir) {
   private static final MethodHandle ACCESS = Libc.function("access", JAVA_INT, ADDRESS, JAVA_INT);
   private static final MethodHandle UID = Libc.function("geteuid", JAVA_INT);
 
-  /// Mounts and connects to the kernel.
+  /// Mounts the file system and returns its FUSE device.
   ///
-  /// @param source what the table of mounts shows as the device
+  /// @param source device name shown in the mount table
   public FuseDevice mount(String source, Set<MountFlag> flags) throws IOException {
     if (!Files.isReadable(Path.of(FuseDevice.PATH)) && userId() == 0) {
-      throw new IOException(FuseDevice.PATH + " is missing: this kernel has no FUSE");
+      throw new IOException(FuseDevice.PATH + " is missing: FUSE is not available on this system");
     }
     return userId() == 0 ? mountAsRoot(source, flags) : mountAsUser(source, flags);
   }
 
-  /// The number of the user of this process.
+  /// Returns the effective uid of this process.
   public static int userId() {
     try (Arena arena = Arena.ofConfined()) {
       return (int) UID.invokeExact(Libc.state(arena));
@@ -65,7 +64,7 @@ public record MountPoint(Path dir) {
     }
   }
 
-  /// Words for the kernel, each behind a comma, without what it takes as a bit.
+  /// Formats the flags that are not `MS_*` bits as mount options, each preceded by a comma.
   private static String words(Set<MountFlag> flags) {
     return flags.stream()
         .filter(flag -> flag != MountFlag.READ_ONLY && flag != MountFlag.NO_EXEC)
@@ -96,7 +95,7 @@ public record MountPoint(Path dir) {
                   arena.allocateFrom(options));
       if (result < 0) {
         device.close();
-        throw Libc.failed(dir + ": cannot be mounted", Libc.errno(state));
+        throw Libc.failed(dir + ": cannot mount", Libc.errno(state));
       }
       return device;
     } catch (IOException e) {
@@ -116,17 +115,17 @@ public record MountPoint(Path dir) {
     return new FuseDevice(FuserMount.mount(options, dir));
   }
 
-  /// Whether a file system of this kind is mounted here, alive or not.
+  /// Returns whether a Skerry file system is mounted here, even if its process has died.
   public boolean mounted() throws IOException {
     return device().isPresent();
   }
 
-  /// Its number, as MAJOR:MINOR; of the latest if there are several.
+  /// Returns the MAJOR:MINOR device number of the topmost Skerry mount here.
   private Optional<String> device() throws IOException {
     String wanted = escaped(dir.toString());
     for (String line : Files.readAllLines(TABLE, StandardCharsets.ISO_8859_1).reversed()) {
       String[] words = line.split(" ");
-      // Fields up to the mount point are fixed; a dash stands before the type.
+      // The mount point is the fifth field; the file system type follows the "-" separator.
       int dash = List.of(words).indexOf("-");
       if (words.length > 4 && dash > 0 && words[4].equals(wanted) && words[dash + 1].equals(TYPE)) {
         return Optional.of(words[2]);
@@ -135,9 +134,8 @@ public record MountPoint(Path dir) {
     return Optional.empty();
   }
 
-  /// Lets the kernel read further ahead than FUSE can ask for, if this process may: that takes
-  /// root, and no container that hides the setting. For after the kernel's first request, which
-  /// lowers it.
+  /// Raises kernel read-ahead beyond what FUSE can negotiate. Best effort: requires root and a
+  /// writable sysfs. Call after `FUSE_INIT`, which lowers the value.
   public void widenReadAhead() {
     try {
       Optional<String> device = device();
@@ -146,11 +144,11 @@ public record MountPoint(Path dir) {
         Files.writeString(setting, Integer.toString(READ_AHEAD_KIB), StandardOpenOption.WRITE);
       }
     } catch (IOException e) {
-      // Large files are then read a little more slowly.
+      // Not fatal: large reads are only slightly slower.
     }
   }
 
-  /// As the table writes names: bytes, with blanks in octal.
+  /// Encodes a path as in mountinfo: raw bytes, with whitespace and backslashes escaped in octal.
   private static String escaped(String path) {
     StringBuilder text = new StringBuilder();
     for (byte b : path.getBytes(StandardCharsets.UTF_8)) {
@@ -164,15 +162,16 @@ public record MountPoint(Path dir) {
     return text.toString();
   }
 
-  /// Sees to it that nobody waits for this mount when this process is killed.
+  /// Starts a watchdog that prevents applications from hanging on the mount if this process is
+  /// killed.
   ///
-  /// @param log is told if that cannot be done
+  /// @param log receives a warning if the watchdog is unavailable
   public void watch(Consumer<String> log) {
     Watchdog.start(this, log);
   }
 
-  /// Cuts the mount off from its process: all who use it get errors, and what was written and not
-  /// committed may be lost. It stays mounted.
+  /// Aborts the FUSE connection without unmounting. All further operations fail, and uncommitted
+  /// writes may be lost.
   public void abort() throws IOException {
     try (ConnectionAborter connection = abortSwitch()) {
       connection.abort();
@@ -180,13 +179,13 @@ public record MountPoint(Path dir) {
   }
 
   ConnectionAborter abortSwitch() throws IOException {
-    String device = device().orElseThrow(() -> new IOException(dir + ": is not mounted"));
+    String device = device().orElseThrow(() -> new IOException(dir + ": not mounted"));
     return ConnectionAborter.of(device.substring(device.indexOf(':') + 1));
   }
 
-  /// Whether what is mounted here has lost its process.
+  /// Returns whether there is a mount here whose process has died.
   ///
-  /// @throws IOException if it does not answer
+  /// @throws IOException if the mount does not respond
   public boolean abandoned() throws IOException {
     if (!mounted()) {
       return false;
@@ -199,9 +198,7 @@ public record MountPoint(Path dir) {
             () ->
                 new IOException(
                     dir
-                        + ": is mounted already and does not answer. It may be waiting for its"
-                        + " cluster: see skerry health. `skerry unmount --force` takes it away,"
-                        + " with what was written and not yet closed or synced"));
+                        + ": already mounted and not responding. The cluster may be unavailable; check `skerry health`. `skerry unmount --force` removes the mount and discards writes that were not yet closed or synced"));
   }
 
   private boolean disconnected() {
@@ -214,9 +211,9 @@ public record MountPoint(Path dir) {
     }
   }
 
-  /// Takes the mount away.
+  /// Unmounts the file system.
   ///
-  /// @param lazily even while files are open; they go on until they are closed
+  /// @param lazily detach even if files are open; they remain usable until closed
   public void unmount(boolean lazily) throws IOException {
     if (userId() == 0) {
       unmountAsRoot(lazily);
@@ -232,7 +229,7 @@ public record MountPoint(Path dir) {
       if ((int) UNMOUNT.invokeExact(state, path, lazily ? DETACH : 0) < 0) {
         int errno = Libc.errno(state);
         throw errno == Libc.EINVAL
-            ? new IOException(dir + ": is not mounted")
+            ? new IOException(dir + ": not mounted")
             : Libc.failed(dir.toString(), errno);
       }
     } catch (IOException e) {
@@ -259,7 +256,7 @@ public record MountPoint(Path dir) {
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IOException(dir + ": interrupted while it was unmounted", e);
+      throw new IOException(dir + ": interrupted while unmounting", e);
     }
   }
 }

@@ -10,16 +10,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.LongSupplier;
 
-/// The supplementary groups of processes, which requests do not carry. Reading them takes longer
-/// than most requests do, so those of a thread that has no right to change them are kept for a
-/// moment (ADR 0031).
+/// Reads the caller's supplementary groups from `/proc`, since FUSE requests do not include them.
+/// This costs more than most requests, so the result is cached briefly for threads without
+/// `CAP_SETGID` (ADR 0031).
 public final class ProcessGroups {
-  /// Threads get other groups by set-id programs, too, and their numbers are used again.
+  /// Short, because groups can also change through setuid programs, and thread IDs are reused.
   private static final long KEPT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final long CAP_SETGID = 1L << 6;
 
-  /// Threads share so many places.
+  /// Size of the direct-mapped cache, indexed by thread ID.
   private static final int PLACES = 1_024;
 
   private final AtomicReferenceArray<Kept> kept = new AtomicReferenceArray<>(PLACES);
@@ -39,8 +39,8 @@ public final class ProcessGroups {
     this.nanoClock = nanoClock;
   }
 
-  /// Of a thread that makes a request as this user and group; none of one that is not seen from
-  /// here.
+  /// Returns the supplementary groups of a calling thread, or an empty list if the thread is not
+  /// visible in `/proc`.
   public List<Integer> of(int thread, int uid, int gid) {
     if (thread <= 0) {
       return List.of();
@@ -78,8 +78,8 @@ public final class ProcessGroups {
         .toList();
   }
 
-  /// A process chooses its name, which stands above. The kernel escapes a line feed in it, but no
-  /// carriage return: nothing else may count as the end of a line.
+  /// Extracts a field, treating only LF as a line terminator. The process controls its name, which
+  /// appears earlier in the file, and the kernel escapes LF in it but not CR.
   private static String field(String status, String name) {
     String label = '\n' + name + ':';
     int at = status.indexOf(label);

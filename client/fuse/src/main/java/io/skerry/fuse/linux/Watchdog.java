@@ -7,15 +7,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// A sleeping shell that aborts a mount's connection when this process dies (ADR 0140). The kernel
-/// does that by itself only when the last thread has ended, and one that makes it drop a page may
-/// wait, past every signal, for a request that nobody answers any more.
+/// Runs an idle shell that aborts the FUSE connection when this process dies (ADR 0140). The kernel
+/// aborts it only after the last thread exits, but a thread that is invalidating pages may sleep
+/// uninterruptibly on a request that will never get a reply.
 final class Watchdog {
   private static final long START_SECONDS = 10;
 
-  /// Its output is the switch. USR1 comes when the thread that has started it dies; its input ends
-  /// only with the last one. Other signals may be meant for a mount that still has to commit. It
-  /// does not bear the name of the program, by which people look for what to kill.
+  /// Standard output is the connection's `abort` file. SIGUSR1 arrives when the parent thread dies,
+  /// whereas standard input closes only with the last thread. Other signals are ignored because
+  /// they may target a mount that still has to commit. The command line omits "skerry" so that
+  /// killing by name spares the watchdog.
   private static final String SCRIPT =
       "trap '' HUP INT TERM; trap 'echo 1; exit' USR1; exec 2>&-; read -r line; echo 1";
 
@@ -32,7 +33,7 @@ final class Watchdog {
 
   private Watchdog() {}
 
-  /// Returns when it watches, or when the log has been told why not.
+  /// Returns once the watchdog is running or its failure has been logged.
   static void start(MountPoint point, Consumer<String> log) {
     CompletableFuture<Boolean> tried = new CompletableFuture<>();
     Thread.ofPlatform()
@@ -41,17 +42,16 @@ final class Watchdog {
         .start(
             () -> {
               log.accept(
-                  "if this process is killed, programs may hang until the mount is taken away by"
-                      + " force: no watchdog: "
+                  "watchdog unavailable; if this process is killed, applications may hang until a forced unmount: "
                       + watch(point, tried));
               tried.complete(true);
             });
     tried.completeOnTimeout(false, START_SECONDS, TimeUnit.SECONDS).join();
   }
 
-  /// Keeps this thread for as long as the shell lives.
+  /// Starts the shell and blocks until it exits.
   ///
-  /// @return why there is none
+  /// @return the reason why the watchdog is not running
   private static String watch(MountPoint point, CompletableFuture<Boolean> watching) {
     try {
       Process shell;
@@ -64,11 +64,11 @@ final class Watchdog {
         return said.strip();
       }
       watching.complete(true);
-      return "it has ended with " + shell.waitFor();
+      return "exited with status " + shell.waitFor();
     } catch (IOException e) {
       return String.valueOf(e.getMessage());
     } catch (InterruptedException e) {
-      throw new IllegalStateException("nobody knows this thread", e);
+      throw new IllegalStateException("watchdog thread was unexpectedly interrupted", e);
     }
   }
 }

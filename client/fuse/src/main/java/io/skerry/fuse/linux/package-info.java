@@ -1,5 +1,5 @@
-/// The few system calls that a mount needs, through the foreign-function API: mounting, and reading
-/// and writing /dev/fuse. Knows nothing of what the bytes mean.
+/// Linux bindings built on the foreign function API and `/proc`: mounting, `/dev/fuse` I/O,
+/// connection abort, and thread and group information. Does not interpret FUSE messages.
 @NullMarked
 package io.skerry.fuse.linux;
 

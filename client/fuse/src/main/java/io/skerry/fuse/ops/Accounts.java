@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/// The numbers of users and groups; asked for anew when they are older than half a minute. The
-/// service decides in the end.
+/// Maps user and group names to numeric IDs, cached for 30 seconds. Not used for authorization,
+/// which the metadata service performs.
 final class Accounts {
   private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -38,7 +38,7 @@ final class Accounts {
     return known.get();
   }
 
-  /// @param name a number stands for itself
+  /// @param name a user name or a numeric uid
   int uid(String name) throws SkerryException {
     return number(name, known().users());
   }
@@ -55,7 +55,7 @@ final class Accounts {
     try {
       return Integer.parseUnsignedInt(name);
     } catch (NumberFormatException e) {
-      // Somebody who was made a moment ago; nobody of this machine.
+      // The account is newer than the cache. Return an ID that matches no local account.
       return -1;
     }
   }

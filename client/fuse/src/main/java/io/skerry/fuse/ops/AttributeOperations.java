@@ -19,7 +19,7 @@ import io.skerry.proto.types.FileType;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// Attributes of nodes and of the whole file system. Rights are judged by the service.
+/// Handles GETATTR, SETATTR, ACCESS and STATFS. The metadata service checks permissions.
 final class AttributeOperations {
   private static final int BLOCK_BYTES = 4096;
 
@@ -33,14 +33,16 @@ final class AttributeOperations {
     this.contents = contents;
   }
 
-  /// A directory or fifo that has lost its name may be open, or somebody's working directory.
+  /// Falls back to the last reported attributes for a deleted directory or FIFO, which may still be
+  /// open or be a working directory.
   void get(Node node, int thread, Reply reply) throws SkerryException, FuseException {
     try {
       LeasedStatus found = surface.kept(node);
       surface.allow(node, found, reply);
       reply.known(surface.attributes(node, found.status()));
-      // The kernel takes no size from an answer that a drop has overtaken, and asks again at the
-      // next read. Who is alone with the file is spared that: he drops its pages before he reads.
+      // The kernel ignores the size in a reply that races with an invalidation, and repeats GETATTR
+      // at the next read. Skip the invalidation for the file's only user, whose open drops the
+      // pages before it reads.
       if (surface.opened().handles(node) != 1 || !node.pages().endIsOf(thread)) {
         surface.sizeIsTold(node, reply);
       }
@@ -60,7 +62,7 @@ final class AttributeOperations {
     OptionalInt mode = wanted.mode().stream().map(bits -> bits & Modes.PERMISSIONS).findFirst();
     TimestampUpdate times = TimestampUpdate.of(wanted);
     Optional<OpenedFile> file = surface.opened().of(node);
-    // What is committed later would bring times of its own.
+    // Commit first; a later commit would overwrite the timestamps.
     CommitAttributes given = times.given(mode);
     Optional<FileStatus> seen =
         file.isPresent() ? file.get().commit(surface.files(), given) : Optional.empty();
@@ -104,7 +106,7 @@ final class AttributeOperations {
     if (contents.writes(wanted.handle())) {
       return contents.truncate(wanted.handle().orElseThrow(), size);
     }
-    // That somebody has it open for writing is no right of this caller's.
+    // Another handle being open for writing does not authorize this caller.
     FileStatus allowed = surface.files().access(path, WRITE);
     file.get().noticed(allowed);
     return surface.files().truncate(path, size);
@@ -117,7 +119,7 @@ final class AttributeOperations {
   private FileStatus setTimes(Node node, String path, TimestampUpdate times)
       throws SkerryException {
     if (times.now() && node.type() != FileType.SYMBOLIC_LINK) {
-      // Allowed to whoever may write, and by the cluster's clock.
+      // touch needs only write permission and uses the cluster's clock.
       return surface.files().touch(path);
     }
     return surface.files().setTimes(path, times.atime(), times.mtime(), LinkPolicy.KEEP);
@@ -131,7 +133,7 @@ final class AttributeOperations {
     }
   }
 
-  /// Room for the content of this namespace's files.
+  /// Reports the capacity and free space of the namespace.
   void room(Reply reply) throws SkerryException, FuseException {
     SpaceStatus space =
         surface.files().space(surface.nodes().path(surface.nodes().node(NodeTable.ROOT)));

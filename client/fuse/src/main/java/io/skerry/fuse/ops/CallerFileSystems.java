@@ -14,14 +14,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The files as the caller of a request may use them. Where each calls as himself, two are the user
-/// whose identity connects: who mounts, as he holds its key, and this machine's root if that user
-/// is a superuser. Otherwise root is nobody.
+/// Maps the caller of a FUSE request to a file system view with that caller's permissions.
+/// Thread-safe.
+///
+/// In multi-user mode callers are impersonated, with two exceptions that use the connection's own
+/// identity: the mount owner, which holds its key anyway, and local root if that identity is a
+/// superuser. Otherwise root is squashed to `nobody`.
 public final class CallerFileSystems {
   private static final PosixUser NOBODY = new PosixUser(65_534, 65_534, List.of());
   private static final int ROOT = 0;
 
-  /// Views are cheap to make again.
+  /// The cache is cleared at this size; views are cheap to recreate.
   private static final int MAX_KEPT = 1_000;
 
   private final FileSystem own;
@@ -29,9 +32,9 @@ public final class CallerFileSystems {
   private final ProcessGroups groups = new ProcessGroups();
   private final Map<PosixUser, FileSystem> kept = new ConcurrentHashMap<>();
 
-  /// How those who are not one are told apart.
+  /// Settings of multi-user mode.
   ///
-  /// @param mounter number of the user who mounts
+  /// @param mountOwnerUid uid of the user that created the mount
   private record Everybody(int mounter, boolean superuser) {}
 
   private CallerFileSystems(FileSystem own, Optional<Everybody> everybody) {
@@ -39,15 +42,16 @@ public final class CallerFileSystems {
     this.everybody = everybody;
   }
 
-  /// All act as the user whose identity connects.
+  /// Runs all requests as the connection's identity.
   public static CallerFileSystems allAsOne(FileSystem own) {
     return new CallerFileSystems(own, Optional.empty());
   }
 
-  /// Each acts as himself.
+  /// Runs each request as its caller.
   ///
-  /// @param mounter number of the user who mounts
-  /// @throws SkerryException NOT_PERMITTED if the user whose identity connects acts for nobody
+  /// @param mountOwnerUid uid of the user that creates the mount
+  /// @throws SkerryException NOT_PERMITTED if the connection's identity may not impersonate any
+  ///   user
   public static CallerFileSystems each(Skerry skerry, int mounter) throws SkerryException {
     UserAccount user = skerry.cluster().whoAmI();
     boolean superuser = user.role().equals(Role.ADMIN.word());
@@ -56,25 +60,24 @@ public final class CallerFileSystems {
           ErrorCode.NOT_PERMITTED,
           user.name(),
           user.name()
-              + ": may not act for others, as allow_other needs; an administrator allows it with:"
-              + " skerry user act-for "
+              + ": allow_other requires permission to impersonate users; an administrator can grant it with: skerry user impersonate "
               + user.name()
               + " USERS");
     }
     return new CallerFileSystems(skerry.files(), Optional.of(new Everybody(mounter, superuser)));
   }
 
-  /// Whether all have the same rights.
+  /// Returns whether all callers have the same permissions.
   boolean alike() {
     return everybody.isEmpty();
   }
 
-  /// Whether they are those of the user whose identity connects.
+  /// Returns whether `files` is the view of the connection's own identity.
   boolean own(FileSystem files) {
     return files == own;
   }
 
-  /// The files for the caller of a request.
+  /// Returns the view for the caller of a request.
   FileSystem files(RequestHeader header) {
     if (everybody.isEmpty()) {
       return own;
@@ -85,7 +88,7 @@ public final class CallerFileSystems {
     if (header.uid() == everybody.get().mounter()) {
       return own;
     }
-    // The cluster has no numbers from 2^31 on.
+    // The cluster does not support IDs of 2^31 and above.
     int gid = header.gid() < 0 ? NOBODY.gid() : header.gid();
     return header.uid() < 0
         ? files(NOBODY)

@@ -7,16 +7,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/// Handles with locks of their own, of which a descriptor was just closed. If that was the last,
-/// the locks end with a release that `close` has not waited for: whoever comes next must not be
-/// refused for them. The kernel does not say whether it was the last, so he waits a moment.
+/// Tracks handles that own locks (flock or OFD) and have just had a descriptor closed.
+///
+/// If that was the last descriptor, the locks are dropped by an asynchronous RELEASE after `close`
+/// returns, and must not cause the next lock request to fail. FLUSH does not indicate whether it
+/// was the last, so conflicting requests wait briefly.
 final class ClosingHandles {
   private final long timeoutNanos;
   private final Map<Long, Closing> byHandle = new ConcurrentHashMap<>();
 
   private record Closing(long node, long untilNanos, CountDownLatch released) {}
 
-  /// @param timeout for how long after a `close` its release is waited for
+  /// @param timeout how long after `close` to wait for the RELEASE
   ClosingHandles(Duration timeout) {
     this.timeoutNanos = timeout.toNanos();
   }
@@ -28,7 +30,7 @@ final class ClosingHandles {
         (_, old) -> new Closing(node, until, old == null ? new CountDownLatch(1) : old.released()));
   }
 
-  /// Its locks have ended.
+  /// Signals that the handle's locks have been released.
   void released(long handle) {
     Closing closing = byHandle.remove(handle);
     if (closing != null) {
@@ -36,7 +38,7 @@ final class ClosingHandles {
     }
   }
 
-  /// Whether another handle of a node may be about to end.
+  /// Returns whether another handle on the node may be about to be released.
   boolean any(long node, long ownHandle) {
     return !others(node, ownHandle).isEmpty();
   }
@@ -50,7 +52,7 @@ final class ClosingHandles {
         .toList();
   }
 
-  /// Waits for those.
+  /// Waits until the node's other closing handles are released or time out.
   void await(long node, long ownHandle) {
     try {
       for (Closing closing : others(node, ownHandle)) {

@@ -30,13 +30,15 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 
-/// Open files. Closing commits and tells how that went; so does fsync.
+/// Handles requests on open files. Both `close` and `fsync` commit pending writes and report any
+/// error.
 final class ContentOperations {
   private static final int MAX_READ_BYTES = 1 << 20;
   private static final int READ = 4;
   private static final int EXECUTE = 1;
 
-  /// For a thread to take up a release; one that is under way is waited for by the file's monitor.
+  /// Time allowed for a thread to pick up a RELEASE. One already in progress is awaited through the
+  /// file's monitor.
   private static final Duration RELEASE_TIMEOUT = Duration.ofMillis(100);
 
   private final OpenedFiles opened;
@@ -46,8 +48,8 @@ final class ContentOperations {
   private final ClosingHandles closing = new ClosingHandles(RELEASE_TIMEOUT);
   private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
 
-  /// By handle, what is to be run when the kernel has dropped the pages of its file. It does so
-  /// before the open returns, which the first request through the handle shows.
+  /// Callbacks, by handle, to run once the kernel has invalidated the file's pages. It does so
+  /// before `open` returns, so the first request on the handle proves completion.
   private final Map<Long, Runnable> dropping = new ConcurrentHashMap<>();
 
   private final AtomicLong lastHandle = new AtomicLong();
@@ -63,12 +65,12 @@ final class ContentOperations {
     mapsDirectHandles = mapsDirect;
   }
 
-  /// A descriptor of some process, as the kernel holds it.
+  /// A FUSE file handle, corresponding to one open file description.
   ///
-  /// @param direct whether the kernel was told to keep nothing of what goes through it
-  /// @param failures how many errors of writing the file had had when it was opened
-  /// @param lockers who has locked through it and has not closed it. An open file description
-  ///   (flock, F_OFD_SETLK) never does: its locks end with the handle
+  /// @param direct whether I/O through this handle bypasses the page cache
+  /// @param failuresAtOpen the file's write error count when the handle was opened
+  /// @param lockOwners owners that locked through this handle and have not closed it. Locks owned
+  ///   by the open file description (flock, F_OFD_SETLK) remain until the handle is released
   private record Handle(
       OpenedFile file,
       FileSystem opener,
@@ -78,7 +80,7 @@ final class ContentOperations {
       int failures,
       Set<Locker> lockers) {
     static Handle of(OpenedFile file, FileSystem as, boolean reads, boolean writes, int flags) {
-      // What is appended may end up behind what others append: the kernel cannot know where.
+      // Appends bypass the page cache: their offset depends on other clients' appends.
       boolean direct = writes && (flags & OpenFlags.APPEND) != 0;
       Optional<ReadPermission> right =
           reads ? Optional.of(new ReadPermission(file, as)) : Optional.empty();
@@ -86,7 +88,7 @@ final class ContentOperations {
           file, as, right, writes, direct, file.failures(), ConcurrentHashMap.newKeySet());
     }
 
-    /// 1 if the file may be mapped for writing through it, else 0.
+    /// Returns 1 if this handle permits a writable mapping, otherwise 0.
     int mappers() {
       return reads.isPresent() && writes ? 1 : 0;
     }
@@ -95,7 +97,7 @@ final class ContentOperations {
       reads.orElseThrow(() -> new FuseException(Errno.EBADF)).require();
     }
 
-    /// Commits, or tells what has been lost of what was written by this descriptor's time.
+    /// Commits, and reports any writes lost since this handle was opened.
     void commit() throws SkerryException {
       file.commitFor(failures);
     }
@@ -112,7 +114,7 @@ final class ContentOperations {
     return handle;
   }
 
-  /// Whether it is a descriptor that was opened for writing.
+  /// Returns whether the handle exists and is open for writing.
   boolean writes(OptionalLong number) {
     Handle handle = number.isPresent() ? handles.get(number.getAsLong()) : null;
     return handle != null && handle.writes();
@@ -126,7 +128,7 @@ final class ContentOperations {
     boolean reads = (open.flags() & OpenFlags.ACCESS) != OpenFlags.WRITE_ONLY;
     boolean writes = (open.flags() & OpenFlags.ACCESS) != OpenFlags.READ_ONLY;
     if ((open.flags() & OpenFlags.EXECUTE) != 0) {
-      // The kernel only looks whether anybody may.
+      // The kernel checks only that some execute bit is set.
       var _ = surface.files().access(surface.path(node), EXECUTE);
     }
     if (!writes) {
@@ -138,7 +140,8 @@ final class ContentOperations {
     Handle handle = Handle.of(file, surface.files(), reads, writes, open.flags());
     answer(handle, thread, reply);
     if (handle.mappers() > 0 && file.hasHoles()) {
-      reply.outdateAttributes(node.id()); // they may show them
+      // the cached block count may show holes that a mapping fills
+      reply.outdateAttributes(node.id()); 
     }
   }
 
@@ -146,7 +149,7 @@ final class ContentOperations {
     long number = lastHandle.incrementAndGet();
     handles.put(number, handle);
     handle.file().node().addMappers(handle.mappers());
-    // Beside others the kernel may miss how a file grows, and end a read too early.
+    // Under contention the kernel may miss a size increase and report end of file too early.
     boolean direct =
         handle.direct() || (mapsDirectHandles && !handle.writes() && handle.file().contended());
     Optional<Runnable> drop =
@@ -178,15 +181,15 @@ final class ContentOperations {
     Node node = surface.nodes().lookedUp(parent, create.name(), status);
     OpenedFile file = opened.created(surface.files(), node, editor);
     if ((create.flags() & OpenFlags.TRUNCATE) != 0 && status.size() > 0) {
-      // Somebody else has made it since the kernel looked.
+      // Another client created the file after the kernel's lookup.
       file.truncate(surface.files(), 0);
     }
     reply.entry(node.id(), surface.attributes(node, status));
     answer(Handle.of(file, surface.files(), reads, true, create.flags()), thread, reply);
   }
 
-  /// Opens what has come since the kernel looked. Whether a link is followed, and where to, is for
-  /// the kernel to say, which looks again after ESTALE.
+  /// Opens a file that was created after the kernel's lookup. For a symbolic link, returns ESTALE
+  /// so that the kernel repeats the lookup and resolves the link itself.
   private static FileEditor appeared(
       FileSystem files, String path, CreateOptions options, boolean reads)
       throws SkerryException, FuseException {
@@ -237,7 +240,7 @@ final class ContentOperations {
     }
     locks.require(handle.file());
     handle.file().write(handle.opener(), write, thread);
-    // The kernel is sure to send an FSYNC only after what has gone through its cache.
+    // The kernel guarantees a following FSYNC only for writes that went through the page cache.
     if (write.sync() && (handle.direct() || write.uncached())) {
       handle.commit();
     }
@@ -253,7 +256,8 @@ final class ContentOperations {
     return handle.file().truncate(handle.opener(), size);
   }
 
-  /// Where another program may have filled holes through a mapping, all is data (ADR 0136).
+  /// Reports the whole file as data if another handle may have filled holes through a mapping (ADR
+  /// 0136).
   void seek(Operation.Seek seek, Reply reply) throws SkerryException, FuseException {
     Handle handle = handle(seek.handle());
     OpenedFile file = handle.file();
@@ -349,15 +353,16 @@ final class ContentOperations {
     }
   }
 
-  /// The kernel does not wait for a release, and may have given the number of an owner to the next
-  /// description of the same file meanwhile: that one keeps what it has.
+  /// Releases the locks of a closed handle. RELEASE is asynchronous, so the kernel may already have
+  /// reused an owner ID for a new open of the same file; that owner's locks are preserved.
   private void unlock(Handle gone) throws SkerryException {
     Optional<SkerryException> failure = Optional.empty();
     for (Locker locker : gone.lockers()) {
       try {
         unlock(gone, locker);
       } catch (SkerryException e) {
-        failure = Optional.of(e); // that one is tried again in the background, the others not
+        // continue: only attempted releases are retried in the background
+        failure = Optional.of(e); 
       }
     }
     if (failure.isPresent()) {

@@ -15,24 +15,26 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/// An open directory: where somebody is in its listing, which is fetched page by page. The kernel
-/// asks again for entries for which a program had no room. They must be the same ones, whatever was
-/// removed meanwhile, so the last are kept. For one thread at a time.
+/// An open directory: a cursor over a listing that is fetched page by page. The kernel requests
+/// entries again if they did not fit the application's buffer. They must be identical even after
+/// concurrent deletes, so recent entries are buffered. Not thread-safe.
 final class DirectoryHandle {
   private static final int DOTS = 2;
 
-  /// Entries of one answer, all of which the kernel may ask for again.
+  /// Maximum number of entries per reply, all of which the kernel may request again.
   static final int MAX_GIVEN = 512;
 
   private static final int MAX_KEPT = 2 * MAX_GIVEN;
 
-  /// For so long what was fetched when the directory was opened does for its first reading.
+  /// How long the page fetched by OPENDIR remains usable for the first READDIR.
   private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  /// Fewer are not worth that a change waits.
+  /// Lookups during a listing before its dentries are leased. Fewer do not justify delaying
+  /// modifications.
   private static final int SEARCHES_BEFORE_LOAN = 64;
 
-  /// Fetching so many again takes as long as looking at some dozens one by one.
+  /// Entries fetched per cache refill. A refill costs about as much as a few dozen individual
+  /// lookups.
   private static final int REFILLED = 2_000;
 
   private final RequestContext surface;
@@ -46,7 +48,7 @@ final class DirectoryHandle {
   private RewindableIterator<FileStatus> entries;
   private long position;
 
-  /// Whether the caller may not search the directory.
+  /// Whether the caller lacks search permission, and so can see only names.
   private boolean namesOnly;
 
   DirectoryHandle(RequestContext surface, Node node, LocalChangeCounter changes) {
@@ -56,7 +58,7 @@ final class DirectoryHandle {
     this.entries = new RewindableIterator<>(Collections.emptyIterator(), MAX_KEPT);
   }
 
-  /// Fetches the first page; fails if the directory may not be listed.
+  /// Fetches the first page. Fails if the caller may not list the directory.
   void begin() throws SkerryException, FuseException {
     long files = changes.ofFiles();
     long names = changes.ofNames(node.id());
@@ -81,7 +83,7 @@ final class DirectoryHandle {
     begunNanos = System.nanoTime();
   }
 
-  /// Goes to a place. The beginning is always a new listing, and so is what lies far back.
+  /// Seeks to an offset. Rewinding to 0, or beyond the buffered entries, starts a new listing.
   void goTo(long wanted) throws SkerryException, FuseException {
     if (wanted == 0 && position == 0) {
       refresh();
@@ -98,7 +100,8 @@ final class DirectoryHandle {
     }
   }
 
-  /// The kernel does not tell when a directory is rewound that was not read yet.
+  /// Refetches a stale first page. The kernel does not report a `rewinddir` that precedes the first
+  /// read.
   private void refresh() throws SkerryException, FuseException {
     if (changes.ofNames(node.id()) == namesBefore && System.nanoTime() - begunNanos < FRESH_NANOS) {
       return;
@@ -106,22 +109,23 @@ final class DirectoryHandle {
     try {
       begin();
     } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.PERMISSION_DENIED) { // who has opened it may read it
+      // an open directory stays readable after chmod
+      if (e.errorCode() != ErrorCode.PERMISSION_DENIED) { 
         throw e;
       }
     }
   }
 
-  /// Whether entries are looked at while they are listed, and this mount changes none of their
-  /// names.
+  /// Returns whether entries are being looked up during the listing (as by `ls -l`) and this mount
+  /// has not added or removed any.
   boolean lookedAt() {
     return position > DOTS
         && node.searches() - searchesBefore >= SEARCHES_BEFORE_LOAN
         && changes.ofNames(node.id()) == namesBefore;
   }
 
-  /// Fetches the next entries again if the library would have to ask for each: their page has come
-  /// before its lease, or has outlasted them in its memory.
+  /// Reloads the next entries into the metadata cache to avoid one request per entry. They are
+  /// missing if their page arrived before the delegation or they were evicted.
   void refill() throws SkerryException, FuseException {
     FileStatus next = present();
     if (next == null || namesOnly || position < refilledUntil) {
@@ -129,7 +133,7 @@ final class DirectoryHandle {
     }
     CachedFiles kept = CachedFiles.of(surface.files());
     if (kept.stat(surface.nodes().path(node, next.name())).isEmpty()) {
-      refilledUntil = Long.MAX_VALUE; // a failure may have taken long, and is not repeated
+      refilledUntil = Long.MAX_VALUE; // do not retry after a failure, which may be slow
       kept.listAhead(surface.nodes().path(node), next.name(), REFILLED);
       refilledUntil = position + REFILLED;
     }
@@ -161,15 +165,16 @@ final class DirectoryHandle {
     position++;
   }
 
-  /// What stands here; null for the two names that every directory has, where nothing but names is
-  /// known, and where it might undo for the kernel what this mount has changed since.
+  /// Returns the status of the current entry. Null for "." and "..", in a names-only listing, and
+  /// if the status might overwrite a newer local change in the kernel's cache.
   @Nullable FileStatus status() {
     return position < DOTS || namesOnly || changes.ofFiles() != filesBefore
         ? null
         : entries.present();
   }
 
-  /// What stands here, good for name, number and type; empty for those two names.
+  /// Returns the current entry, of which only the name, inode and type are reliable. Empty for "."
+  /// and "..".
   Optional<FileStatus> named() {
     return position < DOTS ? Optional.empty() : Optional.ofNullable(entries.present());
   }
@@ -177,7 +182,7 @@ final class DirectoryHandle {
   DirectoryEntry entry() {
     FileStatus status = named().orElse(null);
     if (status == null) {
-      // The top of the mount is its own parent, as that of a disk is.
+      // The mount root is its own parent, as in a local file system.
       Node meant = position == 0 ? node : surface.nodes().parent(node).orElse(node);
       int type = Modes.entryType(FileType.DIRECTORY);
       return new DirectoryEntry(meant.inode(), position == 0 ? "." : "..", type);

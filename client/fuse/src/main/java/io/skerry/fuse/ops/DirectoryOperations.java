@@ -13,11 +13,11 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Listings. A place in a listing is the number of entries before it; whoever goes back to the
-/// beginning gets a fresh one.
+/// Handles OPENDIR, READDIR, READDIRPLUS and RELEASEDIR. A directory offset is the number of
+/// preceding entries; rewinding to 0 starts a new listing.
 final class DirectoryOperations {
-  /// Entries of the first answer, which shows whether a program looks at them, and of those that
-  /// are lent: it gets through so many before their time is over.
+  /// Entry limit for the first reply, which reveals whether the application stats the entries, and
+  /// for leased replies, which it must consume before the lease expires.
   private static final int FEW = 128;
 
   private final Map<Long, DirectoryHandle> listings = new ConcurrentHashMap<>();
@@ -60,7 +60,7 @@ final class DirectoryOperations {
       if (lookedAt && listing.hasNext()) {
         refill(listing);
       }
-      // Where rights differ the kernel was not told to ask for nodes.
+      // READDIRPLUS is not negotiated in multi-user mode.
       boolean lends = lookedAt && read.plus();
       ReaddirPlusReply entries = new ReaddirPlusReply(surface, node, read.size());
       int most = lends || read.offset() == 0 ? FEW : DirectoryHandle.MAX_GIVEN;
@@ -79,11 +79,11 @@ final class DirectoryOperations {
     try {
       listing.refill();
     } catch (SkerryException e) {
-      failures.passedOver("entries of a listing are asked for one by one", e);
+      failures.passedOver("cannot prefetch directory entries, falling back to individual lookups", e);
     }
   }
 
-  /// @return false if there is no room
+  /// @return false if the entry does not fit in the reply
   private boolean write(
       RequestContext surface,
       Node node,

@@ -5,7 +5,7 @@ import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.proto.types.ErrorCode;
 
-/// What programs are told when the library fails.
+/// Maps client library errors to errno values.
 final class ErrnoMapper {
   private ErrnoMapper() {}
 
@@ -15,7 +15,7 @@ final class ErrnoMapper {
 
   static Errno errno(ErrorCode code) {
     return switch (code) {
-      // EAGAIN would make a program that waits for a file try for ever.
+      // Not EAGAIN, which could make an application retry forever.
       case VERSION_CONFLICT -> Errno.ESTALE;
       case NOT_LEADER, RETRY, BUSY -> Errno.EIO;
       default -> named(code.posix());

@@ -18,22 +18,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// When a file is replaced between the lookup of its name and its use, the kernel is told ESTALE
-/// and tries once more; the second ESTALE would go to the program. So what that lookup finds is
-/// held open for a moment, and reached by its number whatever becomes of the name (ADR 0139).
+/// Ensures that the kernel's single retry after ESTALE succeeds (ADR 0139).
+///
+/// If a file is replaced between its lookup and its use, the mount returns ESTALE and the kernel
+/// retries once; a second ESTALE would reach the application. The file found by the retry's lookup
+/// is therefore pinned open briefly and accessed by inode, even if it is replaced again.
 final class EstaleRetryPins {
-  /// For the way to the name, over a long line.
+  /// Time allowed for the retry's path walk over a high-latency link.
   private static final Duration EXPECTED = Duration.ofSeconds(10);
 
   private static final Duration HELD = Duration.ofSeconds(2);
 
-  /// Of a name that stands for another file each time before that is open.
+  /// Bounds the attempts when the file is replaced each time before it can be opened.
   private static final int MAX_LOOKS = 16;
 
   private final NodeTable nodes;
   private final OpenedFiles opened;
 
-  // By the thread that calls.
+  // Keyed by the ID of the calling thread.
   private final Map<Integer, Object> expected = new ConcurrentHashMap<>();
   private final Map<Integer, Hold> held = new ConcurrentHashMap<>();
 
@@ -44,23 +46,24 @@ final class EstaleRetryPins {
 
   private record Hold(Node node, Object unique) {}
 
-  /// A thread is told ESTALE.
+  /// Records that a thread received ESTALE and will retry.
   void expect(int thread) {
     Object unique = new Object();
     expected.put(thread, unique);
     after(EXPECTED, () -> expected.remove(thread, unique));
   }
 
-  /// A thread has got to a node. Not by a lookup: the kernel may look twice for one try.
+  /// Ends the retry once an operation on a regular file succeeds. A lookup does not end it, because
+  /// one retry may issue two.
   void reached(int thread, Node node) {
     if (node.type() == FileType.REGULAR) {
       expected.remove(thread);
     }
   }
 
-  /// Before a lookup is answered.
+  /// Pins the named file if the thread is retrying. Call before replying to a lookup.
   ///
-  /// @return the file that the name stood for during this call, if it is held for the thread now
+  /// @return the status of the pinned file, or empty if none was pinned
   Optional<LeasedStatus> hold(int thread, FileSystem as, Node parent, String name)
       throws SkerryException {
     for (int look = 0; look < MAX_LOOKS && expected.containsKey(thread); look++) {
@@ -74,13 +77,13 @@ final class EstaleRetryPins {
         keep(thread, opened.open(as, node, path, /* read= */ true, /* write= */ false));
         return Optional.of(found);
       } catch (FuseException e) {
-        // Another one has the name by now.
+        // The file was replaced again; retry.
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.NOT_FOUND) {
-          expected.remove(thread); // he may not read it, and goes by the name
+          expected.remove(thread); // no read permission: fall back to access by name
         }
       } finally {
-        nodes.forget(node.id(), 1); // the kernel has not been told yet
+        nodes.forget(node.id(), 1); // undo the lookup count; the kernel has no reply yet
       }
     }
     return Optional.empty();
@@ -97,7 +100,7 @@ final class EstaleRetryPins {
         });
   }
 
-  /// Whether the thread has just looked it up for its second try.
+  /// Returns whether the node is pinned for this thread's retry.
   boolean holds(int thread, Node node) {
     Hold hold = held.get(thread);
     return hold != null && hold.node() == node;

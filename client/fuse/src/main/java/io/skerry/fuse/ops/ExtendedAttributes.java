@@ -17,9 +17,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Extended attributes `user.*`, and access control lists, which Linux has under names of that
-/// kind. All others are not kept: who asks for them is told so at once, without a call to the
-/// service.
+/// Handles `user.*` extended attributes and POSIX ACLs, which Linux exposes as extended attributes.
+/// All other names are rejected locally, without a metadata request.
 final class ExtendedAttributes {
   private static final String USER = "user.";
   private static final int CREATE = 1;
@@ -37,21 +36,22 @@ final class ExtendedAttributes {
     return surface.files().attributes();
   }
 
-  /// The library would follow a link; Linux gives these only to files and directories.
+  /// Linux allows these attributes only on regular files and directories. The client library would
+  /// follow a symbolic link.
   private static boolean has(Node node) {
     return node.type() == FileType.REGULAR || node.type() == FileType.DIRECTORY;
   }
 
   private static void requireUser(String name) throws FuseException {
     if (!name.startsWith(USER)) {
-      throw new FuseException(Errno.EOPNOTSUPP, "only user.* and access control lists are kept");
+      throw new FuseException(Errno.EOPNOTSUPP, "only user.* attributes and POSIX ACLs are supported");
     }
   }
 
   private static void requireLists(Node node) throws FuseException {
     if (!has(node)) {
       throw new FuseException(
-          Errno.EOPNOTSUPP, "only files and directories have access control lists");
+          Errno.EOPNOTSUPP, "ACLs are supported only on files and directories");
     }
   }
 
@@ -68,12 +68,13 @@ final class ExtendedAttributes {
     reply.value(attributes().get(surface.path(node), get.name()), get.size());
   }
 
-  /// Only what the permission bits do not say.
+  /// Returns the encoded ACL, or fails with ENODATA if the file has only mode bits.
   private byte[] acl(Node node, String name) throws SkerryException, FuseException {
     requireLists(node);
     boolean defaults = name.equals(PosixAcl.DEFAULT);
     if (!surface.status(node).hasAcl()) {
-      throw new FuseException(Errno.ENODATA); // `ls -l` asks for every file, and few have one
+      // fast path: `ls -l` queries every file, and few have an ACL
+      throw new FuseException(Errno.ENODATA); 
     }
     FileAcls lists = attributes().acl(surface.path(node));
     List<AclEntry> entries = defaults ? lists.defaults() : lists.access();
@@ -111,7 +112,7 @@ final class ExtendedAttributes {
     reply.value(names.toByteArray(), list.size());
   }
 
-  /// Newer tools look for lists here, and copy none that is not named.
+  /// Returns the ACL attribute names for LISTXATTR. Recent tools copy an ACL only if it is listed.
   private List<String> aclNames(Node node) throws SkerryException, FuseException {
     List<String> names = new ArrayList<>();
     if (surface.status(node).hasAcl()) {

@@ -14,13 +14,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// Writes down the reasons that an error number does not tell, and few enough of them that no
-/// program can fill the log.
+/// Logs error details that an errno cannot convey. Rate-limited so that applications cannot flood
+/// the log.
 final class FailureLog {
-  /// Far more than there are, unless a kernel hands on any flags.
+  /// Limit on distinct "not supported" messages. Reached only if the kernel passes arbitrary flags
+  /// through.
   static final int MAX_REASONS = 200;
 
-  /// Between two lines about one error of the library.
+  /// Minimum interval between messages for the same error code.
   static final Duration PAUSE = Duration.ofSeconds(10);
 
   private static final Set<Errno> UNEXPLAINED =
@@ -37,10 +38,10 @@ final class FailureLog {
     this.nanos = nanos;
   }
 
-  /// When an error was written down, and how often it has happened since.
+  /// When an error was last logged, and how many occurrences were suppressed since.
   private record Line(long nanos, long leftOut) {}
 
-  /// What is not supported, once for each operation and reason.
+  /// Logs an unsupported request, once per operation and reason.
   void refused(Operation operation, FuseException failure) {
     if (failure.reason().isEmpty() || said.size() >= MAX_REASONS) {
       return;
@@ -51,7 +52,7 @@ final class FailureLog {
     }
   }
 
-  /// What the library says, unless it is an ordinary answer.
+  /// Logs a client library error unless its errno is self-explanatory.
   void failed(Operation operation, SkerryException failure) {
     Errno errno = ErrnoMapper.errno(failure.errorCode());
     if (UNEXPLAINED.contains(errno)) {
@@ -60,12 +61,12 @@ final class FailureLog {
     }
   }
 
-  /// A failure of which no program is told.
+  /// Logs an error that is not returned to any application.
   void passedOver(String consequence, SkerryException failure) {
     sparingly(lastPassedOver, failure.errorCode(), consequence + ": " + reason(failure));
   }
 
-  /// Names of files may have line breaks.
+  /// Replaces control characters, since file names may contain line breaks.
   private static String reason(SkerryException failure) {
     return String.valueOf(failure.getMessage()).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
   }
@@ -79,10 +80,10 @@ final class FailureLog {
     }
     last.put(code, new Line(now, 0));
     long leftOut = before == null ? 0 : before.leftOut();
-    log.accept(leftOut == 0 ? line : line + " (" + leftOut + " more since the last such line)");
+    log.accept(leftOut == 0 ? line : line + " (" + leftOut + " similar messages suppressed)");
   }
 
   private static String line(Operation operation, Errno errno, String reason) {
-    return "answered by " + errno + ": " + operation.getClass().getSimpleName() + ": " + reason;
+    return "returned " + errno + ": " + operation.getClass().getSimpleName() + ": " + reason;
   }
 }

@@ -9,8 +9,8 @@ import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.Operation;
 
-/// What fallocate(2) does. Room is checked and not reserved: every write makes a new chunk, so
-/// nothing that is stored ahead could take it (ADR 0105).
+/// Implements fallocate(2). Free space is checked but not reserved: every write creates a new
+/// chunk, so preallocated storage could never be used (ADR 0105).
 final class Fallocate {
   private static final int KEEP_SIZE = 1;
   private static final int PUNCH_HOLE = 2;
@@ -22,7 +22,7 @@ final class Fallocate {
       throws SkerryException, FuseException {
     int kind = wanted.mode() & ~KEEP_SIZE;
     if (kind != 0 && kind != PUNCH_HOLE && kind != ZERO_RANGE) {
-      throw new FuseException(Errno.EOPNOTSUPP, "mode " + wanted.mode() + " of fallocate");
+      throw new FuseException(Errno.EOPNOTSUPP, "fallocate mode " + wanted.mode());
     }
     long end = wanted.offset() + wanted.length();
     if (kind != PUNCH_HOLE) {

@@ -12,8 +12,9 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/// Takes back from the kernel what it was allowed to keep, before somebody changes it. Nothing here
-/// depends on a lock of the kernel: the change may be one of this mount, whose request holds it.
+/// Invalidates the kernel's cached attributes and dentries when a delegation is recalled. Must not
+/// depend on kernel locks: the conflicting change may come from this mount, whose request holds
+/// them.
 public final class KernelCacheInvalidator implements CacheInvalidationListener {
   private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
@@ -31,13 +32,13 @@ public final class KernelCacheInvalidator implements CacheInvalidationListener {
   public void forget(String namespace, List<Long> inodes) {
     memory.takeBack();
     if (inodes.isEmpty()) {
-      nodes.all().forEach(this::forget);
+      nodes.all().forEach(this::invalidateAttributes);
     }
-    inodes.forEach(inode -> nodes.ofInode(inode).ifPresent(this::forget));
+    inodes.forEach(inode -> nodes.ofInode(inode).ifPresent(this::invalidateAttributes));
     names.recall(inodes, this::drop);
   }
 
-  /// One after the other: each takes a thread.
+  /// Invalidates dentries sequentially, because each notification occupies a thread.
   private Future<?> drop(List<KernelDentryLeases.Name> kept) {
     CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
     for (KernelDentryLeases.Name name : kept) {
@@ -46,15 +47,15 @@ public final class KernelCacheInvalidator implements CacheInvalidationListener {
     return all;
   }
 
-  /// Only if it may keep something: a notice also makes it ignore the size that it is being told,
-  /// by which the holder of a lock is about to seek the end.
-  private void forget(Node node) {
-    node.allowed().ifPresent(times -> forget(node, times));
+  /// Notifies the kernel only if it may have cached attributes. A notification also makes it ignore
+  /// the size in a concurrent reply, which a lock holder may need in order to seek to the end.
+  private void invalidateAttributes(Node node) {
+    node.allowed().ifPresent(times -> invalidateAttributes(node, times));
   }
 
-  /// A node that the kernel does not know is one that it is just being told of, or has forgotten
-  /// and not yet said so.
-  private void forget(Node node, long times) {
+  /// Retries while the kernel does not know the node: either the LOOKUP reply or a FORGET is still
+  /// in flight.
+  private void invalidateAttributes(Node node, long times) {
     while (!told(node) && node.keptUntilNanos() - System.nanoTime() > 0) {
       Optional<Node> known = nodes.ofInode(node.inode());
       if (known.isEmpty() || Thread.currentThread().isInterrupted()) {
@@ -69,7 +70,7 @@ public final class KernelCacheInvalidator implements CacheInvalidationListener {
     try {
       return memory.forgetAttributes(node.id());
     } catch (IOException e) {
-      return false; // then time takes it away
+      return false; // the attributes will expire by timeout
     }
   }
 }

@@ -20,24 +20,27 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Names that the kernel keeps for a moment, so that it does not ask for each part of each path
-/// (ADR 0146) or each entry of a listing (ADR 0147). Who wants to change one waits until that
-/// moment is over. The kernel counts it from when the thread that has asked runs again, so that has
-/// to be found out.
+/// Tracks short leases that let the kernel cache dentries, avoiding a LOOKUP for every path
+/// component (ADR 0146) or directory entry (ADR 0147). A conflicting change waits until the lease
+/// expires. Thread-safe.
+///
+/// The kernel starts the entry timeout only when the requesting thread runs again and consumes the
+/// reply, so this class must detect when that has happened.
 public final class KernelDentryLeases {
   static final Duration TIME = Duration.ofMillis(20);
   static final int MAX_LOANS = 1_024;
 
-  /// For the tick in which it ends, at the least rate that Linux has.
+  /// Lease duration plus one tick at the lowest Linux tick rate (100 Hz).
   private static final long OVER_NANOS = TIME.plusMillis(10).toNanos();
 
-  /// A thread that has run for so long has taken its answer.
+  /// CPU time after which a thread is assumed to have consumed its reply.
   private static final long RAN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
-  /// Less than the service waits at least.
+  /// Delay before a starved thread's dentries are invalidated by force. Shorter than the metadata
+  /// service's minimum wait for a recall.
   private static final long STARVED_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /// More than it waits at most.
+  /// Longer than the metadata service's maximum wait for a recall.
   private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -56,31 +59,35 @@ public final class KernelDentryLeases {
     this.log = log;
     possible = scheduler.showsThreads();
     if (!possible) {
-      log.accept("/proc does not show how long threads run, so each part of a path is asked for");
+      log.accept("dentry caching is disabled: /proc does not report thread CPU times");
     }
   }
 
-  /// @param parent the kernel's number of the directory that it is in
-  /// @param marks by which it is asked back
+  /// A leased dentry.
+  ///
+  /// @param parent FUSE node ID of the parent directory
+  /// @param invalidationKeys keys whose invalidation recalls the lease
   record Name(long parent, String text, Node node, List<Long> marks) {}
 
-  /// @param number negative; the kernel is to hand it back after it has taken the names
-  /// @param sent to be run when the thread has been answered
+  /// A marker in a READDIRPLUS reply that reveals when the kernel has consumed the reply.
+  ///
+  /// @param id negative node ID that the kernel returns in a FORGET after caching the entries
+  /// @param sent callback to run once the reply has been written
   record Receipt(long number, Runnable sent) {}
 
   private static final class Loan {
     private final int thread;
     private final List<Name> names;
 
-    /// 0 if none will come.
+    /// ID of the {@link AckMarker}, or 0 if there is none.
     private final long receipt;
 
     private volatile boolean sent;
 
-    /// Since when the kernel counts, at the latest.
+    /// Upper bound on the time at which the kernel started the timeout; empty until known.
     private volatile OptionalLong taken = OptionalLong.empty();
 
-    /// What its thread had run when it was first looked at.
+    /// The thread's CPU time when it was first polled.
     private volatile OptionalLong ran = OptionalLong.empty();
 
     Loan(int thread, List<Name> names, long receipt) {
@@ -89,7 +96,7 @@ public final class KernelDentryLeases {
       this.receipt = receipt;
     }
 
-    /// @param marks empty: any
+    /// @param invalidationKeys an empty set matches all dentries
     List<Name> hangingOn(Set<Long> marks) {
       return names.stream()
           .filter(name -> marks.isEmpty() || !Collections.disjoint(marks, name.marks()))
@@ -101,14 +108,15 @@ public final class KernelDentryLeases {
     }
   }
 
-  /// Before a thread is answered.
+  /// Grants a lease on one dentry. Call before replying to the thread.
   ///
-  /// @return to be run when it has been; empty if the kernel may not keep the name
+  /// @return a callback to run once the reply has been written, or empty if no lease was granted
   Optional<Runnable> lend(int thread, Name name) {
     return open(new Loan(thread, List.of(name), 0));
   }
 
-  /// The same for entries of a listing. A thread may sleep or run for long while it takes these.
+  /// Grants a lease on the entries of a READDIRPLUS reply. The thread may sleep or run for a long
+  /// time while consuming them, so a marker is used instead of its scheduling state.
   Optional<Receipt> lendListed(int thread, List<Name> names) {
     long number = Long.MIN_VALUE | (receipts.incrementAndGet() << Integer.SIZE) | thread;
     return names.isEmpty()
@@ -116,7 +124,7 @@ public final class KernelDentryLeases {
         : open(new Loan(thread, names, number)).map(sent -> new Receipt(number, sent));
   }
 
-  /// The kernel has handed back the number of a {@link Receipt}; its thread may have a newer one.
+  /// Handles the FORGET of an {@link AckMarker}. Ignored if the thread already has a newer lease.
   void received(long number) {
     Loan loan = untaken.get((int) number);
     if (loan != null && loan.receipt == number) {
@@ -125,7 +133,7 @@ public final class KernelDentryLeases {
   }
 
   private Optional<Runnable> open(Loan loan) {
-    if (!possible || loan.thread <= 0) { // 0: all of another namespace of processes
+    if (!possible || loan.thread <= 0) { // 0: a thread in another PID namespace
       return Optional.empty();
     }
     long now = scheduler.tickNanos();
@@ -151,7 +159,7 @@ public final class KernelDentryLeases {
     return due;
   }
 
-  /// A thread waits for the answer to a new request, so it has taken the one before.
+  /// Records a new request from a thread, which proves that it has consumed the previous reply.
   void asks(int thread) {
     Loan loan = untaken.get(thread);
     if (loan != null) {
@@ -164,7 +172,8 @@ public final class KernelDentryLeases {
     untaken.remove(loan.thread, loan);
   }
 
-  /// For threads that ask no more. The answer has woken them.
+  /// Infers from scheduler state whether a thread that sends no further requests has consumed the
+  /// reply that woke it.
   private void look(Loan loan) {
     if (!loan.sent || loan.taken.isPresent()) {
       return;
@@ -183,11 +192,11 @@ public final class KernelDentryLeases {
     }
   }
 
-  /// Waits until the kernel keeps no name that hangs on one of these marks. Answers that are not
-  /// sent yet must allow nothing.
+  /// Waits until all leases that match the keys have expired. The caller must ensure that unsent
+  /// replies grant no lease.
   ///
-  /// @param marks empty: all
-  /// @param drop takes names from the kernel by force, if their thread gets no processor
+  /// @param invalidationKeys an empty list matches all leases
+  /// @param invalidation forcibly invalidates the dentries of a thread that is starved of CPU
   void recall(List<Long> marks, Function<List<Name>, Future<?>> drop) {
     Map<Loan, List<Name>> hanging = hanging(new HashSet<>(marks));
     List<Loan> open = new ArrayList<>(hanging.keySet());
@@ -221,12 +230,12 @@ public final class KernelDentryLeases {
   private void report(Loan loan, Future<?> drop) {
     String outcome =
         switch (drop.state()) {
-          case SUCCESS -> "was taken from the kernel, with what was mounted below it";
-          case FAILED -> "could not be taken from the kernel: " + drop.exceptionNow().getMessage();
-          case RUNNING, CANCELLED -> "has not been taken from the kernel in time";
+          case SUCCESS -> "were invalidated, detaching any mounts below them";
+          case FAILED -> "could not be invalidated: " + drop.exceptionNow().getMessage();
+          case RUNNING, CANCELLED -> "were not invalidated in time";
         };
     log.accept(
-        "thread %d was not seen to run; a name that it was given %s"
+        "thread %d appears to be stalled; the dentries leased to it %s"
             .formatted(loan.thread, outcome));
   }
 

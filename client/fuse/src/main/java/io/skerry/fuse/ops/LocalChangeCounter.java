@@ -4,27 +4,30 @@ import io.skerry.fuse.protocol.Operation;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 
-/// Counts what this mount has changed, so that a listing can tell whether it is behind.
+/// Counts modifications made through this mount, so that an open listing can detect that it is
+/// stale.
 final class LocalChangeCounter {
-  /// Directories share so many counters.
+  /// Number of counters that directories are hashed to.
   private static final int COUNTERS = 1_024;
 
   private final AtomicLongArray names = new AtomicLongArray(COUNTERS);
   private final AtomicLong files = new AtomicLong();
 
-  /// Grows when a name comes or goes in a directory, and now and then without that.
+  /// Returns a counter that increases when an entry is added to or removed from the directory. Hash
+  /// collisions cause spurious increases.
   long ofNames(long directory) {
     return names.get(counter(directory));
   }
 
-  /// Grows when a file that was there changes, or one of its names.
+  /// Returns a counter that increases when any existing file is modified, linked, unlinked or
+  /// renamed.
   long ofFiles() {
     return files.get();
   }
 
-  /// A request has ended, well or not.
+  /// Records a completed request, whether or not it succeeded.
   ///
-  /// @param commits whether it has closed a descriptor that may write
+  /// @param commits whether the request released a writable handle
   void count(long node, Operation operation, boolean commits) {
     switch (operation) {
       case Operation.Create _,

@@ -18,17 +18,16 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Locks of the programs of this mount, which programs of other mounts and clients see. Whoever
-/// gets a lock sees what was committed before; what was written under it is committed before it is
-/// given back.
+/// Handles cluster-wide advisory locks. Acquiring a lock makes all earlier commits visible, and
+/// writes made under a lock are committed before it is released.
 final class LockOperations {
-  /// Programs that wait are interrupted by signals only.
+  /// A blocked lock request has no timeout; only a signal interrupts it.
   private static final Duration FOR_EVER = Duration.ofDays(36_500);
 
-  /// Nodes on which there may be locks of this mount.
+  /// IDs of the nodes on which this mount may hold locks.
   private final Set<Long> locked = ConcurrentHashMap.newKeySet();
 
-  /// Refuses if a lock of this mount on the file was lost.
+  /// Fails if this mount has lost a lock on the file.
   void require(OpenedFile file) throws SkerryException {
     if (!locked.isEmpty() && locked.contains(file.node().id())) {
       FileAccess access = access(file, /* toWrite= */ false);
@@ -53,7 +52,7 @@ final class LockOperations {
                         get.lock().start(), get.lock().end(), LockType.NONE, 0)));
   }
 
-  /// A process of another machine has no number here.
+  /// Reports pid 0 for a lock held by another client.
   private static Operation.LockRange shown(LockHolder holder) {
     LockSpec lock = holder.lock();
     return new Operation.LockRange(
@@ -91,7 +90,7 @@ final class LockOperations {
     reply.dropFirst(file.node().id(), file.node().pages()::dropAll);
   }
 
-  /// @param waiting whoever waits hears signals; empty for one who does not
+  /// @param interrupts the request's interrupts if it blocks; empty for a non-blocking request
   private static OptionalLong taken(
       FileAccess access, LockSpec spec, Optional<RequestInterrupts> waiting)
       throws SkerryException, FuseException {
@@ -106,7 +105,7 @@ final class LockOperations {
     }
   }
 
-  /// Ends all locks of an owner and kind.
+  /// Releases all of an owner's locks of the given kind.
   void release(OpenedFile file, LockSpec.Kind kind, long owner) throws SkerryException {
     if (locked.contains(file.node().id())) {
       release(file, new LockSpec(kind, 0, Long.MAX_VALUE, false, OptionalLong.of(owner), 0));
@@ -126,7 +125,7 @@ final class LockOperations {
     }
   }
 
-  /// Nobody of this mount has the file open any more.
+  /// Called when the last handle on the file has been released.
   void closed(OpenedFile file) {
     locked.remove(file.node().id());
   }

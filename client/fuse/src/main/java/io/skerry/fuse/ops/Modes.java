@@ -4,14 +4,14 @@ import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.proto.types.FileType;
 
-/// Kinds of files and numbers of devices as Linux writes them.
+/// Converts file types and device numbers to and from their Linux encodings.
 final class Modes {
   static final int PERMISSIONS = 07777;
   private static final int TYPE = 0170000;
 
   private Modes() {}
 
-  /// The bits of a type in a mode.
+  /// Returns the `S_IFMT` bits of a file type.
   static int bits(FileType type) {
     return switch (type) {
       case REGULAR -> 0100000;
@@ -24,7 +24,7 @@ final class Modes {
     };
   }
 
-  /// The type in a directory's entry.
+  /// Returns the `d_type` of a directory entry.
   static int entryType(FileType type) {
     return bits(type) >> 12;
   }

@@ -16,13 +16,14 @@ import io.skerry.proto.types.FileType;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/// Everything about names. A file that loses its last one while it is open is kept by the service.
+/// Handles requests that look up, create, remove or rename directory entries. The metadata service
+/// retains files that are unlinked while open.
 final class NameOperations {
   private static final int NO_REPLACE = 1;
   private static final int EXCHANGE = 2;
   private static final int UMASK = 0777;
 
-  /// What the kernel takes. The service once took a byte more.
+  /// The kernel's limit. Older servers accepted one byte more.
   private static final int MAX_LINK_TARGET_BYTES = 4_095;
 
   private final RequestContext surface;
@@ -137,7 +138,7 @@ final class NameOperations {
         surface.files().exchange(source, target);
         surface.nodes().exchanged(parent, rename.name(), newParent, rename.newName());
       }
-      default -> throw new FuseException(Errno.EINVAL, "flags " + rename.flags() + " of renameat2");
+      default -> throw new FuseException(Errno.EINVAL, "renameat2 flags " + rename.flags());
     }
   }
 }

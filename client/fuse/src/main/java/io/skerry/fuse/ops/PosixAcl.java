@@ -10,8 +10,8 @@ import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Access control lists as Linux programs write them into extended attributes: a version, then a
-/// tag, rights and a number for each entry, always little-endian.
+/// Encodes and decodes the Linux xattr format of POSIX ACLs: a version followed by a tag,
+/// permissions and ID per entry, all little-endian.
 final class PosixAcl {
   static final String ACCESS = "system.posix_acl_access";
   static final String DEFAULT = "system.posix_acl_default";
@@ -44,7 +44,7 @@ final class PosixAcl {
     return out.array();
   }
 
-  /// @throws FuseException EINVAL for bytes that are no list
+  /// @throws FuseException EINVAL if the value is malformed
   static List<AclEntry> decoded(byte[] value) throws FuseException {
     ByteBuffer in = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
     if (value.length < HEADER_BYTES

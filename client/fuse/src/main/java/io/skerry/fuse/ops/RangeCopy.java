@@ -11,19 +11,21 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// Copies between open files by having them share content, which moves no byte (ADR 0044). Where
-/// that cannot be or is not worth it the kernel is told so; it then reads and writes.
+/// Implements copy_file_range(2) by cloning extents, without transferring data (ADR 0044). If
+/// cloning is impossible or not worthwhile, returns EOPNOTSUPP and the kernel falls back to reading
+/// and writing.
 final class RangeCopy {
-  /// Less is copied, unless it is a whole file: a file of many small pieces is slow to read.
+  /// Smaller ranges are copied, except for whole files: a file with many small extents is slow to
+  /// read.
   private static final long MIN_SHARED_BYTES = 1L << 20;
 
-  /// The most that the older form of the answer can tell, in whole pages. The program goes on with
+  /// The largest page-aligned length that fits the 32-bit reply. The application calls again for
   /// the rest.
   private static final long MAX_SHARED_BYTES = 0xffff_f000L;
 
   private static final int READ_BY_ALL = 0444;
 
-  /// Refusals of what may be copied all the same by those who have the files open.
+  /// Clone errors after which a plain copy through the open handles may still succeed.
   private static final Set<ErrorCode> COPIED =
       EnumSet.of(
           ErrorCode.PERMISSION_DENIED,
@@ -35,9 +37,9 @@ final class RangeCopy {
 
   private RangeCopy() {}
 
-  /// @param as has opened the target
-  /// @return how many bytes the target has got; 0 at the end of the source
-  /// @throws FuseException EOPNOTSUPP if the kernel shall copy
+  /// @param userFiles view of the user that opened the target
+  /// @return the number of bytes cloned; 0 at the end of the source
+  /// @throws FuseException EOPNOTSUPP if the kernel should copy the data itself
   static long share(OpenedFile source, OpenedFile target, FileSystem as, Operation.CopyRange copy)
       throws SkerryException, FuseException {
     FileStatus seen = source.commit().orElseThrow();
@@ -62,7 +64,8 @@ final class RangeCopy {
             FileStatus made =
                 files.cloneRange(from, copy.offset(), length, path, copy.targetOffset());
             if (source != target && files.stat(from).version() != seen.version()) {
-              // Somebody has replaced it. The kernel copies over this what is still read here.
+              // The source changed concurrently. The kernel's fallback overwrites the range with
+              // the version open here.
               throw SkerryException.of(ErrorCode.VERSION_CONFLICT, from);
             }
             return made;
@@ -76,7 +79,9 @@ final class RangeCopy {
     return length;
   }
 
-  /// Who may read a part of a chunk can read all of it, so an excerpt of a closed file is copied.
+  /// Returns whether, by mode bits, all readers of the target can also read the source. Access to
+  /// part of a chunk gives access to all of it, so an excerpt of a more restricted file must be
+  /// copied.
   private static boolean sameReaders(FileStatus source, FileStatus target) {
     int reading = source.mode() & READ_BY_ALL;
     return reading == READ_BY_ALL

@@ -9,8 +9,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// One answer to a listing whose entries the kernel may keep for a moment, with their attributes
-/// (ADR 0147). They are gathered first: that may fail, and the last one is written differently.
+/// Builds a READDIRPLUS reply whose dentries and attributes are leased to the kernel (ADR 0147).
+/// Entries are collected before any is encoded, because collecting can fail and the last entry
+/// carries the acknowledgement marker.
 final class ReaddirPlusReply {
   private final RequestContext surface;
   private final Node directory;
@@ -18,19 +19,20 @@ final class ReaddirPlusReply {
   private final List<Item> items = new ArrayList<>();
   private int bytes;
 
-  /// @param next where reading goes on after it
-  /// @param now what has its name, if that is delegated; the listing itself may be of any age
+  /// @param nextOffset directory offset of the following entry
+  /// @param cached current status under this name, if covered by a delegation; the listing itself
+  ///   may be arbitrarily old
   private record Item(
       Reply.DirectoryEntry entry, long next, Optional<CachedFiles.Remembered> now) {}
 
-  /// @param room bytes that the kernel takes
+  /// @param maxBytes size of the kernel's reply buffer
   ReaddirPlusReply(RequestContext surface, Node directory, int room) {
     this.surface = surface;
     this.directory = directory;
     this.room = room;
   }
 
-  /// Takes the entry at which a listing stands; false if there is no room.
+  /// Adds the listing's current entry, or returns false if it does not fit.
   boolean add(DirectoryHandle listing) throws SkerryException {
     Reply.DirectoryEntry entry = listing.entry();
     bytes += entry.bytesWithNode();
@@ -43,8 +45,8 @@ final class ReaddirPlusReply {
     return true;
   }
 
-  /// Not with several names: a file is reached by the one that was looked up last. Nor while it is
-  /// open: the kernel may have to drop pages before it is told a size.
+  /// Excludes hard-linked files, because a file is accessed by its most recently looked-up name,
+  /// and open files, whose pages may need invalidating before the kernel receives a new size.
   private boolean lendable(CachedFiles.Remembered file) {
     FileStatus status = file.kept().status();
     return (status.isDirectory() || status.links() == 1)

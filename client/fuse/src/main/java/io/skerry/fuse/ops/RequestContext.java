@@ -22,25 +22,27 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// What all operations need: the files as the caller may use them, the nodes that the kernel knows,
-/// and how a file looks to the kernel while it is open here.
+/// Per-request state shared by the operation handlers, with helpers that resolve nodes to paths and
+/// attributes.
 ///
-/// @param moment how often something had been taken back when the request came
-/// @param own whether the caller is the user whose identity connects
+/// @param files the caller's file system view
+/// @param mountIdentity whether the caller runs as the connection's own identity
+/// @param generation the invalidation generation when the request arrived
 record RequestContext(
     FileSystem files, boolean own, NodeTable nodes, OpenedFiles opened, long moment) {
-  /// Less than the half of a lease for which the library uses its memory: what it forgets by itself
-  /// is told to the service after that.
+  /// Maximum kernel attribute timeout. Must be less than half a delegation lease, after which the
+  /// client library reports entries it has evicted to the metadata service.
   private static final long MAX_KEPT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
-  /// The way to a node: by number while the caller has it open, whatever becomes of its names.
+  /// Returns the client library path of a node. If the caller has it open, this is an inode path
+  /// that survives rename and unlink.
   String path(Node node) throws FuseException {
     Optional<String> number = opened.of(node).flatMap(file -> file.byNumber(files));
     return number.isPresent() ? number.get() : nodes.path(node);
   }
 
-  /// The same for a change, which must not hit another file that has taken the name since the
-  /// kernel looked.
+  /// Like {@link #path}, but pinned to the inode, so that a modification cannot affect another file
+  /// that has taken the name since the lookup.
   String pathToChange(Node node) throws SkerryException, FuseException {
     Optional<String> number = opened.of(node).flatMap(file -> file.byNumber(files));
     if (number.isPresent()) {
@@ -53,16 +55,16 @@ record RequestContext(
     return PinnedPath.of(path, node.inode());
   }
 
-  /// A file as the service knows it now.
+  /// Returns the current status of a node.
   ///
-  /// @throws FuseException ESTALE if another one has taken its name
+  /// @throws FuseException ESTALE if its name now refers to another file
   FileStatus status(Node node) throws SkerryException, FuseException {
     return kept(node).status();
   }
 
-  /// The same with how long it holds.
+  /// Returns the current status and how long it may be cached.
   ///
-  /// @throws FuseException ESTALE if another one has taken its name
+  /// @throws FuseException ESTALE if the node's name now refers to another file
   LeasedStatus kept(Node node) throws SkerryException, FuseException {
     Optional<OpenedFile> file = opened.of(node);
     Optional<LeasedStatus> known =
@@ -78,8 +80,8 @@ record RequestContext(
     return found;
   }
 
-  /// What the library has under a node's name, from a listing or a lookup. It would not find that
-  /// by a number, as directories and open files are named.
+  /// Returns the metadata cache entry that a listing or lookup stored under the node's name. The
+  /// inode paths used for directories and open files would miss it.
   Optional<CachedFiles.Remembered> remembered(Node node) throws SkerryException {
     Optional<String> path = nodes.byName(node);
     return path.isEmpty()
@@ -92,7 +94,7 @@ record RequestContext(
   private LeasedStatus asked(Node node, Optional<OpenedFile> file)
       throws SkerryException, FuseException {
     Optional<String> his = file.flatMap(open -> open.byNumber(files));
-    // Descriptors are inherited and handed on: who has one need not have opened the file.
+    // Descriptors can be inherited or passed, so the caller may not have opened the file itself.
     Optional<FileAccess> way =
         his.map(path -> new FileAccess(files, path)).or(() -> file.flatMap(OpenedFile::newest));
     if (way.isPresent()) {
@@ -112,7 +114,7 @@ record RequestContext(
             && e.errorCode() != ErrorCode.CAPABILITY_REFUSED) {
           throw e;
         }
-        // The service has not heard of us for long: the name counts.
+        // The handle has expired; fall back to the name.
       }
     }
     LeasedStatus found = CachedFiles.of(files).statKept(nodes.path(node));
@@ -123,9 +125,9 @@ record RequestContext(
     return found;
   }
 
-  /// Lets the kernel answer with the attributes that are written next, as long as nobody can change
-  /// them unasked; not while they are changed here. Nor what others were told: the kernel would
-  /// show it to all who need no lookup for it.
+  /// Lets the kernel cache the attributes encoded next while their delegation lasts. Excludes files
+  /// open for writing, and replies to impersonated users: the kernel would serve those to any user
+  /// that reaches the inode without a lookup.
   void allow(Node node, LeasedStatus found, Reply reply) {
     if (!own || opened.of(node).filter(OpenedFile::written).isPresent()) {
       return;
@@ -138,7 +140,7 @@ record RequestContext(
     }
   }
 
-  /// How it looks here, with what was written and is not yet committed.
+  /// Returns the attributes to report, including the effect of uncommitted writes.
   NodeAttributes attributes(Node node, FileStatus status) {
     Optional<OpenedFile> file = opened.of(node);
     Optional<Instant> written = file.flatMap(OpenedFile::changed);
@@ -159,7 +161,8 @@ record RequestContext(
     return told;
   }
 
-  /// Takes note of what a name leads to; the kernel must be told.
+  /// Records a lookup result and increments the lookup count. The caller must send the node to the
+  /// kernel.
   Node found(Node parent, String name, LeasedStatus found) {
     Node node = nodes.lookedUp(parent, name, found.status());
     opened.of(node).ifPresent(file -> file.noticed(found.status()));
@@ -167,7 +170,7 @@ record RequestContext(
     return node;
   }
 
-  /// Answers with what a name leads to.
+  /// Writes the reply to a lookup.
   Node entry(Node parent, String name, LeasedStatus found, Reply reply) {
     Node node = found(parent, name, found);
     allow(node, found, reply);
@@ -176,15 +179,16 @@ record RequestContext(
     return node;
   }
 
-  /// After the size was written into the answer to a look. Not for changes: they hold locks that a
-  /// drop would wait for.
+  /// Schedules invalidation of a stale end-of-file page before a LOOKUP or GETATTR reply reports
+  /// the size. Not for modifying requests, which hold kernel locks that the invalidation would wait
+  /// for.
   void sizeIsTold(Node node, Reply reply) {
     if (opened.of(node).isPresent() && node.pages().endIsOld()) {
       reply.dropFirst(node.id(), node.pages()::dropEnd);
     }
   }
 
-  /// Answers with what a name leads to since a moment ago.
+  /// Writes an entry reply from a status that no delegation covers.
   Node entry(Node parent, String name, FileStatus status, Reply reply) {
     Node node = nodes.lookedUp(parent, name, status);
     opened.of(node).ifPresent(file -> file.noticed(status));

@@ -24,9 +24,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
-/// Answers every request of the kernel from the files of a cluster, each by the class for its kind.
+/// Dispatches FUSE requests to the operation handlers and maps their errors to errno values.
+/// Thread-safe.
 public final class RequestDispatcher implements RequestHandler {
-  /// A change waits for a name that is lent, so only one that has cost some milliseconds is.
+  /// Path walks through a directory before its dentry is leased. A lease delays modifications, so
+  /// it is granted only after lookups have cost a few milliseconds.
   private static final int WALKS_BEFORE_LOAN = 256;
 
   private final NodeTable nodes;
@@ -41,8 +43,8 @@ public final class RequestDispatcher implements RequestHandler {
   private final KernelDentryLeases lent;
   private final DirectoryOperations directories;
 
-  /// @param callers tells who makes a request
-  /// @param root the directory that is mounted
+  /// @param callers maps each caller to a file system view
+  /// @param root the mounted directory
   public RequestDispatcher(
       Skerry skerry,
       CallerFileSystems callers,
@@ -106,8 +108,9 @@ public final class RequestDispatcher implements RequestHandler {
     }
   }
 
-  /// Whatever is no directory is reached by the name that it had last. If that is gone the kernel
-  /// is to look again: the caller may have come by another one, or want to make the file.
+  /// Runs a node operation. Non-directories are accessed by their last known name. If that name no
+  /// longer exists, ESTALE makes the kernel repeat the lookup: the caller may have used another
+  /// hard link or may want to create the file.
   private void reaching(
       UserOperations face, Node node, Operation.OnNode operation, int thread, Reply reply)
       throws SkerryException, FuseException {
@@ -142,7 +145,8 @@ public final class RequestDispatcher implements RequestHandler {
     }
   }
 
-  /// Not where rights differ: the kernel would lead everybody along a name that it keeps.
+  /// Leases the dentry of a frequently walked directory. Disabled in multi-user mode, where a
+  /// cached dentry would bypass other users' permission checks.
   private void lend(Node parent, String name, Node node, int thread, Reply reply)
       throws SkerryException {
     if (node.type() == FileType.DIRECTORY
@@ -213,37 +217,34 @@ public final class RequestDispatcher implements RequestHandler {
       case Operation.BatchForget forget ->
           forget.nodes().forEach(each -> nodes.forget(each.node(), each.lookups()));
       case Operation.Interrupt _ -> {
-        // Who waits for a lock was told. Other calls end by their deadline: one that was broken off
-        // would lose what was written.
+        // Lock waits have already been interrupted. Other calls run to their deadline, because
+        // aborting them could lose writes.
       }
       case Operation.SyncDirectory _ -> {
-        // Every change of names was durable when it was answered.
+        // Directory changes are durable before they are acknowledged.
       }
       case Operation.Destroy _ -> opened.commitAll();
     }
   }
 
-  /// What the kernel knows.
   public NodeTable nodes() {
     return nodes;
   }
 
-  /// The names that it keeps.
   public KernelDentryLeases lent() {
     return lent;
   }
 
-  /// What is open.
   public OpenedFiles opened() {
     return opened;
   }
 
-  /// Makes everything that was written durable.
+  /// Commits the pending writes of all open files.
   public void commitAll() {
     opened.commitAll();
   }
 
-  /// Ends what is still open.
+  /// Closes all files that are still open.
   public void close() {
     opened.closeAll();
   }

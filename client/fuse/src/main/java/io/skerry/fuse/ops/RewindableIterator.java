@@ -5,14 +5,14 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/// Walks something once and can go back over what it has passed last.
+/// Wraps an iterator so that it can be rewound over a bounded number of recent elements.
 ///
-/// @param <T> what is passed
+/// @param <T> the element type
 final class RewindableIterator<T> {
   private final Iterator<? extends T> source;
   private final int maxKept;
 
-  /// What was taken from the source last, each at its place modulo the size.
+  /// Ring buffer of the most recent elements, indexed by position modulo capacity.
   private final List<T> kept = new ArrayList<>();
 
   private long taken;
@@ -23,7 +23,7 @@ final class RewindableIterator<T> {
     this.maxKept = maxKept;
   }
 
-  /// What stands here; null at the end.
+  /// Returns the current element without advancing, or null at the end.
   @Nullable T present() {
     if (position == taken) {
       if (!source.hasNext()) {
@@ -40,12 +40,12 @@ final class RewindableIterator<T> {
     return kept.get((int) (position % maxKept));
   }
 
-  /// Passes what {@link #present} has shown.
+  /// Advances past the element returned by {@link #peek}.
   void next() {
     position = Math.min(position + 1, taken);
   }
 
-  /// @return false if that is too far back; then nothing has changed
+  /// @return false, leaving the position unchanged, if the target is no longer buffered
   boolean backTo(long wanted) {
     if (wanted > position || wanted < taken - kept.size()) {
       return false;

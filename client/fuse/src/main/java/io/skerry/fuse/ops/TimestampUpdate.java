@@ -7,9 +7,9 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalInt;
 
-/// The times that a caller wants a file to have.
+/// The timestamps requested by SETATTR.
 ///
-/// @param now whether both are the present time, which everybody may set who may write
+/// @param now whether both are `UTIME_NOW`, which requires only write permission
 record TimestampUpdate(Optional<Instant> atime, Optional<Instant> mtime, boolean now) {
   static TimestampUpdate of(SetAttributes wanted) {
     boolean now =
@@ -30,7 +30,8 @@ record TimestampUpdate(Optional<Instant> atime, Optional<Instant> mtime, boolean
     return atime.isEmpty() && mtime.isEmpty();
   }
 
-  /// What can be given to a file with its content; the present time is the cluster's to tell.
+  /// Returns the attributes that can be set as part of a commit. Omits the timestamps if both must
+  /// come from the cluster's clock.
   CommitAttributes given(OptionalInt mode) {
     return now
         ? new CommitAttributes(mode, Optional.empty(), Optional.empty())

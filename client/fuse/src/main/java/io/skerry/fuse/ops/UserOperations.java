@@ -1,6 +1,6 @@
 package io.skerry.fuse.ops;
 
-/// What the callers of one user see and do: all that begins at a node.
+/// The node operation handlers bound to one caller's {@link RequestContext}.
 record UserOperations(
     RequestContext surface,
     NameOperations names,

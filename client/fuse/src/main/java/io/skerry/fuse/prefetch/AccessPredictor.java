@@ -5,18 +5,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 
-/// What programs will open next, by what they have listed and opened.
+/// Predicts which entries will be opened next from recent listings and opens. Thread-safe.
 ///
-/// @param <D> names a directory
+/// @param <D> the directory key type
 final class AccessPredictor<D> {
-  /// Of the listings that were used last; some 15 MB.
+  /// Total number of entries in the LRU cache of listings; about 15 MB.
   static final int MAX_ENTRIES = 100_000;
 
-  /// What a listing takes by itself, in entries.
+  /// Fixed overhead of a listing, measured in entries.
   private static final int LISTING_ENTRIES = 4;
 
-  /// In directories that are listed ahead, if they are like the last one. More would push each
-  /// other out of the library's memory.
+  /// Entry budget for prefetched directories, whose sizes are estimated from the last listing. More
+  /// would thrash the metadata cache.
   private static final int ENTRIES_AHEAD = 8_000;
 
   private final SequencedMap<D, Listed> listings = new LinkedHashMap<>(16, 0.75f, true);
@@ -35,14 +35,15 @@ final class AccessPredictor<D> {
     }
   }
 
-  /// A program begins to read a directory.
+  /// Records the start of a directory listing.
   synchronized void listing(D directory) {
     Listed begun = new Listed(new ListingScan(), new ListingScan());
     Listed former = listings.put(directory, begun);
     grown(begun.size() - (former == null ? 0 : former.size()));
   }
 
-  /// It is given an entry; nothing is noted without {@link #listing}.
+  /// Records an entry returned to the application. Ignored without a preceding {@link
+  /// #onListingStart}.
   synchronized void listed(D directory, String name, long inode, FileType type) {
     Listed listed = listings.get(directory);
     boolean opened = type == FileType.REGULAR || type == FileType.DIRECTORY;
@@ -61,7 +62,7 @@ final class AccessPredictor<D> {
     }
   }
 
-  /// A program opens an entry; answers which others of that type to ask for now.
+  /// Records an open and returns the entries of the same type to prefetch.
   synchronized List<ListingScan.Entry> opens(
       D directory, long inode, FileType type, long nowNanos) {
     Listed listed = listings.get(directory);

@@ -3,20 +3,20 @@ package io.skerry.fuse.prefetch;
 import java.util.ArrayDeque;
 import java.util.concurrent.TimeUnit;
 
-/// How many entries programs have gone through lately. As many are asked for ahead: they will be
-/// reached before their answers are too old, and while that helps, they double with each round
-/// trip. Not for several threads.
+/// Sets the prefetch depth to the number of entries accessed recently. At that rate, prefetched
+/// entries are used before they expire, and the depth doubles with each round trip while
+/// prefetching helps. Not thread-safe.
 final class AccessRateTracker {
   static final int MAX_WIDTH = 32;
 
-  /// Fewer are chance.
+  /// Fewer sequential accesses may be coincidental.
   private static final int MIN_STEPS = 3;
 
   private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final ArrayDeque<Long> steps = new ArrayDeque<>();
 
-  /// Counts an entry that was reached in order; answers how far to look ahead.
+  /// Records a sequential access and returns the prefetch depth.
   int step(long nowNanos) {
     steps.addLast(nowNanos);
     while (steps.size() > MAX_WIDTH || nowNanos - steps.getFirst() > LATELY_NANOS) {

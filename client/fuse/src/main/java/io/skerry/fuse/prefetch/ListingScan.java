@@ -7,11 +7,10 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/// The files, or the directories, of one listing, and where programs are among them. They go by the
-/// order of the listing, as `tar` and `grep` do, or by inode numbers, as `cp` does. Not for several
-/// threads.
+/// Tracks a scan over either the files or the subdirectories of one listing. Detects listing order
+/// (`tar`, `grep`) and inode order (`cp`). Not thread-safe.
 final class ListingScan {
-  /// Who leaves out more between two entries would waste most of what is asked for.
+  /// A scan that skips more entries at a time would waste most prefetches.
   private static final int MAX_SKIPPED = 2;
 
   private final List<Entry> listed = new ArrayList<>();
@@ -21,10 +20,10 @@ final class ListingScan {
   private Entry last = new Entry("", 0, -1);
   private boolean byNumbers;
 
-  /// @param place in the listing, among its kind
+  /// @param index position among the listed entries of the same type
   record Entry(String name, long inode, int place) {}
 
-  /// Does nothing for what is there already, under whatever name.
+  /// Adds an entry unless its inode is already present.
   void add(String name, long inode) {
     Entry entry = new Entry(name, inode, listed.size());
     if (byInode.putIfAbsent(inode, entry) == null) {
@@ -36,7 +35,7 @@ final class ListingScan {
     return listed.size();
   }
 
-  /// A program opens an entry; answers whether that is a step in order.
+  /// Records an open and returns whether it continues the scan.
   boolean reach(long inode) {
     Entry entry = byInode.get(inode);
     if (entry == null || reached.get(entry.place())) {
@@ -52,7 +51,7 @@ final class ListingScan {
     return Math.min(skipped, otherwise) <= MAX_SKIPPED || foreseen.get(entry.place());
   }
 
-  /// Of so many that follow, those that were neither opened nor named here before.
+  /// Returns those of the next `depth` entries that have not yet been opened or predicted.
   List<Entry> next(int width) {
     List<Entry> next =
         following(byNumbers, width).stream()
@@ -68,7 +67,7 @@ final class ListingScan {
   }
 
   private List<Entry> following(boolean numbers, int count) {
-    // A stream over the tail of a tree would count all of it first.
+    // Avoid a stream here: it would first count the whole tail map.
     Iterator<Entry> all =
         numbers
             ? byInode.tailMap(last.inode(), false).values().iterator()

@@ -15,17 +15,17 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Files that are opened, and read if they are small, before a program asks for them. One is given
-/// out only while the service vouches that opening it now would give the same. Whatever fails here
-/// is done again for the program, which then hears why.
+/// Opens files speculatively and reads the small ones. A prefetched reader is used only while a
+/// delegation guarantees that a new open would return the same result. Errors are ignored; the
+/// application's own request repeats the call and reports them. Thread-safe.
 public final class PrefetchedFiles {
-  /// What the kernel reads ahead in any file.
+  /// Matches the kernel's read-ahead size.
   private static final int MAX_FILE_BYTES = 512 << 10;
 
   private static final int MAX_BYTES = 32 << 20;
   private static final int MAX_FILES = 256;
 
-  /// Nobody waits longer for an answer, and no answer for its program.
+  /// Bounds both the wait for a prefetch and the time its result is retained.
   private static final long LIFE_SECONDS = 4;
 
   private final Map<FileAt, Early> waiting = new ConcurrentHashMap<>();
@@ -33,28 +33,30 @@ public final class PrefetchedFiles {
   private final Semaphore files = new Semaphore(MAX_FILES);
   private final Semaphore bytes = new Semaphore(MAX_BYTES);
 
-  /// One answer stays in the library's memory. Or that would give back what all opens hang on, and
-  /// so make void those that are on their way.
+  /// Evicts the latest finished prefetch from the metadata cache. One entry always stays cached;
+  /// otherwise the client would return the delegations that all these opens share, invalidating
+  /// those in flight.
   private final AtomicReference<Runnable> forgetLast = new AtomicReference<>(() -> {});
 
-  /// A path as somebody may use it.
+  /// A path in one user's view.
   private record FileAt(FileSystem as, String path) {}
 
-  /// Has a thread of its own until it is done with. Who takes it from those that wait closes it.
+  /// One prefetch, which has its own thread until it is done. The thread that removes it from
+  /// `unclaimed` must close its reader.
   private record Early(
       CompletableFuture<Optional<OpenedAhead>> open,
       CompletableFuture<Optional<byte[]>> content,
       CompletableFuture<Boolean> done) {}
 
-  /// Does nothing if there are too many.
+  /// Starts a prefetch unless too many are active.
   ///
-  /// @param known version of the content that need not be read
+  /// @param cachedVersion version already in the page cache, which need not be read
   void begin(FileSystem as, String path, long known) {
     if (files.tryAcquire()) {
       FileAt file = new FileAt(as, path);
       Early early = new Early(promise(), promise(), new CompletableFuture<>());
       if (waiting.putIfAbsent(file, early) == null) {
-        Thread.ofVirtual().name("open-ahead").start(() -> live(file, known, early));
+        Thread.ofVirtual().name("prefetch-file").start(() -> live(file, known, early));
       } else {
         files.release();
       }
@@ -82,8 +84,8 @@ public final class PrefetchedFiles {
     }
   }
 
-  /// Not what is being changed, nor what is empty: a writer that gives up his new file leaves it
-  /// behind if anybody has opened it.
+  /// Skips files that are being modified or are empty: an aborted writer cannot remove its new file
+  /// once another client has opened it.
   private static Optional<OpenedAhead> open(FileAt file) {
     try {
       LeasedStatus found = CachedFiles.of(file.as()).find(file.path());
@@ -91,7 +93,7 @@ public final class PrefetchedFiles {
           ? CachedFiles.of(file.as()).openAhead(file.path())
           : Optional.empty();
     } catch (SkerryException | IllegalStateException e) {
-      return Optional.empty(); // or the mount is ending
+      return Optional.empty(); // IllegalStateException: the mount is shutting down
     }
   }
 
@@ -116,13 +118,13 @@ public final class PrefetchedFiles {
     }
   }
 
-  /// Empty if it is not kept in time.
+  /// Returns a future that completes with an empty result on timeout.
   static <T> CompletableFuture<Optional<T>> promise() {
     return new CompletableFuture<Optional<T>>()
         .completeOnTimeout(Optional.empty(), LIFE_SECONDS, TimeUnit.SECONDS);
   }
 
-  /// As {@link FileSystem#openHeld}.
+  /// Like {@link FileSystem#openWithLease}, but uses a prefetched reader if one is still valid.
   public FileReader openHeld(FileSystem as, String path) throws SkerryException {
     Early early = waiting.remove(new FileAt(as, path));
     if (early != null) {
@@ -136,12 +138,12 @@ public final class PrefetchedFiles {
     return as.openHeld(path);
   }
 
-  /// All bytes of an open file, if they are being read ahead.
+  /// Returns the file's complete data if it is being prefetched, waiting for it if necessary.
   public Optional<byte[]> content(FileReader reader) {
     return Optional.ofNullable(opened.get(reader)).flatMap(early -> early.content().join());
   }
 
-  /// They are needed no more.
+  /// Frees the data prefetched for a reader.
   public void forget(FileReader reader) {
     Optional.ofNullable(opened.get(reader)).ifPresent(early -> early.done().complete(true));
   }

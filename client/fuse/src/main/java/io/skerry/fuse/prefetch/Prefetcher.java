@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Is told what programs list and open, and asks for what they will want next.
+/// Observes listings and opens, and prefetches the files and directories predicted to be opened
+/// next. Thread-safe.
 public final class Prefetcher {
   private static final int MAX_LISTINGS = 2 * AccessRateTracker.MAX_WIDTH;
 
@@ -23,27 +24,26 @@ public final class Prefetcher {
   private final boolean wanted;
   private final AccessPredictor<Directory> forecast = new AccessPredictor<>();
 
-  /// Those that are on their way into the library's memory.
+  /// Listings currently being loaded into the metadata cache.
   private final Map<Directory, CompletableFuture<?>> listings = new ConcurrentHashMap<>();
 
-  /// As one user sees it: nothing is asked for him by what another one has listed.
+  /// Keyed per user, so that one user's listing never triggers requests on behalf of another.
   private record Directory(FileSystem as, long inode) {}
 
-  /// @param wanted false: nothing is asked ahead
   public Prefetcher(NodeTable nodes, PrefetchedFiles early, boolean wanted) {
     this.nodes = nodes;
     this.early = early;
     this.wanted = wanted;
   }
 
-  /// A program reads a directory from its beginning.
+  /// Called when a directory is read from offset 0. Tracks it only if metadata latency is high.
   public void listing(FileSystem as, Node directory) throws SkerryException, FuseException {
     if (wanted && CachedFiles.of(as).far(nodes.path(directory))) {
       forecast.listing(new Directory(as, directory.inode()));
     }
   }
 
-  /// It is given an entry.
+  /// Called for each entry returned to the application.
   public void listed(FileSystem as, Node directory, FileStatus entry) {
     if (wanted) {
       forecast.listed(
@@ -51,7 +51,8 @@ public final class Prefetcher {
     }
   }
 
-  /// Before a file or a directory is opened for reading. Waits for a listing that is on its way.
+  /// Called before a file or directory is opened for reading. Waits if the directory's listing is
+  /// being prefetched.
   public void opens(FileSystem as, Node node) throws SkerryException {
     Optional<Node> parent = wanted ? nodes.parent(node) : Optional.empty();
     if (parent.isEmpty()) {
@@ -85,12 +86,12 @@ public final class Prefetcher {
           try {
             var _ = directory.as().list(path);
           } catch (SkerryException | IllegalStateException e) {
-            // The program hears why if it gets there.
+            // The application gets the error if it lists the directory itself.
           } finally {
             var _ = listings.remove(directory);
             done.complete(Optional.empty());
           }
         };
-    Thread.ofVirtual().name("list-ahead").start(list);
+    Thread.ofVirtual().name("prefetch-listing").start(list);
   }
 }

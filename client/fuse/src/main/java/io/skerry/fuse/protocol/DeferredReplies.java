@@ -6,18 +6,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
-/// Requests that may wait for long, each on a thread of its own, so that those that serve all
-/// others stay free; and the signals of their callers, which each hears when it can.
+/// Runs requests that may block for a long time on virtual threads, so that handler threads stay
+/// available, and routes FUSE interrupts to them.
 final class DeferredReplies {
   static final int MAX_RUNNING = 10_000;
 
-  /// Signals that came before their request was taken up, or for one that is not waited for here.
+  /// Limit on remembered interrupts whose request has not started yet or is not deferred.
   private static final int MAX_EARLY = 1_024;
 
   private final Map<Long, RequestInterrupts> running = new ConcurrentHashMap<>();
   private final Set<Long> early = new LinkedHashSet<>();
 
-  /// Runs the task; false if too many run already.
+  /// Starts the task, or returns false if too many are running.
   boolean start(long unique, Consumer<RequestInterrupts> task) {
     if (running.size() >= MAX_RUNNING) {
       return false;
@@ -30,7 +30,7 @@ final class DeferredReplies {
       }
     }
     Thread.ofVirtual()
-        .name("fuse-later-" + unique)
+        .name("fuse-deferred-" + unique)
         .start(
             () -> {
               try {
@@ -42,7 +42,7 @@ final class DeferredReplies {
     return true;
   }
 
-  /// The caller of a request got a signal.
+  /// Handles an INTERRUPT for the given request.
   void interrupt(long unique) {
     RequestInterrupts signals = running.get(unique);
     if (signals == null) {
@@ -59,7 +59,7 @@ final class DeferredReplies {
     }
   }
 
-  /// The mount ends.
+  /// Interrupts all requests at unmount.
   void interruptAll() {
     running.values().forEach(RequestInterrupts::come);
   }

@@ -1,6 +1,6 @@
 package io.skerry.fuse.protocol;
 
-/// The error numbers that are answered, as Linux has them on all its usual machines.
+/// The errno values used in replies, numbered as on the common Linux architectures.
 public enum Errno {
   EPERM(1),
   ENOENT(2),

@@ -3,23 +3,23 @@ package io.skerry.fuse.protocol;
 import java.io.IOException;
 import java.lang.foreign.MemorySegment;
 
-/// A connection to the kernel, for one thread at a time.
+/// A channel for exchanging FUSE messages with the kernel. Not thread-safe.
 public interface FuseChannel extends AutoCloseable {
-  /// Waits for the next request.
+  /// Blocks until the next request has been read.
   ///
-  /// @return its bytes, -1 when the file system is unmounted
+  /// @return its length in bytes, or -1 after unmount
   long read(MemorySegment request) throws IOException;
 
-  /// Sends one answer or notice.
+  /// Sends one reply or notification.
   ///
-  /// @return false if nobody waits for the answer any more, or the notice is about nothing that the
-  ///   kernel knows
+  /// @return false if the request is no longer pending, or the kernel does not know the
+  ///   notification's target
   boolean write(MemorySegment response) throws IOException;
 
-  /// One more connection to the same mount.
+  /// Opens an additional channel to the same mount.
   FuseChannel another() throws IOException;
 
-  /// The same connection, for an answer that another thread writes; not to be closed.
+  /// Returns a view of this channel for writing from another thread. The view must not be closed.
   FuseChannel shared();
 
   @Override

@@ -2,7 +2,7 @@ package io.skerry.fuse.protocol;
 
 import java.util.Optional;
 
-/// A request that is answered by an error number.
+/// Fails a FUSE request with an errno.
 public final class FuseException extends Exception {
   private static final long serialVersionUID = 1L;
 
@@ -13,11 +13,12 @@ public final class FuseException extends Exception {
     this(errno, "");
   }
 
-  /// For what is not supported.
+  /// Creates an exception for an unsupported feature.
   ///
-  /// @param reason for the log, where each stands once: without names of files or other such things
+  /// @param reason logged once per distinct value, so it must not contain file names or similar
+  ///   variable text
   public FuseException(Errno errno, String reason) {
-    // Most are ordinary answers, such as a name that is not there: no stack is walked for them.
+    // Most of these are routine results such as ENOENT, so skip the stack trace.
     super(errno.name(), null, /* enableSuppression= */ false, /* writableStackTrace= */ false);
     this.errno = errno;
     this.reason = reason;
@@ -27,7 +28,7 @@ public final class FuseException extends Exception {
     return errno;
   }
 
-  /// Empty for an ordinary answer.
+  /// Returns the reason to log; empty for routine errors.
   public Optional<String> reason() {
     return reason.isEmpty() ? Optional.empty() : Optional.of(reason);
   }

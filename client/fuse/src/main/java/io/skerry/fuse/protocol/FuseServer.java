@@ -13,11 +13,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Answers the requests of one mount by a fixed number of threads, each with a connection and two
-/// buffers of its own. A thread takes the next request when it has answered the last, so nothing
-/// queues here; what nobody takes waits in the kernel.
+/// Serves one mount with a fixed number of threads, each with its own channel, request buffer and
+/// reply buffer. A thread reads the next request only after handling the previous one, so pending
+/// requests queue in the kernel.
 public final class FuseServer {
-  /// A page for headers, names and the fields before data.
+  /// The maximum payload plus space for headers, names and fixed fields.
   private static final int BUFFER_BYTES = Negotiation.MAX_DATA_BYTES + 8192;
 
   private static final int PAGE_BYTES = 4096;
@@ -32,8 +32,8 @@ public final class FuseServer {
   private final List<FuseChannel> wires = new ArrayList<>();
   private Optional<CountDownLatch> running = Optional.empty();
 
-  /// @param staleness how long the kernel may answer from what it was told
-  /// @param log takes lines about what is unusual
+  /// @param staleness how long the kernel may cache dentries and attributes without revalidation
+  /// @param log receives warnings and errors
   public FuseServer(
       FuseChannel wire, Duration staleness, RequestHandler handler, Consumer<String> log) {
     this.wire = wire;
@@ -43,7 +43,6 @@ public final class FuseServer {
     this.memory = new KernelCache(wire, System::nanoTime);
   }
 
-  /// What the kernel may keep under delegations.
   public KernelCache memory() {
     return memory;
   }
@@ -52,7 +51,7 @@ public final class FuseServer {
     return statistics;
   }
 
-  /// Agrees with the kernel and starts the threads. The mount works when this returns.
+  /// Performs the INIT handshake and starts the threads. The mount is usable on return.
   public void start(int threads) throws IOException {
     negotiate();
     CountDownLatch latch = new CountDownLatch(threads);
@@ -81,7 +80,7 @@ public final class FuseServer {
       while (true) {
         long length = wire.read(request);
         if (length < 0) {
-          throw new IOException("the mount ended before it began");
+          throw new IOException("unmounted before the FUSE handshake completed");
         }
         if (agreed(request.asSlice(0, length), reply)) {
           return;
@@ -92,7 +91,7 @@ public final class FuseServer {
 
   private boolean agreed(MemorySegment request, Reply reply) throws IOException {
     if (request.byteSize() < RequestHeader.BYTES) {
-      throw new IOException("the kernel's first request is too short");
+      throw new IOException("FUSE INIT request is too short");
     }
     RequestHeader header = RequestHeader.of(request);
     reply.clear(memory.moment());
@@ -109,20 +108,20 @@ public final class FuseServer {
       }
       if (!offer.get().supported()) {
         throw new IOException(
-            "the kernel speaks FUSE "
+            "the kernel supports FUSE "
                 + offer.get().major()
                 + '.'
                 + offer.get().minor()
                 + "; 7."
                 + Negotiation.MIN_MINOR
-                + " is needed (Linux 5.4)");
+                + " or later is required (Linux 5.4)");
       }
       handler.begin(offer.get().mapsDirectHandles());
       offer.get().answer(reply, !staleness.isZero(), handler.lendsListings());
       wire.write(reply.finished(header.unique(), 0));
       return true;
     } catch (FuseException e) {
-      throw new IOException("the kernel's first request cannot be read", e);
+      throw new IOException("malformed FUSE INIT request", e);
     }
   }
 
@@ -137,26 +136,26 @@ public final class FuseServer {
         }
       }
     } catch (IOException e) {
-      log.accept("a thread of the mount ended: " + e.getMessage());
+      log.accept("FUSE handler thread exited: " + e.getMessage());
     }
   }
 
-  /// One answer that the kernel does not take is no reason to leave all others without: that
-  /// program is told of an error, if it still waits.
+  /// Sends a reply. If the kernel rejects it, fails that request with EIO and continues serving
+  /// others.
   private void send(FuseChannel own, Reply reply, long unique, int error) {
     try {
       memory.send(own, reply, unique, error);
     } catch (IOException e) {
-      log.accept("the kernel did not take an answer: " + e.getMessage());
+      log.accept("the kernel rejected a reply: " + e.getMessage());
       if (error == 0) {
         send(own, reply, unique, Errno.EIO.number());
       }
     }
   }
 
-  /// Writes the answer.
+  /// Decodes and handles one request, encoding the result into `reply`.
   ///
-  /// @return the error that it says or 0; empty if there is none
+  /// @return the errno to send (0 on success), or empty if no reply is to be sent now
   private OptionalInt answer(MemorySegment request, Reply reply, FuseChannel own) {
     if (request.byteSize() < RequestHeader.BYTES) {
       statistics.countMalformed();
@@ -194,7 +193,7 @@ public final class FuseServer {
     return none ? OptionalInt.empty() : OptionalInt.of(error);
   }
 
-  /// Whether it is sent later, when the kernel has dropped pages.
+  /// Defers the reply if pages must be invalidated first, and returns whether it did.
   private boolean putOff(RequestHeader header, Reply reply, FuseChannel own) {
     Optional<Reply.Drop> drop = reply.drop();
     if (drop.isEmpty()) {
@@ -211,7 +210,7 @@ public final class FuseServer {
         });
   }
 
-  /// Waits without holding up others.
+  /// Handles a lock request on its own thread, where it may block.
   private void answerLater(
       RequestHeader header, Operation.SetLock lock, FuseChannel own, RequestInterrupts signals) {
     try (Arena arena = Arena.ofConfined()) {
@@ -225,7 +224,7 @@ public final class FuseServer {
     }
   }
 
-  /// @return an error for the program, or 0
+  /// @return the errno for the reply, or 0
   private int dropped(RequestHeader header, Reply.Drop drop) {
     try {
       memory.drop(drop.node(), drop.pages());
@@ -237,9 +236,9 @@ public final class FuseServer {
 
   private Errno unsupported(int opcode) {
     if (statistics.countUnsupported(opcode)) {
-      log.accept("not supported, answered by an error: " + Statistics.name(opcode));
+      log.accept("unsupported FUSE operation: " + Statistics.name(opcode));
     }
-    // To the others the kernel has an answer of its own when it is told ENOSYS.
+    // For all other opcodes, ENOSYS makes the kernel use its own fallback.
     return opcode == Opcode.IOCTL.number() ? Errno.ENOTTY : Errno.ENOSYS;
   }
 
@@ -262,32 +261,32 @@ public final class FuseServer {
     }
   }
 
-  /// Who gets no answer waits for ever, so there is one whatever has gone wrong.
+  /// Maps an unexpected error to EIO. Every request needs a reply, or its caller hangs forever.
   private int broken(RequestHeader header, Throwable reason) {
     statistics.countInternal();
     try {
       log.accept("internal error in " + Statistics.name(header.opcode()) + ": " + reason);
     } catch (OutOfMemoryError e) {
-      // Then nobody reads of it.
+      // Skip logging; the reply must still be sent.
     }
     return Errno.EIO.number();
   }
 
-  /// Whether the kernel takes no answer to these.
+  /// Returns whether the opcode has no reply.
   private static boolean silent(int opcode) {
     return opcode == Opcode.FORGET.number()
         || opcode == Opcode.BATCH_FORGET.number()
         || opcode == Opcode.INTERRUPT.number();
   }
 
-  /// Waits until the mount is no more and every thread has ended.
+  /// Waits until the file system is unmounted and all threads have exited.
   ///
-  /// @return false if it still is there after this time
+  /// @return false on timeout
   public boolean awaitEnd(Duration timeout) throws InterruptedException {
     return running.orElseThrow().await(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /// Ends the connections; whoever waits for an answer is told that there is none.
+  /// Closes the channels, failing all pending requests.
   public void close() {
     later.interruptAll();
     try {

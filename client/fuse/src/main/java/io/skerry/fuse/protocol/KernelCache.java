@@ -12,18 +12,22 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.LongSupplier;
 
-/// What the kernel may answer by itself for a moment, and how that is taken back. An answer that
-/// was found before something was taken back, and is sent later, allows nothing.
+/// Controls the kernel's attribute, dentry and page caches through reply timeouts and invalidation
+/// notifications. Thread-safe.
+///
+/// Each recall advances an invalidation generation. A reply computed in an earlier generation is
+/// sent with zero timeouts, so it cannot repopulate the cache with stale data.
 public final class KernelCache {
   private static final int NOTICE_BYTES = 40;
   private static final int INVALIDATE_INODE = 2;
   private static final int INVALIDATE_ENTRY = 3;
   private static final int NAME_AT = 32;
 
-  /// More than a read takes to fail, as a rule.
+  /// Longer than a failing read normally takes.
   private static final long DROP_SECONDS = 60;
 
-  /// Less than the service waits beyond the time that attributes are kept for.
+  /// Attributes in a reply delayed by more than this are invalidated. Less than the margin that the
+  /// metadata service waits beyond the attribute timeout.
   private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final FuseChannel wire;
@@ -38,12 +42,13 @@ public final class KernelCache {
     this.wire = wire;
   }
 
-  /// To be read before an answer is looked for.
+  /// Returns the invalidation generation. Read it before computing a reply.
   long moment() {
     return takenBack.get();
   }
 
-  /// Sends an answer that allows something only if nothing was taken back since it was looked for.
+  /// Sends a reply, allowing caching only if the generation has not changed since the request
+  /// arrived.
   void send(FuseChannel own, Reply reply, long unique, int error) throws IOException {
     if (error == 0 && reply.outdated() != 0) {
       forgetAttributes(reply.outdated());
@@ -62,7 +67,7 @@ public final class KernelCache {
       }
       own.write(reply.finished(unique, error));
       if (reply.keptNode() != 0 && nanoClock.getAsLong() - now > LATE_NANOS) {
-        forgetAttributes(reply.keptNode()); // this thread has stood still, perhaps before it wrote
+        forgetAttributes(reply.keptNode()); // this thread stalled, possibly before the write
       }
     } finally {
       reply.sent();
@@ -70,7 +75,7 @@ public final class KernelCache {
     }
   }
 
-  /// No answer that is on its way allows anything from now on.
+  /// Makes all replies that have not been sent yet uncacheable.
   public void takeBack() {
     sending.writeLock().lock();
     try {
@@ -80,23 +85,23 @@ public final class KernelCache {
     }
   }
 
-  /// Makes the kernel ask for the attributes of a node again, those included that it is just being
-  /// told. No pages: it would wait for those that are being read or written, by requests that may
-  /// wait for this.
+  /// Invalidates a node's attributes, including those in a concurrent reply. Leaves its pages
+  /// alone: the kernel would wait for page I/O whose requests may be waiting for this call.
   ///
-  /// @return false if the kernel does not know the node, or not yet
+  /// @return false if the kernel does not know the node, or does not know it yet
   public boolean forgetAttributes(long node) throws IOException {
     return invalidate(node, Range.NONE);
   }
 
-  /// Makes the kernel drop pages. It waits for those that are being read or written, so that takes
-  /// a thread of its own: others answer those requests, and virtual ones fetch their bytes.
+  /// Invalidates pages. The kernel blocks on pages under I/O, so the notification gets its own
+  /// platform thread; handler threads and virtual thread carriers must stay free to complete that
+  /// I/O.
   void drop(long node, StalePages old) {
     old.drop(pages -> aside(() -> invalidate(node, pages)).join());
   }
 
-  /// Makes the kernel drop a name, as if it were gone: what is mounted below it is unmounted. It
-  /// waits for the lock of the directory.
+  /// Invalidates a dentry as if it were deleted, which detaches any mounts below it. The
+  /// notification waits for the directory's inode lock.
   public CompletableFuture<Void> dropName(long directory, String name) {
     byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
     return aside(
@@ -113,22 +118,22 @@ public final class KernelCache {
         });
   }
 
-  /// One that may wait in the kernel.
+  /// A notification that may block in the kernel.
   private interface Notice {
-    /// @return whether the kernel knew what it is about
+    /// @return whether the kernel knew the target
     boolean write() throws IOException;
   }
 
   private CompletableFuture<Void> aside(Notice notice) {
     return CompletableFuture.runAsync(
-        () -> write(notice), task -> Thread.ofPlatform().name("fuse-notice").daemon().start(task));
+        () -> write(notice), task -> Thread.ofPlatform().name("fuse-notify").daemon().start(task));
   }
 
   private void write(Notice notice) {
     dropping.readLock().lock();
     try {
       if (ended) {
-        throw new IOException("the mount ends");
+        throw new IOException("the mount is shutting down");
       }
       var _ = notice.write();
     } catch (IOException e) {
@@ -138,7 +143,8 @@ public final class KernelCache {
     }
   }
 
-  /// While requests are still answered: a process cannot end with a drop that waits for one.
+  /// Rejects new blocking notifications and waits for those in progress. Call while requests are
+  /// still served: the process cannot exit while a notification is blocked on one.
   void endDrops() throws InterruptedException {
     ended = true;
     if (dropping.writeLock().tryLock(DROP_SECONDS, TimeUnit.SECONDS)) {

@@ -2,7 +2,7 @@ package io.skerry.fuse.protocol;
 
 import java.lang.foreign.ValueLayout;
 
-/// Numbers as the kernel writes them: in this machine's byte order, at any address.
+/// Layouts of the integers in FUSE messages: native byte order, unaligned.
 final class Layouts {
   static final ValueLayout.OfShort SHORT = ValueLayout.JAVA_SHORT_UNALIGNED;
   static final ValueLayout.OfInt INT = ValueLayout.JAVA_INT_UNALIGNED;

@@ -3,24 +3,24 @@ package io.skerry.fuse.protocol;
 import java.lang.foreign.MemorySegment;
 import java.util.Optional;
 
-/// What the kernel offers at the beginning, and what is taken of it.
+/// The kernel's INIT request, and the selection of features for the reply.
 ///
-/// @param minor version of the protocol that the kernel speaks
-/// @param flags that it offers
+/// @param minor the kernel's minor protocol version
+/// @param flags feature flags that the kernel offers
 record Negotiation(int major, int minor, int readAheadBytes, long flags) {
   static final int MAJOR = 7;
 
-  /// Linux 5.4; older ones have no requests of a mebibyte.
+  /// Linux 5.4. Older kernels do not support 1 MiB requests.
   static final int MIN_MINOR = 31;
 
-  /// The version whose messages are written here.
+  /// The minor protocol version implemented here.
   private static final int MINOR = 36;
 
   private static final int ASYNC_READ = 1;
   private static final int POSIX_LOCKS = 1 << 1;
   private static final int BIG_WRITES = 1 << 5;
 
-  /// The service applies the umask: a default ACL comes before it.
+  /// The metadata service applies the umask, because a default ACL takes precedence over it.
   private static final int UNMASKED = 1 << 6;
 
   private static final int FLOCK_LOCKS = 1 << 10;
@@ -29,29 +29,30 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
   private static final int ASYNC_DIRECT_IO = 1 << 15;
   private static final int PARALLEL_DIRECTORY_CALLS = 1 << 18;
 
-  /// Set-id bits that go with a change of content are taken away by the service, not by a call of
-  /// the kernel, which a writer who does not own the file could not make.
+  /// The metadata service clears setuid and setgid bits on write. A SETATTR from the kernel would
+  /// fail for a writer that does not own the file.
   private static final int CLEARS_SET_ID = 1 << 19;
 
   private static final int MAX_PAGES = 1 << 22;
 
-  /// The same, and the kernel (5.11) need not ask for a file's capabilities before every write.
+  /// Like HANDLE_KILLPRIV, and also avoids a query for file capabilities before every write (Linux
+  /// 5.11).
   private static final int CLEARS_PRIVILEGES = 1 << 28;
 
-  /// Of the upper half, which Linux 5.17 has brought.
+  /// Indicates that the upper 32 flag bits are present (Linux 5.17).
   private static final int MORE_FLAGS = 1 << 30;
 
-  /// Linux 6.6.
+  /// Allows mmap on direct I/O handles (Linux 6.6).
   private static final long MAPS_DIRECT_HANDLES = 1L << 36;
 
   private static final int MAX_BACKGROUND = 64;
   private static final int CONGESTION = 48;
   private static final int PAGE_BYTES = 4096;
 
-  /// The largest read and write, and so what buffers must hold beside headers.
+  /// Maximum payload of a read or write, excluding headers.
   static final int MAX_DATA_BYTES = 1 << 20;
 
-  /// @return empty if the kernel first wants to hear of our major version
+  /// @return empty if the kernel has a newer major version and must first be sent ours
   static Optional<Negotiation> of(MemorySegment body) throws FuseException {
     RequestBody in = new RequestBody(body);
     int major = in.int32();
@@ -75,8 +76,10 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
     return (flags & MAPS_DIRECT_HANDLES) != 0;
   }
 
-  /// @param namesMayBeKept whether entries of listings are of use after the listing
-  /// @param lendsListings whether they are at times that the mount chooses
+  /// Encodes the INIT reply.
+  ///
+  /// @param allowsStaleness whether the kernel may always cache listed entries
+  /// @param leasesListings whether the handler may lease selected listings to the kernel
   void answer(Reply reply, boolean namesMayBeKept, boolean lendsListings) {
     long wanted =
         ASYNC_READ
@@ -99,12 +102,13 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
     reply.int32(MAJOR).int32(Math.min(minor, MINOR));
     reply.int32(readAheadBytes).int32((int) (flags & wanted));
     reply.int16(MAX_BACKGROUND).int16(CONGESTION);
-    // Nanoseconds; pages of a request; no alignment of mappings.
+    // max_write, time_gran (1 ns), max_pages, map_alignment.
     reply.int32(MAX_DATA_BYTES).int32(1).int16(MAX_DATA_BYTES / PAGE_BYTES).int16(0);
     reply.int32((int) ((flags & wanted) >>> Integer.SIZE)).zeros(28);
   }
 
-  /// Makes the kernel ask again, in our words.
+  /// Encodes a reply with only the version, which makes the kernel resend INIT for that major
+  /// version.
   static void answerMajor(Reply reply) {
     reply.int32(MAJOR).int32(MINOR).zeros(56);
   }

@@ -2,11 +2,11 @@ package io.skerry.fuse.protocol;
 
 import java.time.Instant;
 
-/// What the kernel is told of a node.
+/// The attributes reported to the kernel (`fuse_attr`).
 ///
-/// @param storedBytes of the size, those that are not known to lie in holes
-/// @param mode permission bits and type
-/// @param device of a device, as the kernel writes device numbers
+/// @param storedBytes the size excluding known holes
+/// @param mode permission and file type bits
+/// @param device `rdev` in the kernel's encoding
 public record NodeAttributes(
     long inode,
     long size,
@@ -19,7 +19,7 @@ public record NodeAttributes(
     Instant atime,
     Instant mtime,
     Instant ctime) {
-  /// The same when its last name is gone.
+  /// Returns a copy with a link count of zero.
   public NodeAttributes unlinked() {
     return new NodeAttributes(
         inode, size, storedBytes, mode, 0, uid, gid, device, atime, mtime, ctime);

@@ -2,7 +2,7 @@ package io.skerry.fuse.protocol;
 
 import java.util.Optional;
 
-/// The requests that the kernel knows, by their numbers.
+/// FUSE opcodes, as defined in linux/fuse.h.
 public enum Opcode {
   LOOKUP(1),
   FORGET(2),
@@ -74,7 +74,7 @@ public enum Opcode {
     return number;
   }
 
-  /// Empty for a number that a newer kernel has.
+  /// Returns the opcode with this number, or empty if it is unknown.
   public static Optional<Opcode> of(int number) {
     return number >= 0 && number < BY_NUMBER.length
         ? Optional.ofNullable(BY_NUMBER[number])

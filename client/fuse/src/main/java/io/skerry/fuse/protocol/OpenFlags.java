@@ -1,6 +1,6 @@
 package io.skerry.fuse.protocol;
 
-/// How a file is opened: flags of open(2) on Linux, and those of the answer.
+/// Linux open(2) flags, and the `FOPEN_*` flags of an OPEN reply.
 public final class OpenFlags {
   public static final int ACCESS = 3;
   public static final int READ_ONLY = 0;
@@ -9,20 +9,20 @@ public final class OpenFlags {
   public static final int TRUNCATE = 01000;
   public static final int APPEND = 02000;
 
-  /// By the kernel, to run it.
+  /// `FMODE_EXEC`: the kernel is opening the file to execute it.
   public static final int EXECUTE = 040;
 
-  /// O_DSYNC, which is a part of O_SYNC.
+  /// O_DSYNC, which O_SYNC includes.
   static final int SYNC = 010000;
 
-  /// O_DIRECT of x86 and of ARM. What is not that on a machine is O_DIRECTORY there, which no file
-  /// is written with.
+  /// O_DIRECT on x86 and on ARM. On each, the other bit is O_DIRECTORY, which is never set on a
+  /// write.
   static final int UNCACHED = 040000 | 0200000;
 
-  /// In the answer: reads and writes pass by the kernel's cache.
+  /// Reply flag: reads and writes bypass the page cache.
   public static final int DIRECT = 1;
 
-  /// In the answer: what the kernel has of the content is still right.
+  /// Reply flag: cached pages are still valid.
   public static final int KEEP_PAGES = 2;
 
   private OpenFlags() {}

@@ -7,15 +7,15 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/// What a request asks for.
+/// A decoded FUSE request body.
 public sealed interface Operation {
-  /// About the node that the header names.
+  /// An operation on the node named in the request header.
   sealed interface OnNode extends Operation {}
 
-  /// About a file or directory that is open.
+  /// An operation on an open file or directory handle.
   sealed interface OnHandle extends Operation {}
 
-  /// About the mount as a whole, or without any consequence that could fail.
+  /// An operation on the whole mount, or one that cannot fail.
   sealed interface OnMount extends Operation {}
 
   record Lookup(String name) implements OnNode {}
@@ -24,12 +24,12 @@ public sealed interface Operation {
 
   record BatchForget(List<Forgotten> nodes) implements OnMount {}
 
-  /// How many of its lookups of a node the kernel has forgotten.
+  /// The amount to subtract from a node's lookup count.
   record Forgotten(long node, long lookups) {}
 
   record GetAttributes() implements OnNode {}
 
-  /// @param handle of the file if it was open
+  /// @param handle present if the call was made on an open file
   record SetAttributes(
       OptionalLong handle,
       OptionalInt mode,
@@ -40,16 +40,16 @@ public sealed interface Operation {
       Optional<TimeChange> mtime)
       implements OnNode {}
 
-  /// @param instant empty: the present time
+  /// @param instant empty for `UTIME_NOW`
   record TimeChange(Optional<Instant> instant) {}
 
   record ReadLink() implements OnNode {}
 
   record MakeSymbolicLink(String name, String target) implements OnNode {}
 
-  /// @param mode with the bits of its type
-  /// @param device as the kernel writes device numbers
-  /// @param umask of the caller
+  /// @param mode permission and file type bits
+  /// @param device device number in the kernel's encoding
+  /// @param umask the caller's umask
   record MakeNode(String name, int mode, int umask, int device) implements OnNode {}
 
   record MakeDirectory(String name, int mode, int umask) implements OnNode {}
@@ -58,7 +58,7 @@ public sealed interface Operation {
 
   record RemoveDirectory(String name) implements OnNode {}
 
-  /// @param flags of renameat2
+  /// @param flags renameat2(2) flags
   record Rename(String name, long newParent, String newName, int flags) implements OnNode {}
 
   record Link(long existing, String name) implements OnNode {}
@@ -67,14 +67,14 @@ public sealed interface Operation {
 
   record Create(String name, int flags, int mode, int umask) implements OnNode {}
 
-  /// @param direct whether the bytes go to the program and into no page
+  /// @param direct whether the read bypasses the page cache
   record Read(long handle, long offset, int size, boolean direct) implements OnHandle {}
 
-  /// @param data lies in the request
-  /// @param append whether it belongs to the end of the file
-  /// @param sync whether it must be durable when the program is told that it is written
-  /// @param uncached whether the program has asked to pass by the kernel's cache
-  /// @param mapped whether the kernel writes back pages that were changed through a mapping
+  /// @param data slice of the request buffer, valid only during the request
+  /// @param append whether to write at the end of the file (O_APPEND)
+  /// @param sync whether the data must be durable before the write returns (O_DSYNC)
+  /// @param uncached whether the application set O_DIRECT
+  /// @param mapped whether this is write-back of pages dirtied through mmap
   record Write(
       long handle,
       long offset,
@@ -85,29 +85,29 @@ public sealed interface Operation {
       MemorySegment data)
       implements OnHandle {}
 
-  /// A descriptor of the file is closed.
+  /// Sent each time a descriptor is closed.
   ///
-  /// @param owner of locks on ranges, which end with it
+  /// @param owner lock owner whose byte-range locks must be released
   record Flush(long handle, long owner) implements OnHandle {}
 
-  /// The last descriptor of an open file is closed.
+  /// Sent when the last reference to an open file description is closed.
   record Release(long handle) implements OnHandle {}
 
-  /// Asks who stands against a lock.
+  /// Queries for a conflicting lock.
   record GetLock(long handle, long owner, LockRange lock) implements OnHandle {}
 
-  /// Takes a lock or gives it back.
+  /// Acquires or releases a lock.
   ///
-  /// @param wholeFile as by flock(2)
-  /// @param waits whether the caller waits for it
+  /// @param wholeFile whether it is a flock(2) lock
+  /// @param blocking whether to wait for conflicting locks
   record SetLock(long handle, long owner, LockRange lock, boolean wholeFile, boolean waits)
       implements OnHandle {}
 
-  /// @param end last byte
-  /// @param process who wants it
+  /// @param end offset of the last byte, inclusive
+  /// @param pid process that requests or holds the lock
   record LockRange(long start, long end, LockType type, int process) {}
 
-  /// What is wanted of a range, with the kernel's numbers.
+  /// `F_RDLCK`, `F_WRLCK` and `F_UNLCK`.
   enum LockType {
     SHARED(0),
     EXCLUSIVE(1),
@@ -128,18 +128,18 @@ public sealed interface Operation {
 
   record Allocate(long handle, long offset, long length, int mode) implements OnHandle {}
 
-  /// @param hole whether a hole is looked for, else data
+  /// @param hole true for `SEEK_HOLE`, false for `SEEK_DATA`
   record Seek(long handle, long offset, boolean hole) implements OnHandle {}
 
-  /// Copies from one open file into another, or within one.
+  /// Copies a range between open files, or within one.
   ///
-  /// @param targetHandle of the file that is written
+  /// @param targetHandle handle of the destination file
   record CopyRange(long handle, long offset, long targetHandle, long targetOffset, long length)
       implements OnHandle {}
 
   record OpenDirectory() implements OnNode {}
 
-  /// @param plus whether attributes are wanted, too
+  /// @param plus true for READDIRPLUS, which also returns attributes
   record ReadDirectory(long handle, long offset, int size, boolean plus) implements OnNode {}
 
   record ReleaseDirectory(long handle) implements OnHandle {}
@@ -148,20 +148,20 @@ public sealed interface Operation {
 
   record StatFileSystem() implements OnMount {}
 
-  /// @param rights read 4, write 2, execute 1
+  /// @param mask combination of read (4), write (2) and execute (1)
   record Access(int rights) implements OnNode {}
 
-  /// @param size room for the value; 0: only its length is wanted
+  /// @param size the caller's buffer size; 0 queries the value's length
   record GetExtendedAttribute(String name, int size) implements OnNode {}
 
-  /// @param value lies in the request
+  /// @param value slice of the request buffer, valid only during the request
   record SetExtendedAttribute(String name, MemorySegment value, int flags) implements OnNode {}
 
   record ListExtendedAttributes(int size) implements OnNode {}
 
   record RemoveExtendedAttribute(String name) implements OnNode {}
 
-  /// A signal for the caller of another request.
+  /// Sent when the caller of request `unique` receives a signal.
   record Interrupt(long unique) implements OnMount {}
 
   record Destroy() implements OnMount {}

@@ -13,7 +13,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/// Reads the body of a request. Layouts are those of linux/fuse.h.
+/// Decodes request bodies according to the layouts in linux/fuse.h.
 final class OperationDecoder {
   private static final int SET_MODE = 1;
   private static final int SET_UID = 1 << 1;
@@ -30,16 +30,17 @@ final class OperationDecoder {
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
 
-  /// More than fit into the largest request.
+  /// More entries than fit in the largest request.
   private static final int MAX_FORGOTTEN = 1 << 17;
 
-  /// Of locks, which the kernel names when it reads past its pages.
+  /// The kernel sets the lock owner only on reads that bypass the page cache.
   private static final int READ_HAS_OWNER = 2;
 
   private OperationDecoder() {}
 
-  /// @return empty for what is not supported
-  /// @throws FuseException EINVAL for a body that is too short, EILSEQ for a name that is not UTF-8
+  /// @return the operation, or empty if the opcode is not supported
+  /// @throws FuseException EINVAL if the body is truncated or invalid, EILSEQ if a name is not
+  ///   UTF-8
   static Optional<Operation> decode(Opcode opcode, MemorySegment body) throws FuseException {
     RequestBody in = new RequestBody(body);
     @Nullable Operation operation =
@@ -128,7 +129,7 @@ final class OperationDecoder {
         time(valid, SET_MTIME, MTIME_NOW, Moment.of(mtime, mtimeNanos)));
   }
 
-  /// Seconds and nanoseconds as they came.
+  /// An unvalidated timestamp from a request.
   private record Moment(long seconds, int nanos) {
     static Moment of(long seconds, int nanos) {
       return new Moment(seconds, nanos);
@@ -205,7 +206,7 @@ final class OperationDecoder {
     if (offset < 0 || offset > Long.MAX_VALUE - Integer.MAX_VALUE) {
       throw new FuseException(Errno.EINVAL);
     }
-    // What the kernel writes back of mapped pages has its place, whoever has the file open.
+    // Write-back of mapped pages is positional, even through an O_APPEND handle.
     boolean mapped = (how & WRITTEN_BACK) != 0;
     boolean append = (flags & OpenFlags.APPEND) != 0 && !mapped;
     boolean sync = (flags & OpenFlags.SYNC) != 0;
@@ -259,7 +260,7 @@ final class OperationDecoder {
   private static Operation copyRange(RequestBody in) throws FuseException {
     long handle = in.int64();
     long offset = in.int64();
-    in.skip(8); // the node that is written
+    in.skip(8); // nodeid_out
     long targetHandle = in.int64();
     long targetOffset = in.int64();
     long length = in.int64();

@@ -8,14 +8,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The answer to one request, written from front to back. One for each thread, used again and
-/// again.
+/// Encodes a FUSE reply sequentially into a buffer. Each handler thread reuses one instance. Not
+/// thread-safe.
 public final class Reply {
   private static final int HEADER = 16;
   private static final int MAX_KEPT_NANOS = 999_999_999;
   private static final int BLOCK_BYTES = 512;
 
-  /// What programs are told to read and write at once.
+  /// Preferred I/O size, reported as `st_blksize`.
   private static final int PREFERRED_BYTES = 128 * 1024;
 
   private static final int ENTRY_BYTES = 128;
@@ -31,42 +31,42 @@ public final class Reply {
   private long outdated;
   private long moment;
 
-  /// Until when the kernel may keep the attributes that are written next.
+  /// Time until which the kernel may cache the attributes encoded next.
   private long attributesUntilNanos;
 
-  /// Whose they are, or 0.
+  /// ID of the node whose attributes may be cached, or 0.
   private long keptNode;
 
-  /// Where it says so.
+  /// Buffer offset of the attribute timeout field, or 0.
   private long keptAt;
 
-  /// Present if the kernel may keep the name.
+  /// Present if the reply carries a dentry lease.
   private Optional<Runnable> nameSent = Optional.empty();
 
   private long nameUntilNanos;
 
-  /// Where the nodes of a listing begin that it may keep with their names.
+  /// Buffer offsets of the leased entries in a READDIRPLUS reply.
   private final List<Long> listedAt = new ArrayList<>();
 
-  /// @param out room for the largest answer
-  /// @param staleness how long the kernel may answer from what it was told
+  /// @param out a buffer large enough for any reply
+  /// @param staleness how long the kernel may cache dentries and attributes without revalidation
   Reply(MemorySegment out, Duration staleness) {
     this(out, staleness, new RequestInterrupts());
   }
 
-  /// @param signals of the program that waits for the answer
+  /// @param interrupts delivers interrupts for the request
   Reply(MemorySegment out, Duration staleness, RequestInterrupts signals) {
     this.out = out;
     this.staleness = staleness;
     this.signals = signals;
   }
 
-  /// Those of the program that waits for the answer, if it may wait for long; else none come.
+  /// Returns the request's interrupts. Only deferred requests receive any.
   public RequestInterrupts signals() {
     return signals;
   }
 
-  /// @param now what {@link KernelCache#moment} says before the answer is looked for
+  /// @param currentGeneration {@link KernelCache#generation}, read before the request is handled
   void clear(long now) {
     end = HEADER;
     drop = Optional.empty();
@@ -78,25 +78,26 @@ public final class Reply {
     listedAt.clear();
   }
 
-  /// How often something had been taken back when the request came: {@link KernelCache}.
+  /// Returns the invalidation generation when the request arrived; see {@link KernelCache}.
   public long moment() {
     return moment;
   }
 
-  /// The kernel may answer by itself until then with the attributes that are written next.
+  /// Lets the kernel cache the attributes encoded next.
   ///
-  /// @param untilNanos of {@link System#nanoTime}
+  /// @param untilNanos expiry, in {@link System#nanoTime} time
   public void keepAttributes(long node, long untilNanos) {
     attributesUntilNanos = untilNanos;
     keptNode = node;
   }
 
-  /// The kernel may keep the name of the {@link #entry} that this answer is, or all that was {@link
-  /// #listed}. Not beside staleness.
+  /// Lets the kernel cache the dentry encoded by {@link #entry}, or all those encoded by {@link
+  /// #leasedEntry}. Must not be used with nonzero staleness.
   ///
-  /// @param time less than a second
-  /// @param untilNanos of {@link System#nanoTime}; an answer that is sent later does not allow it
-  /// @param sent is run when the kernel has the answer
+  /// @param timeout entry timeout; less than one second
+  /// @param untilNanos deadline in {@link System#nanoTime} time; a reply sent later is not
+  ///   cacheable
+  /// @param sent run after the reply has been written to the kernel
   public void keepNames(Duration time, long untilNanos, Runnable sent) {
     nameUntilNanos = untilNanos;
     keepNamesFor(time.toNanosPart());
@@ -109,11 +110,12 @@ public final class Reply {
     }
     for (long at : listedAt) {
       out.set(Layouts.INT, at + NAME_NANOS_AT, nanos);
-      out.set(Layouts.INT, at + NAME_NANOS_AT + Integer.BYTES, nanos); // of the attributes
+      out.set(Layouts.INT, at + NAME_NANOS_AT + Integer.BYTES, nanos); // attribute timeout
     }
   }
 
-  /// Whether the kernel keeps everything for a while, whatever becomes of it.
+  /// Returns whether the mount uses bounded staleness, so that the kernel caches regardless of
+  /// remote changes.
   public boolean mayBeStale() {
     return !staleness.isZero();
   }
@@ -122,17 +124,18 @@ public final class Reply {
     nameSent.ifPresent(Runnable::run);
   }
 
-  /// Whether the kernel is allowed to keep something because nobody can change it unasked.
+  /// Returns whether the reply allows caching under a delegation.
   boolean keeps() {
     return keptAt != 0 || nameSent.isPresent();
   }
 
-  /// The node whose attributes it may keep, or 0.
+  /// Returns the node whose attributes may be cached, or 0.
   long keptNode() {
     return keptAt == 0 ? 0 : keptNode;
   }
 
-  /// Allows only what is left now: the kernel counts from when it is told.
+  /// Reduces the timeouts to the time remaining, because the kernel counts from receipt of the
+  /// reply.
   void keepFrom(long nowNanos) {
     if (keptAt != 0) {
       out.set(Layouts.INT, keptAt, left(nowNanos));
@@ -155,7 +158,8 @@ public final class Reply {
     }
   }
 
-  /// How long the attributes hold, in nanoseconds below a second, as written at the present place.
+  /// Returns the nanosecond part of the attribute timeout, which the caller must encode at the
+  /// current position.
   private int attributesNanos() {
     int left = keptNode == 0 ? 0 : left(System.nanoTime());
     if (left == 0) {
@@ -165,7 +169,7 @@ public final class Reply {
     return left;
   }
 
-  /// The kernel drops these before it gets the answer, which must be short.
+  /// Requests a page invalidation before the reply is sent. The reply must fit in one page.
   public void dropFirst(long node, StalePages pages) {
     drop = Optional.of(new Drop(node, pages));
   }
@@ -176,23 +180,23 @@ public final class Reply {
     return drop;
   }
 
-  /// The same for the attributes alone, for which the kernel waits for nothing.
+  /// Requests an attribute invalidation, which never blocks, before the reply is sent.
   public void outdateAttributes(long node) {
     outdated = node;
   }
 
-  /// That node, or 0.
+  /// Returns the node passed to {@link #invalidateAttributesFirst}, or 0.
   long outdated() {
     return outdated;
   }
 
-  /// What was written so far, for an answer that is sent later and so lets the kernel keep nothing.
+  /// Returns a copy of the body for a deferred reply, with delegation-based caching disabled.
   byte[] forLater() {
     keepNothing();
     return out.asSlice(HEADER, end - HEADER).toArray(Layouts.BYTE);
   }
 
-  /// Ends the answer and shows its bytes.
+  /// Writes the header and returns the complete message.
   MemorySegment finished(long unique, int error) {
     long length = error == 0 ? end : HEADER;
     out.set(Layouts.INT, 0, (int) length);
@@ -201,12 +205,13 @@ public final class Reply {
     return out.asSlice(0, length);
   }
 
-  /// Where the next bytes of the answer go, for this thread. It holds what earlier answers left.
+  /// Returns the next `bytes` bytes of the buffer for this thread to fill. They contain data from
+  /// earlier replies.
   public MemorySegment unfilled(int bytes) {
     return out.asSlice(end, bytes);
   }
 
-  /// So many bytes were put into what was {@link #unfilled}.
+  /// Advances past bytes written into the segment returned by {@link #reserve}.
   public void filled(int bytes) {
     end += bytes;
   }
@@ -241,7 +246,7 @@ public final class Reply {
     return this;
   }
 
-  /// A node that a name leads to.
+  /// Encodes `fuse_entry_out`.
   public Reply entry(long node, NodeAttributes attributes) {
     int64(node).int64(0);
     int64(staleness.toSeconds()).int64(staleness.toSeconds());
@@ -250,7 +255,7 @@ public final class Reply {
     return attributes(attributes);
   }
 
-  /// Attributes of a node that the kernel knows.
+  /// Encodes `fuse_attr_out`.
   public Reply known(NodeAttributes attributes) {
     int64(staleness.toSeconds());
     int32(attributesNanos()).int32(0);
@@ -268,9 +273,9 @@ public final class Reply {
     return int32(of.device()).int32(PREFERRED_BYTES).int32(0);
   }
 
-  /// A value of any length, or only its length if there is no room for anything.
+  /// Encodes an xattr value or name list, or only its length if `maxBytes` is 0.
   ///
-  /// @throws FuseException ERANGE if the room is too small
+  /// @throws FuseException ERANGE if the value exceeds `maxBytes`
   public void value(byte[] value, int room) throws FuseException {
     if (room == 0) {
       int32(value.length).int32(0);
@@ -282,27 +287,28 @@ public final class Reply {
     bytes(value);
   }
 
-  /// A lock, or that there is none.
+  /// Encodes `fuse_lk_out`.
   public Reply lock(Operation.LockRange lock) {
     return int64(lock.start()).int64(lock.end()).int32(lock.type().number()).int32(lock.process());
   }
 
-  /// How much was copied. The kernel reads a number of 32 bits and a gap, or one of 64 bits.
+  /// Encodes the result of COPY_FILE_RANGE, which the kernel reads as either 32 bits plus padding
+  /// or 64 bits.
   ///
-  /// @param bytes less than 4 GiB
+  /// @param bytes number of bytes copied; less than 4 GiB
   public Reply copied(long bytes) {
     return int64(bytes);
   }
 
-  /// A handle of an open file or directory.
+  /// Encodes `fuse_open_out`.
   public Reply opened(long handle, int flags) {
     return int64(handle).int32(flags).int32(0);
   }
 
-  /// One entry of a directory, if it fits into what the kernel has room for.
+  /// Encodes a `fuse_dirent` if the reply stays within `maxBytes`.
   ///
-  /// @param next where reading goes on after it
-  /// @return false if it does not fit; then nothing was written
+  /// @param nextOffset directory offset of the following entry
+  /// @return false if the entry does not fit, in which case nothing is written
   public boolean directoryEntry(DirectoryEntry entry, long next, int room) {
     byte[] name = entry.name().getBytes(StandardCharsets.UTF_8);
     int padded = padded(name);
@@ -318,39 +324,39 @@ public final class Reply {
     return (DIRENT_BYTES + name.length + 7) & ~7;
   }
 
-  /// Whether an entry with attributes fits, whatever its name.
+  /// Returns whether a READDIRPLUS entry with a name of maximum length fits.
   public boolean hasRoomForNode(int room) {
     return end - HEADER + ENTRY_BYTES + DIRENT_BYTES + NAME_BYTES_MAX + 1 <= room;
   }
 
-  /// Stands before an entry of a directory that the kernel is to know without a lookup.
+  /// Encodes the node part of a READDIRPLUS entry that the kernel may use without a lookup.
   public void listed(long node, NodeAttributes attributes) {
     listedAt.add(end);
     entry(node, attributes);
   }
 
-  /// Stands before an entry of a directory as a node without a type. The kernel shows the entry,
-  /// cannot use the node, and says at once that it forgets this number.
+  /// Encodes the node part of a READDIRPLUS entry with no file type. The kernel lists the entry,
+  /// rejects the node, and immediately sends a FORGET for `markerId`.
   public void receipt(long number) {
     int64(number).zeros(ENTRY_BYTES - Long.BYTES);
   }
 
-  /// Stands before an entry of a directory of which the kernel is to look up nothing.
+  /// Encodes an empty node part, so that the kernel lists the entry without caching it.
   public Reply noNode() {
     return zeros(ENTRY_BYTES);
   }
 
-  /// What a directory shows of an entry.
+  /// An entry in a directory listing.
   ///
-  /// @param type as in `d_type`
+  /// @param type the `d_type` value
   public record DirectoryEntry(long inode, String name, int type) {
-    /// Of an answer, with a node before it.
+    /// Returns the encoded size in a READDIRPLUS reply.
     public int bytesWithNode() {
       return ENTRY_BYTES + padded(name.getBytes(StandardCharsets.UTF_8));
     }
   }
 
-  /// Room of a file system.
+  /// Encodes `fuse_statfs_out`.
   public Reply room(long blocks, long free, long files, int blockBytes) {
     int64(blocks).int64(free).int64(free).int64(files).int64(Integer.MAX_VALUE);
     return int32(blockBytes).int32(NAME_BYTES_MAX).int32(blockBytes).zeros(28);

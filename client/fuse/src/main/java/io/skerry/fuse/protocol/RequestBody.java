@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/// The body of a request, read from front to back. Whoever reads beyond its end is told EINVAL.
+/// Reads a request body sequentially. Reading past the end fails with EINVAL.
 final class RequestBody {
   private final MemorySegment body;
   private long at;
@@ -35,12 +35,12 @@ final class RequestBody {
     take(bytes);
   }
 
-  /// So many bytes, where they lie: they are gone with the next request.
+  /// Returns a slice of the request buffer, valid only until the next request.
   MemorySegment bytes(int count) throws FuseException {
     return body.asSlice(take(count), count);
   }
 
-  /// A text up to its NUL. Names are UTF-8 in Skerry; others are refused with EILSEQ.
+  /// Reads a NUL-terminated string. Skerry names are UTF-8; anything else fails with EILSEQ.
   String text() throws FuseException {
     long end = at;
     while (true) {

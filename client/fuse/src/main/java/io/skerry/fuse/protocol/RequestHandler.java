@@ -1,19 +1,21 @@
 package io.skerry.fuse.protocol;
 
-/// What answers requests. Called by many threads at once.
+/// Handles decoded FUSE requests. Implementations must be thread-safe.
 public interface RequestHandler {
-  /// Before the first request.
+  /// Called once before the first request.
   ///
-  /// @param mapsDirectHandles whether programs can map what is opened as {@link OpenFlags#DIRECT}
+  /// @param directIoMmap whether the kernel can mmap handles opened with {@link
+  ///   OpenFlags#FOPEN_DIRECT_IO}
   default void begin(boolean mapsDirectHandles) {}
 
-  /// Whether it may let the kernel keep entries of listings although nothing may be stale.
+  /// Returns whether the handler may lease directory entries to the kernel, and so needs
+  /// READDIRPLUS even with zero staleness.
   default boolean lendsListings() {
     return false;
   }
 
-  /// Does what is asked and writes the answer, if the operation has one.
+  /// Executes the operation and encodes its result, if any, into `reply`.
   ///
-  /// @throws FuseException the answer is this error; what was written is dropped
+  /// @throws FuseException to reply with an errno; anything already encoded is discarded
   void handle(RequestHeader header, Operation operation, Reply reply) throws FuseException;
 }

@@ -2,19 +2,19 @@ package io.skerry.fuse.protocol;
 
 import java.lang.foreign.MemorySegment;
 
-/// What stands before every request.
+/// The header of every request (`fuse_in_header`).
 ///
-/// @param length of the whole request, bytes
-/// @param unique number of the request, which its answer repeats
-/// @param node what it is about
-/// @param uid of the calling process
-/// @param gid of the calling process
-/// @param pid of the calling process; 0 if the kernel itself calls
+/// @param length total request length in bytes
+/// @param unique request ID, echoed in the reply
+/// @param node ID of the target node
+/// @param uid the caller's user ID
+/// @param gid the caller's group ID
+/// @param pid the caller's thread ID; 0 for requests that originate in the kernel
 public record RequestHeader(
     int length, int opcode, long unique, long node, int uid, int gid, int pid) {
   static final int BYTES = 40;
 
-  /// @param request at least so long
+  /// @param request at least {@link #BYTES} bytes long
   static RequestHeader of(MemorySegment request) {
     return new RequestHeader(
         request.get(Layouts.INT, 0),

@@ -2,22 +2,21 @@ package io.skerry.fuse.protocol;
 
 import org.jspecify.annotations.Nullable;
 
-/// Signals of the program that made a request. They break off only what is made to hear them: a
-/// commit that was broken off would lose what had been written.
+/// Delivers FUSE interrupts to one request. Only code run through {@link #runInterruptibly} is
+/// interrupted, because interrupting a commit would lose writes.
 public final class RequestInterrupts {
   private @Nullable Thread hearing;
   private boolean came;
 
-  /// What may be broken off.
+  /// A blocking call that is safe to interrupt.
   ///
-  /// @param <T> what it answers
-  /// @param <E> how it fails
+  /// @param <T> the result type
+  /// @param <E> the checked exception type
   public interface Wait<T, E extends Exception> {
-    /// Does it.
     T run() throws E, InterruptedException;
   }
 
-  /// The program got one.
+  /// Records that the calling process received a signal.
   synchronized void come() {
     came = true;
     if (hearing != null) {
@@ -25,10 +24,10 @@ public final class RequestInterrupts {
     }
   }
 
-  /// Runs what a signal interrupts, also one that came before. One that comes too late leaves no
-  /// trace.
+  /// Runs a call that an earlier or concurrent interrupt aborts. An interrupt that arrives too late
+  /// has no effect.
   ///
-  /// @throws InterruptedException if it was interrupted
+  /// @throws InterruptedException if the request was interrupted
   public <T, E extends Exception> T heardBy(Wait<T, E> wait) throws E, InterruptedException {
     synchronized (this) {
       if (came) {
@@ -41,7 +40,7 @@ public final class RequestInterrupts {
     } finally {
       synchronized (this) {
         hearing = null;
-        Thread.interrupted(); // what was done is done
+        Thread.interrupted(); // the call has finished; clear a late interrupt
       }
     }
   }

@@ -2,11 +2,11 @@ package io.skerry.fuse.protocol;
 
 import java.util.function.Consumer;
 
-/// What the kernel may have to drop of a file before it gets an answer.
+/// Cached pages of a file that may need invalidating before a reply is sent.
 public interface StalePages {
-  /// The pages with any of these bytes. The attributes go with every drop.
+  /// A byte range. Invalidating it drops every page it overlaps, and always the attributes.
   ///
-  /// @param to exclusive
+  /// @param to end offset, exclusive
   record Range(long from, long to) {
     public static final Range ALL = new Range(0, Long.MAX_VALUE);
     public static final Range NONE = new Range(Long.MAX_VALUE, 0);
@@ -23,14 +23,14 @@ public interface StalePages {
       return from <= other.from && other.to <= to;
     }
 
-    /// With what lies between them.
+    /// Returns the smallest range that covers both.
     public Range and(Range other) {
       return new Range(Math.min(from, other.from), Math.max(to, other.to));
     }
   }
 
-  /// Called on a thread that may wait.
+  /// Invalidates the pages that are stale. May block.
   ///
-  /// @param kernel drops pages, and returns when they are gone
+  /// @param invalidator invalidates a range in the kernel and returns when that is complete
   void drop(Consumer<Range> kernel);
 }

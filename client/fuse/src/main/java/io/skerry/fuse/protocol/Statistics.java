@@ -6,12 +6,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/// What a mount has answered so far.
+/// Request counters of a mount. Thread-safe.
 public final class Statistics {
-  /// Numbers of opcodes beyond these count as one.
+  /// Opcodes at or above this value share one counter.
   private static final int MAX_OPCODES = 4096;
 
-  /// An extended attribute of everything in a mount, in no list: what {@link #toString} says.
+  /// Virtual extended attribute that returns {@link #toString}. Readable on every node, but never
+  /// listed.
   static final String ATTRIBUTE = "user.skerry.requests";
 
   private final Map<String, LongAdder> answered = new ConcurrentHashMap<>();
@@ -31,7 +32,7 @@ public final class Statistics {
     internal.increment();
   }
 
-  /// @return whether it is the first of its kind
+  /// @return whether this is the first request with that opcode
   boolean countUnsupported(int opcode) {
     return unsupported.computeIfAbsent(name(opcode), name -> new AtomicLong()).incrementAndGet()
         == 1;
@@ -43,7 +44,7 @@ public final class Statistics {
         .orElse(opcode >= 0 && opcode < MAX_OPCODES ? "opcode " + opcode : "other opcodes");
   }
 
-  /// Everything on one line.
+  /// Returns a one-line summary.
   @Override
   public String toString() {
     long sum = answered.values().stream().mapToLong(LongAdder::sum).sum();
@@ -54,7 +55,7 @@ public final class Statistics {
         + malformed
         + " malformed, "
         + internal
-        + " internal errors, answered with ENOSYS: "
+        + " internal errors, unsupported (ENOSYS): "
         + (unsupported.isEmpty() ? "none" : new TreeMap<>(unsupported));
   }
 }

@@ -1,6 +1,6 @@
-/// The kernel's FUSE protocol as bytes: requests to records, answers to bytes, and the threads that
-/// carry them. Knows no file system and no system call; begin with {@link
-/// io.skerry.fuse.protocol.FuseServer}.
+/// The FUSE wire protocol: request decoding, reply encoding, cache notifications and handler
+/// threads. Independent of the file system implementation and of system calls. The entry point is
+/// {@link io.skerry.fuse.protocol.FuseServer}.
 @NullMarked
 package io.skerry.fuse.protocol;
 

@@ -8,17 +8,17 @@ import java.util.OptionalLong;
 import java.util.SequencedSet;
 import org.jspecify.annotations.Nullable;
 
-/// A file, directory or link that the kernel knows by a number. Belongs to a {@link NodeTable},
-/// which alone changes it.
+/// An inode that the kernel references by FUSE node ID. Its links and reference counts are modified
+/// only by the owning {@link NodeTable}.
 public final class Node {
   private final long id;
   private final long inode;
   private final FileType type;
 
-  /// Names that led here, the newest last.
+  /// Known names of this node, most recently looked up last.
   final SequencedSet<Link> links = new LinkedHashSet<>();
 
-  /// Until when the kernel was last allowed to answer with its attributes; of System.nanoTime.
+  /// Expiry of the attributes last cached by the kernel, in `System.nanoTime` time.
   private volatile long keptUntilNanos = System.nanoTime();
 
   private long allowed;
@@ -26,10 +26,10 @@ public final class Node {
 
   volatile Optional<CachedLookup> known = Optional.empty();
 
-  /// Of a directory, once it was needed: every name in it begins so.
+  /// Lazily computed inode path of a directory: the prefix of its children's paths.
   volatile Optional<String> byNumber = Optional.empty();
 
-  /// Most nodes are never opened.
+  /// Created lazily, since most nodes are never opened.
   private @Nullable PageCacheState pages;
 
   private volatile Optional<NodeAttributes> told = Optional.empty();
@@ -48,11 +48,11 @@ public final class Node {
     this.type = type;
   }
 
-  /// A name in a directory. Ordered, so that maps stay fast with names that were chosen to collide.
+  /// A directory entry. Comparable so that hash maps stay fast under deliberate collisions.
   record Link(long parent, String name) implements Comparable<Link> {
     private static final long GOLDEN = 0x9e3779b97f4a7c15L;
 
-    /// Knuth's multiplicative hashing: with that of a record, t1/f20 and t2/f10 have the same.
+    /// Knuth's multiplicative hash. With the default record hash, t1/f20 and t2/f10 collide.
     @Override
     public int hashCode() {
       return (int) (((parent * GOLDEN + name.hashCode()) * GOLDEN) >>> Integer.SIZE);
@@ -74,59 +74,59 @@ public final class Node {
     return keptUntilNanos;
   }
 
-  /// The kernel may answer with its attributes until then.
+  /// Records that the kernel may cache the attributes until `nanos`.
   public synchronized void keptUntil(long nanos) {
     keptUntilNanos = nanos;
     allowed++;
   }
 
-  /// How often it was allowed that; empty if all of it has been taken back.
+  /// Returns the sequence number of the latest caching grant, or empty if all grants have been
+  /// revoked.
   public synchronized OptionalLong allowed() {
     return allowed == takenBack ? OptionalLong.empty() : OptionalLong.of(allowed);
   }
 
-  /// What it was {@link #allowed} so often holds no more.
+  /// Marks the grants up to a value returned by {@link #latestGrant} as revoked.
   public synchronized void takenBack(long times) {
     takenBack = Math.max(takenBack, times);
   }
 
-  /// Counts that a path has led through here.
+  /// Counts a path walk through this node.
   ///
-  /// @return whether so many have
+  /// @return whether the count has reached `threshold`
   public synchronized boolean walked(int times) {
     walks = Math.min(times, walks + 1);
     return walks == times;
   }
 
-  /// Counts that a name was looked up in here.
+  /// Counts a lookup in this directory.
   public synchronized void searched() {
     searches++;
   }
 
-  /// That count; it wraps around.
+  /// Returns the number of lookups in this directory, which may wrap around.
   public synchronized int searches() {
     return searches;
   }
 
-  /// The count of paths begins anew.
   public synchronized void forgetWalks() {
     walks = 0;
   }
 
-  /// The kernel is told these. They are kept of what programs can have open though the service
-  /// holds nothing for them.
+  /// Saves the attributes reported for a directory or FIFO. These can be open without an open-file
+  /// lease, so the metadata service does not retain them after deletion.
   public void told(NodeAttributes attributes) {
     if (type == FileType.DIRECTORY || type == FileType.FIFO) {
       told = Optional.of(attributes);
     }
   }
 
-  /// What the kernel was told last; empty unless it is a directory or a fifo.
+  /// Returns the last reported attributes; empty unless this is a directory or FIFO.
   public Optional<NodeAttributes> told() {
     return told;
   }
 
-  /// What the kernel keeps of its content.
+  /// Returns the state of the kernel's page cache for this file.
   public synchronized PageCacheState pages() {
     if (pages == null) {
       pages = new PageCacheState();
@@ -134,23 +134,23 @@ public final class Node {
     return pages;
   }
 
-  /// Handles through which it may be mapped for writing. The kernel does not tell of mappings, and
-  /// sends what is changed in one when it likes, at the latest before the handle ends.
+  /// Returns the number of handles that permit a writable mapping. The kernel does not report
+  /// mappings, and may write their dirty pages back at any time until the handle is released.
   public synchronized int mappers() {
     return mappers;
   }
 
-  /// Such handles were opened, or ended if the number is negative.
+  /// Adjusts {@link #mappableHandles} when a handle is opened or released.
   public synchronized void addMappers(int number) {
     mappers += number;
   }
 
-  /// By which the kernel knows it.
+  /// Returns the FUSE node ID.
   public long id() {
     return id;
   }
 
-  /// By which the cluster knows it.
+  /// Returns the cluster's inode ID.
   public long inode() {
     return inode;
   }

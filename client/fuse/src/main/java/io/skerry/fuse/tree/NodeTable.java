@@ -16,14 +16,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedSet;
 
-/// All nodes that the kernel knows, and the names by which they are reached now. Directories are
-/// named by their numbers, whatever becomes of their names; what is in them by its name there. As
-/// large as what the kernel keeps.
+/// Maps FUSE node IDs to inodes and their current names. Directories are addressed by inode, so
+/// renames do not affect them; other nodes by parent directory and name. The table grows and
+/// shrinks with the kernel's inode cache. Thread-safe.
 public final class NodeTable {
-  /// The kernel's number of the root.
+  /// FUSE node ID of the mount root.
   public static final long ROOT = 1;
 
-  /// Answers are good for a moment, and larger than their nodes, which may be millions.
+  /// Limit on cached lookup results. They are short-lived and larger than the nodes, of which there
+  /// may be millions.
   static final int MAX_REMEMBERED = 16_384;
 
   private final String rootPath;
@@ -33,7 +34,7 @@ public final class NodeTable {
   private final SequencedSet<Node> remembering = new LinkedHashSet<>();
   private long lastId = ROOT;
 
-  /// @param root the directory that is mounted
+  /// @param root the mounted directory
   public NodeTable(FileStatus root) {
     rootPath = root.path();
     Node node = new Node(ROOT, root.inode(), FileType.DIRECTORY);
@@ -42,7 +43,7 @@ public final class NodeTable {
     byInode.put(root.inode(), node);
   }
 
-  /// @throws FuseException ESTALE for a number that is not known
+  /// @throws FuseException ESTALE if the node ID is unknown
   public synchronized Node node(long id) throws FuseException {
     Node node = byId.get(id);
     if (node == null) {
@@ -51,9 +52,9 @@ public final class NodeTable {
     return node;
   }
 
-  /// The way to a node for the library.
+  /// Returns the client library path of a node.
   ///
-  /// @throws FuseException ESTALE if no name of it is known any more
+  /// @throws FuseException ESTALE if the node has no known name left
   public synchronized String path(Node node) throws FuseException {
     if (node.type() == FileType.DIRECTORY) {
       return byNumber(node);
@@ -61,12 +62,12 @@ public final class NodeTable {
     return byName(node).orElseThrow(() -> new FuseException(Errno.ESTALE));
   }
 
-  /// The way to a node by the name that it had last.
+  /// Returns the path through the node's most recent name.
   public synchronized Optional<String> byName(Node node) {
     return parent(node).map(parent -> path(parent, node.links.getLast().name()));
   }
 
-  /// The directory of that name.
+  /// Returns the directory that contains the node's most recent name.
   public synchronized Optional<Node> parent(Node node) {
     return node.links.isEmpty()
         ? Optional.empty()
@@ -80,16 +81,17 @@ public final class NodeTable {
       }
       return directory.byNumber.orElseThrow();
     } catch (SkerryException e) {
-      throw new IllegalStateException("the path of the mount was good when it began", e);
+      throw new IllegalStateException("invalid mount root path", e);
     }
   }
 
-  /// The path of a name in a directory.
+  /// Returns the path of an entry in a directory.
   public String path(Node parent, String name) {
     return byNumber(parent) + '/' + name;
   }
 
-  /// Takes note of what a name stands for, and counts that the kernel was told.
+  /// Binds a name to the inode's node, creating the node if needed, and increments its lookup
+  /// count.
   public synchronized Node lookedUp(Node parent, String name, FileStatus status) {
     Node node = byInode.get(status.inode());
     if (node == null || node.type() != status.type()) {
@@ -106,14 +108,14 @@ public final class NodeTable {
 
   private void put(Link link, Node node) {
     if (!node.links.isEmpty() && node.links.getLast().equals(link)) {
-      return; // as for nearly every part of every path
+      return; // fast path for almost every lookup
     }
     Node before = byLink.get(link);
     if (before != node) {
       remove(link);
     }
     if (node.type() == FileType.DIRECTORY) {
-      // It has one name; another one means that somebody has moved it.
+      // A directory has only one name, so a new name means that it was renamed.
       for (Link old : List.copyOf(node.links)) {
         if (!old.equals(link)) {
           remove(old);
@@ -145,12 +147,12 @@ public final class NodeTable {
     }
   }
 
-  /// A name is gone.
+  /// Records that an entry was removed.
   public synchronized void removed(Node parent, String name) {
     remove(new Link(parent.id(), name));
   }
 
-  /// A name was given to what another name stood for; what had it before has lost it.
+  /// Records a rename, which replaces any existing target.
   public synchronized void renamed(Node parent, String name, Node newParent, String newName) {
     Link source = new Link(parent.id(), name);
     Node node = byLink.get(source);
@@ -158,14 +160,15 @@ public final class NodeTable {
       remove(new Link(newParent.id(), newName));
       return;
     }
-    // First the new name: a directory without any would be dropped with all that is below it.
+    // Add the new name first: a directory without a name would be dropped together with its
+    // subtree.
     put(new Link(newParent.id(), newName), node);
     if (!source.equals(new Link(newParent.id(), newName))) {
       remove(source);
     }
   }
 
-  /// Two names have changed what they stand for.
+  /// Records a `RENAME_EXCHANGE`.
   public synchronized void exchanged(Node parent, String name, Node otherParent, String otherName) {
     Link one = new Link(parent.id(), name);
     Link other = new Link(otherParent.id(), otherName);
@@ -181,12 +184,11 @@ public final class NodeTable {
     }
   }
 
-  /// All names of a node are gone.
   private void forgetNames(Node node) {
     List.copyOf(node.links).forEach(this::remove);
   }
 
-  /// While something is open its node stays.
+  /// Pins a node in the table until the matching {@link #unpin}.
   public synchronized void opened(Node node) {
     node.opens++;
   }
@@ -196,7 +198,7 @@ public final class NodeTable {
     dropIfUnused(node);
   }
 
-  /// The kernel has forgotten so many lookups.
+  /// Handles FORGET: decrements the lookup count and drops the node if it is unreferenced.
   public synchronized void forget(long id, long lookups) {
     Node node = byId.get(id);
     if (node == null || id == ROOT) {
@@ -217,7 +219,7 @@ public final class NodeTable {
     }
   }
 
-  /// Remembers what a name of a node answers.
+  /// Caches a lookup result, evicting the oldest one if the cache is full.
   public synchronized void remember(Node node, CachedLookup response) {
     node.known = Optional.of(response);
     remembering.addLast(node);
@@ -226,9 +228,9 @@ public final class NodeTable {
     }
   }
 
-  /// What a name leads to, if it was asked a moment ago and cannot have changed.
+  /// Returns the cached lookup result for a name if it is still valid for this caller.
   ///
-  /// @param moment how often something has been taken back until now
+  /// @param generation the current invalidation generation
   public Optional<LeasedStatus> known(Node parent, String name, FileSystem asking, long moment) {
     Node node;
     synchronized (this) {
@@ -242,22 +244,21 @@ public final class NodeTable {
             .map(CachedLookup::found);
   }
 
-  /// The same for a node by its last name.
+  /// Returns the node's latest lookup result if it is still valid for this caller.
   public Optional<LeasedStatus> known(Node node, FileSystem asking, long moment) {
     return node.known.filter(response -> response.answers(asking, moment)).map(CachedLookup::found);
   }
 
-  /// The node of an inode, if the kernel knows it.
+  /// Returns the node of an inode if the kernel references it.
   public synchronized Optional<Node> ofInode(long inode) {
     return Optional.ofNullable(byInode.get(inode)).filter(node -> node.lookups > 0);
   }
 
-  /// All that the kernel knows.
+  /// Returns all nodes that the kernel references.
   public synchronized List<Node> all() {
     return byId.values().stream().filter(node -> node.lookups > 0).toList();
   }
 
-  /// How many nodes are known.
   public synchronized int size() {
     return byId.size();
   }

@@ -9,50 +9,54 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/// Whether what the kernel keeps of a file's content is what reads are answered with (ADR 0139).
-/// Pages that may be old stay so until the kernel is known to have dropped them: it does that some
-/// time after it was asked to, and meanwhile answers other programs from them.
+/// Tracks whether the kernel's cached pages of a file match the version that reads are served from
+/// (ADR 0139). Pages count as stale until their invalidation is known to have completed, because
+/// the kernel continues to serve them to other processes until then. Thread-safe.
 public final class PageCacheState {
-  /// What the kernel calls threads that have no number here, and what is said of several.
+  /// The ID that the kernel reports for threads outside this PID namespace. Also stands for
+  /// multiple threads.
   private static final int SOME_THREAD = 0;
 
-  /// A program that reads a large file always has reads under way.
+  /// Bounds the wait for fills, since a reader of a large file always has some in flight.
   private static final int MAX_WAITS = 4;
 
-  /// Of drops by notice. One that is not needed any more must not follow the answer to a lock.
+  /// Serializes invalidation notifications, so that a redundant one cannot arrive after a lock
+  /// reply.
   private final ReentrantLock turn = new ReentrantLock();
 
-  private final List<Fill> fills = new ArrayList<>(0); // one for each file ever opened
+  // zero capacity: there is one list per file ever opened
+  private final List<Fill> fills = new ArrayList<>(0); 
 
-  /// Of the content that reads are answered from, below what is written here; 0: of none yet.
+  /// Committed version that reads are served from, excluding local writes; 0 if none yet.
   private long version;
 
-  /// Whether the size that the kernel is just being told may be of a former version.
+  /// Whether a size being reported to the kernel may belong to an earlier version.
   private boolean sizeOld;
 
-  /// Whether the kernel has got pages since they were outdated last.
+  /// Whether pages have been cached since they were last marked stale.
   private boolean filled;
 
-  // How often they were outdated, up to which of these times they were dropped, drops under way.
+  // How often the pages were marked stale, the count covered by the last full invalidation, and the
+  // invalidations in progress.
   private long outdated;
   private long dropped;
   private int dropping;
 
-  // The zeros with which the kernel has filled up pages behind the end, since the last change and
-  // before it. It shows them as content when it hears of a larger size.
+  // Ranges past end of file that the kernel zero-filled, after and before the last change. The
+  // kernel exposes these zeros as data once it learns of a larger size.
   private Range zeros = Range.NONE;
   private Range oldZeros = Range.NONE;
   private int endThread;
 
-  // Whether the kernel may have dropped the pages of the write that comes next, what was read
-  // since, and by which thread.
+  // Whether the next write's pages may have been invalidated, the range read since then, and the
+  // thread that read it.
   private boolean droppedSinceWrite;
   private Range readSinceDrop = Range.NONE;
   private int reader;
 
   PageCacheState() {}
 
-  /// A read into pages, which the kernel has locked until it is closed.
+  /// A read that populates the page cache. The kernel holds the page locks until it is closed.
   public final class Fill implements AutoCloseable {
     private final Range range;
     private final int thread;
@@ -63,7 +67,7 @@ public final class PageCacheState {
       this.thread = thread;
     }
 
-    /// It is answered from the content as it is now, which has this size.
+    /// Records that the read is served from the current version, which has the given size.
     public void answered(long size) {
       filled(range, size, thread);
     }
@@ -81,12 +85,13 @@ public final class PageCacheState {
     return thread == other && thread != SOME_THREAD;
   }
 
-  /// The version whose pages the kernel may have and keep; 0 for none.
+  /// Returns the version of the valid pages that the kernel may have cached, or 0 if there are
+  /// none.
   public synchronized long version() {
     return filled && dropped == outdated ? version : 0;
   }
 
-  /// Reads are answered from this version from now on.
+  /// Switches reads to a version, marking the cached pages stale if it differs.
   public synchronized void show(long shown) {
     if (shown != version) {
       sizeOld = version != 0;
@@ -95,14 +100,15 @@ public final class PageCacheState {
     }
   }
 
-  /// What was written here has made this version. If it is the next one nothing else is new in it.
+  /// Records a local commit. If it directly follows the current version it includes no remote
+  /// changes, so the pages stay valid.
   public synchronized void committed(long made) {
     if (made == version + 1) {
       version = made;
     }
   }
 
-  /// The content has changed in a way that the kernel has not seen.
+  /// Marks the cached pages stale after a change that bypassed the page cache.
   public synchronized void outdate() {
     if (filled) {
       filled = false;
@@ -112,7 +118,7 @@ public final class PageCacheState {
     }
   }
 
-  /// The kernel asks for these pages for a thread.
+  /// Registers a read into the page cache on behalf of a thread.
   public synchronized Fill fill(Range range, int thread) {
     Fill fill = new Fill(range, thread);
     fills.add(fill);
@@ -122,7 +128,7 @@ public final class PageCacheState {
   private synchronized void filled(Range range, long size, int thread) {
     filled = true;
     if (range.covers(oldZeros)) {
-      oldZeros = Range.NONE; // the kernel asks only for what it does not have
+      oldZeros = Range.NONE; // the kernel reads only pages that are not cached
     }
     if (range.covers(zeros)) {
       zeros = Range.NONE;
@@ -137,9 +143,9 @@ public final class PageCacheState {
     }
   }
 
-  /// A thread has written these bytes. The kernel puts them into its pages first and tells of them
-  /// afterwards, one write at a time. If it has dropped the pages in between, and another thread
-  /// has read them again, it has them without this write.
+  /// Records a write. The kernel updates its pages first and sends WRITE afterwards, one at a time.
+  /// If the pages were invalidated in between and another thread reread them, they lack this write
+  /// and are stale.
   public synchronized void written(Range range, int thread) {
     filled = true;
     if (range.overlaps(readSinceDrop) && !same(reader, thread)) {
@@ -149,9 +155,9 @@ public final class PageCacheState {
     readSinceDrop = Range.NONE;
   }
 
-  /// For the answer to an open: whether the kernel is to drop them all before that returns.
+  /// Decides whether an OPEN reply must make the kernel invalidate all pages.
   ///
-  /// @return to be run when it has; empty if it may keep them
+  /// @return a callback to run once it has done so, or empty if the pages are valid
   public synchronized Optional<Runnable> dropAtOpen(int thread) {
     if (dropped == outdated) {
       return Optional.empty();
@@ -160,23 +166,24 @@ public final class PageCacheState {
     return Optional.of(begin(Range.ALL));
   }
 
-  /// Whether the kernel would show zeros if it heard of a larger size.
+  /// Returns whether reporting a larger size would expose stale zero padding.
   public synchronized boolean endIsOld() {
     return !oldZeros.isEmpty();
   }
 
-  /// Whether it was this thread that read the end last, or has had it dropped by an open since.
+  /// Returns whether this thread was the last to read the end of the file or to invalidate it by an
+  /// open.
   public synchronized boolean endIsOf(int thread) {
     return same(endThread, thread);
   }
 
-  /// Drops the page of a former end.
+  /// Invalidates the zero padding at a previous end of file.
   public void dropEnd(Consumer<Range> kernel) {
     inTurn(kernel, () -> endIsOld() ? Optional.of(oldZeros) : Optional.empty());
   }
 
-  /// Drops whatever is old. With nothing old it must drop nothing: the kernel would not take the
-  /// size that another holder of a lock is being told.
+  /// Invalidates everything that is stale. Must send nothing otherwise, or the kernel would ignore
+  /// the size being reported to another lock holder.
   public void dropAll(Consumer<Range> kernel) {
     inTurn(kernel, this::anyOld);
   }
@@ -209,7 +216,8 @@ public final class PageCacheState {
     }
   }
 
-  /// The kernel would wait for them too, but so that not even SIGKILL ends this process.
+  /// Waits for overlapping fills in user space. The kernel would wait for them uninterruptibly, so
+  /// that even SIGKILL could not end this process.
   private void awaitFills(Supplier<Optional<Range>> old) {
     for (int round = 0; round < MAX_WAITS; round++) {
       fillsOf(old).forEach(fill -> fill.over.join());

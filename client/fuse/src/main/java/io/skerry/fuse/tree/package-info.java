@@ -1,4 +1,5 @@
-/// What the kernel knows by number: nodes, and the names that lead to them now.
+/// Mirrors the kernel's view of the mount: node IDs, their names and lookup counts, and page cache
+/// state.
 @NullMarked
 package io.skerry.fuse.tree;
 

@@ -17,16 +17,16 @@ enum Beyond {
   /// The tests of the contract that end there. All others run to their ends.
   private static final Map<String, Beyond> ENDS =
       Map.of(
-          "anOpenFileSeesWhatItHasWritten", WRITING_ANYWHERE,
-          "aReplacedFileIsEmptyForItsWriter", WRITING_ANYWHERE,
-          "randomWritesEndAsInAnArray", WRITING_ANYWHERE,
-          "gapsReadAsZerosAndTheEndIsTheEnd", WRITING_ANYWHERE,
-          "aFileCanBeCut", WRITING_ANYWHERE,
-          "namesOfAFileShareEverything", HARD_LINKS,
-          "noNameGoesToAnotherNamespace", HARD_LINKS,
-          "locksExcludeEachOtherByRangeUntilTheyEnd", LOCKS,
-          "whoWaitsForALockSeesWhatWasWrittenUnderIt", LOCKS,
-          "aRenameReplacesOnlyWhenAsked", RENAMING_TO_ITSELF);
+          "handleReadsItsOwnWrites", WRITING_ANYWHERE,
+          "openWithReplaceTruncatesFile", WRITING_ANYWHERE,
+          "randomWritesMatchInMemoryModel", WRITING_ANYWHERE,
+          "holesReadAsZerosAndReadsStopAtEndOfFile", WRITING_ANYWHERE,
+          "truncateShortensFile", WRITING_ANYWHERE,
+          "hardLinksShareDataAndAttributes", HARD_LINKS,
+          "renameAndLinkFailAcrossNamespaces", HARD_LINKS,
+          "overlappingRangeLocksConflictUntilReleased", LOCKS,
+          "lockWaiterSeesWritesOfPreviousHolder", LOCKS,
+          "renameReplacesTargetOnlyWhenRequested", RENAMING_TO_ITSELF);
 
   static Optional<Beyond> of(String test) {
     return Optional.ofNullable(ENDS.get(test));

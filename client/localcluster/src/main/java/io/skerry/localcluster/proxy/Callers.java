@@ -8,9 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds out which process holds the other end of a connection on this machine: the kernel lists
-/// every TCP socket with its inode, and the sockets of every process of the same user. So nothing
-/// has to be asked of the servers, and no root is needed.
+/// Identifies the process at the other end of a local TCP connection by matching socket inodes in
+/// `/proc/net/tcp` and `/proc/PID/fd`. Needs neither root nor cooperation from the servers.
 final class Callers {
   private static final Path PROC = Path.of("/proc");
   private static final String ESTABLISHED = "01";
@@ -19,14 +18,15 @@ final class Callers {
   private static final int STATE = 3;
   private static final int INODE = 9;
 
-  /// Who called.
+  /// The process that opened a connection.
   ///
-  /// @param node empty when it is no server of the cluster
+  /// @param node its node name, or empty if it is not a server of the cluster
   record Caller(Optional<String> node) {}
 
   private Callers() {}
 
-  /// The process that connected from `callerPort` to `port`; nothing if it has gone already.
+  /// Returns the process that connected from `callerPort` to `port`, or empty if the connection has
+  /// closed.
   static Optional<Caller> of(int callerPort, int port, Map<String, Long> processes)
       throws IOException {
     Optional<String> inode = inode(callerPort, port);
@@ -72,12 +72,12 @@ final class Callers {
         }
       }
     } catch (IOException e) {
-      return false; // the process has ended, and with it the connection
+      return false; // the process has exited
     }
     return false;
   }
 
-  /// Empty for a descriptor that was closed meanwhile.
+  /// Returns the descriptor's link target, or an empty string if it has been closed.
   private static String target(Path descriptor) {
     try {
       return Files.readSymbolicLink(descriptor).toString();

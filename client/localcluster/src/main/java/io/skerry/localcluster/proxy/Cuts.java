@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
 
-/// The nodes that are cut off now, and the place where connections wait while they are.
+/// Tracks simulated network partitions and blocks the proxied connections that cross them.
+/// Thread-safe.
 public final class Cuts {
   private BiPredicate<String, String> broken = (_, _) -> false;
 
@@ -17,8 +18,8 @@ public final class Cuts {
     Map<String, Long> now() throws IOException;
   }
 
-  /// Starts a proxy in front of a node. While the calling node is cut off from it, data and new
-  /// connections stall without an error. Needs Linux.
+  /// Starts a proxy in front of a node. While a calling node is partitioned from it, data and new
+  /// connections stall without an error. Requires Linux.
   ///
   /// @param port the loopback port that the node advertises
   /// @param listenPort the loopback port on which the node listens
@@ -36,21 +37,20 @@ public final class Cuts {
         });
   }
 
-  /// Nothing more passes between these nodes and all others when this returns, but for bytes that
-  /// were on their way already.
+  /// Isolates exactly these nodes from all others. Bytes already in flight may still arrive.
   public void set(Set<String> cut) {
     Set<String> nodes = Set.copyOf(cut);
     setLines((caller, called) -> nodes.contains(caller) || nodes.contains(called));
   }
 
-  /// The same for single lines, by the names of who calls and who is called.
+  /// Blocks exactly the links for which the predicate holds, given the caller's and callee's names.
   public synchronized void setLines(BiPredicate<String, String> cut) {
     broken = cut;
     notifyAll();
   }
 
-  /// Waits while the two ends are cut off from each other. A caller that is no node always passes:
-  /// people can look at both halves of a broken network.
+  /// Blocks while the two ends are partitioned. Clients are never blocked, so they can observe both
+  /// sides of a partition.
   synchronized void await(Optional<String> caller, String called) throws InterruptedException {
     while (apart(caller, called)) {
       wait();

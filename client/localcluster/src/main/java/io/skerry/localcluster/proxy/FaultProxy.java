@@ -14,8 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
-/// A TCP proxy on loopback that stands between a caller and one server and disturbs what passes.
-/// Thread-safe.
+/// A loopback TCP proxy that injects faults into the connections to one server. Thread-safe.
 public final class FaultProxy implements AutoCloseable {
   private static final int BUFFER_BYTES = 64 * 1024;
   private static final int PACKET_BYTES = 1_448;
@@ -62,33 +61,33 @@ public final class FaultProxy implements AutoCloseable {
     return proxy;
   }
 
-  /// Where callers connect: host:port.
+  /// Returns the proxy's `host:port`.
   public String address() {
     return "127.0.0.1:" + listener.getLocalPort();
   }
 
-  /// From now on what the server answers is swallowed; what callers send still arrives.
+  /// Discards all further data from the server. Requests are still delivered.
   public void dropReplies() {
     repliesHeld = true;
   }
 
-  /// From now on each connection passes this many bytes of what the server answers and swallows the
-  /// rest: the handshake gets through and a long reply does not.
+  /// Discards server data beyond this many bytes per connection, so that the handshake succeeds but
+  /// a large response is lost.
   public void dropRepliesBeyond(long bytes) {
     maxReplyBytes = bytes;
   }
 
-  /// Bytes that servers have answered on all connections so far, swallowed ones included.
+  /// Returns the total bytes received from the server, including discarded ones.
   public long replyBytes() {
     return replyBytes.get();
   }
 
-  /// Each run of bytes is passed on this much later, in each direction.
+  /// Delays each forwarded buffer, in both directions.
   public void delayMillis(long millis) {
     delayNanos = millis * 1_000_000;
   }
 
-  /// Each connection carries no more than this in each direction.
+  /// Limits the bandwidth of each connection, in each direction.
   public void throttle(int bytesPerSecond) {
     runBytes = PACKET_BYTES;
     delayNanos = 1_000_000_000L * PACKET_BYTES / bytesPerSecond;

@@ -1,5 +1,4 @@
-/// Reports the worker to the leader of metadata group 0, wherever that is. The only package of the
-/// worker that knows generated code and channels.
+/// The worker's heartbeats to the root group's leader.
 @NullMarked
 package io.skerry.worker.heartbeat;
 

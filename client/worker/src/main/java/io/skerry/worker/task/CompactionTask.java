@@ -24,12 +24,12 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/// Writes a stretch of a file again as one chunk, by what a worker's task brings along: reads like
-/// any reader, seals and sends like any writer, and never holds more than one chunk.
+/// Rewrites a range of a file as a single chunk, using the client's read and write paths with the
+/// keys and capabilities in the task. Buffers at most one chunk.
 final class CompactionTask {
   private static final long MEMORY_WAIT_MILLIS = 10_000;
 
-  /// Small extents are a call each.
+  /// Each small extent needs its own request, so several run in parallel.
   private static final int FETCHES = 16;
 
   private final DataContext context;
@@ -45,21 +45,21 @@ final class CompactionTask {
     StartInode inode = new StartInode(content.getAttributes().getInode());
     this.path = new RemotePath(task.getNamespace(), List.of(), Optional.of(inode));
     if (content.getExtentsCount() == 0 || task.getTarget().getKeysCount() != 1) {
-      throw unusable("the server sent a task without extents or key");
+      throw unusable("the server sent a compaction task without extents or a key");
     }
     Extent last = content.getExtents(content.getExtentsCount() - 1);
     this.start = content.getExtents(0).getOffset();
     this.end = last.getOffset() + last.getLength();
   }
 
-  /// Bytes of the stretch.
+  /// Returns the length of the range.
   long bytes() {
     return end - start;
   }
 
-  /// Makes the chunk durable.
+  /// Writes the new chunk durably.
   ///
-  /// @return what puts it into the file's place, without group and number
+  /// @return the request that commits it, without group and request ID
   ReplaceExtentsRequest write() throws SkerryException, InterruptedException {
     try {
       return request(chunk());
@@ -67,8 +67,8 @@ final class CompactionTask {
       if (e.errorCode() != ErrorCode.ROLE_REFUSED) {
         throw e;
       }
-      // Another writer would get another chunk; a worker gets another task.
-      SkerryException few = unusable("too few storage nodes took the data");
+      // The upload failed and tried to allocate another chunk, which workers may not do.
+      SkerryException few = unusable("too few storage nodes accepted the data");
       few.addSuppressed(e);
       throw few;
     }
@@ -80,7 +80,7 @@ final class CompactionTask {
                 task.getTarget().getKeys(0),
                 LocatedChunk.of(task.getTarget().getGrantsList(), task.getTarget().getNodesList()),
                 task.getTarget())
-            .waitingForAll(); // as many copies as before, and no hurry
+            .waitingForAll(); // do not reduce redundancy; latency is unimportant
     ChunkPreallocator supply = new ChunkPreallocator(context, path, handle);
     PendingChunk chunk = new PendingChunk(context, path, handle, supply, start);
     boolean complete = false;
@@ -136,7 +136,7 @@ final class CompactionTask {
     try {
       return fetch
           .plain()
-          .orElseThrow(() -> unusable("no copy can be read (" + fetch.failures() + ')'));
+          .orElseThrow(() -> unusable("no replica is readable (" + fetch.failures() + ')'));
     } catch (UnreadableBlockException e) {
       throw new SkerryException(e.code(), path.toString(), path + ": " + e.getMessage(), e);
     }
@@ -146,7 +146,7 @@ final class CompactionTask {
       throws SkerryException, InterruptedException {
     for (int at = 0; at < count; ) {
       if (chunk.full() && !(chunk.growable() && chunk.growFullyWithin(MEMORY_WAIT_MILLIS))) {
-        throw unusable("there is no memory for a chunk of " + bytes() + " bytes");
+        throw unusable("not enough memory for a chunk of " + bytes() + " bytes");
       }
       at += chunk.append(bytes, at, count - at);
     }

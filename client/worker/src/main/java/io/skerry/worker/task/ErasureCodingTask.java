@@ -34,9 +34,8 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
-/// Cuts a chunk into fragments, by what a worker's task brings along: reads its sealed blocks,
-/// which nothing here can open, writes the fragments, and reads all of them back before it says
-/// that they are there.
+/// Erasure-codes a chunk. Reads its encrypted blocks (the task carries no key), uploads the shards,
+/// and reads every shard back before reporting success (P6).
 final class ErasureCodingTask {
   private static final long MEMORY_WAIT_MILLIS = 10_000;
   private static final int FETCHES = 8;
@@ -46,9 +45,9 @@ final class ErasureCodingTask {
   private final ErasureScheme coding;
   private final int blocks;
 
-  /// What is known of a chunk or fragment.
+  /// The expected size and checksum of a chunk or shard.
   ///
-  /// @param checksum of all its sealed blocks
+  /// @param checksum CRC-32C of all its encrypted blocks
   private record Written(int blocks, int blockBytes, int checksum) {}
 
   ErasureCodingTask(DataContext context, CodeTask task) throws SkerryException {
@@ -57,29 +56,29 @@ final class ErasureCodingTask {
     try {
       this.coding = new ErasureScheme(task.getData(), task.getParity());
     } catch (IllegalArgumentException e) {
-      throw unusable("the server knows a coding that is none here");
+      throw unusable("this worker does not support the requested erasure scheme");
     }
     this.blocks = BlockLayout.blocks(task.getLength(), Math.max(1, task.getBlockBytes()));
     if (!coding.suits(task.getLength(), Math.max(1, task.getBlockBytes()))
         || task.getFragmentsCount() != coding.shards()
         || task.getWrittenCount() != coding.shards()) {
-      throw unusable("the server sent a task that cannot be done");
+      throw unusable("the server sent an invalid task");
     }
   }
 
-  /// Bytes of the chunk.
+  /// Returns the length of the chunk.
   long bytes() {
     return task.getLength();
   }
 
-  /// Makes the fragments durable.
+  /// Writes the shards durably.
   ///
-  /// @return what puts them into the place of the copies, without group and number
+  /// @return the request that replaces the replicas with them, without group and request ID
   CodeChunkRequest write() throws SkerryException, InterruptedException {
-    // The chunk, its sums, and what connections hold of both.
+    // Covers the chunk, its parity shards and the transport's buffers.
     long room = Math.min(context.budget().bytes(), 2L * task.getLength());
     if (!context.budget().take(room, MEMORY_WAIT_MILLIS)) {
-      throw unusable("there is no memory for it");
+      throw unusable("not enough memory");
     }
     try {
       List<List<byte[]>> shards = data();
@@ -95,7 +94,7 @@ final class ErasureCodingTask {
     }
   }
 
-  /// The sealed blocks of the chunk by fragment, whole and as they were written.
+  /// Reads the chunk and splits its encrypted blocks, unmodified, into data shards.
   private List<List<byte[]>> data() throws SkerryException, InterruptedException {
     List<byte[]> all = agreed();
     List<List<byte[]>> shards = new ArrayList<>();
@@ -105,8 +104,9 @@ final class ErasureCodingTask {
     return shards;
   }
 
-  /// What two members have alike, or the only one. A node can change blocks so that no checksum
-  /// does, and without a key nothing else shows that: on its word alone the good copies would go.
+  /// Reads replicas until two are identical, unless the chunk has only one. A malicious node can
+  /// alter blocks while preserving their CRCs, which cannot be detected without the key. Trusting
+  /// one replica could therefore cause the good ones to be deleted.
   private List<byte[]> agreed() throws SkerryException, InterruptedException {
     LocatedChunk source = LocatedChunk.of(List.of(task.getSource()), task.getNodesList()).get(0);
     Written chunk = new Written(blocks, task.getBlockBytes(), task.getChecksum());
@@ -129,13 +129,13 @@ final class ErasureCodingTask {
         }
       }
       last = copy.get();
-      said.add(member.name() + ": no other has sent the same");
+      said.add(member.name() + ": matches no other replica");
     }
-    throw unusable("no two of its copies agree (" + String.join("; ", said) + ')');
+    throw unusable("no two replicas match (" + String.join("; ", said) + ')');
   }
 
-  /// Stands for a copy while the next two are in memory; it costs more than all else that is done
-  /// with a chunk here. Where blocks end counts, too.
+  /// Hashes a replica, including its block boundaries, so that it can be compared after it has left
+  /// memory. Used only after a mismatch, because hashing costs more than the rest of the task.
   private static String digest(List<byte[]> copy) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
@@ -145,7 +145,7 @@ final class ErasureCodingTask {
       }
       return HexFormat.of().formatHex(digest.digest());
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java has no SHA-256", e);
+      throw new IllegalStateException("this JVM does not support SHA-256", e);
     }
   }
 
@@ -164,7 +164,7 @@ final class ErasureCodingTask {
     return sums;
   }
 
-  /// Sends all fragments at the same time, and reads them back.
+  /// Uploads all shards concurrently and verifies them by reading them back.
   private List<Receipt> stored(List<List<byte[]>> shards)
       throws SkerryException, InterruptedException {
     List<LocatedChunk> places = LocatedChunk.of(task.getFragmentsList(), task.getNodesList());
@@ -186,7 +186,7 @@ final class ErasureCodingTask {
       for (ChunkUpload upload : uploads) {
         Optional<List<Receipt>> receipt = upload.receipts();
         if (receipt.isEmpty()) {
-          throw unusable("a fragment was not taken (" + upload.failures() + ')');
+          throw unusable("shard upload failed (" + upload.failures() + ')');
         }
         receipts.add(receipt.get().get(0));
       }
@@ -195,7 +195,7 @@ final class ErasureCodingTask {
         List<String> said = new ArrayList<>();
         Written shard = new Written(shards.get(i).size(), blockBytes, sums.get(i).checksum());
         if (read(written.get(i).members(), shard, shards.get(i), said).isEmpty()) {
-          throw unusable("fragment " + i + " cannot be read back (" + said.get(0) + ')');
+          throw unusable("shard " + i + " cannot be read back (" + said.get(0) + ')');
         }
       }
       return receipts;
@@ -215,7 +215,7 @@ final class ErasureCodingTask {
       int[] checksum = {BlockLayout.checksum(block)};
       BlockRun run = new BlockRun(number++, checksum, block, 0, block.length);
       if (!upload.send(run.withLengths(new int[] {block.length}))) {
-        break; // it shows when receipts are waited for
+        break; // receipts() reports the failure
       }
     }
     ChunkUpload.Sum sum =
@@ -224,10 +224,10 @@ final class ErasureCodingTask {
     return sum;
   }
 
-  /// All blocks of a chunk, sealed as they are, each checked.
+  /// Reads all encrypted blocks of a chunk and verifies their checksums.
   ///
-  /// @param likely blocks that are in memory already, or none; those that come again take no more
-  /// @param failures gets the reason if the answer is empty
+  /// @param reusable blocks already in memory, or empty; identical blocks share these arrays
+  /// @param failures receives the reason if the result is empty
   private Optional<List<byte[]>> read(
       List<ChunkReplica> members, Written chunk, List<byte[]> likely, List<String> failures)
       throws InterruptedException {
@@ -266,7 +266,7 @@ final class ErasureCodingTask {
       races.forEach(HedgedRead::cancel);
     }
     if ((int) whole.getValue() != chunk.checksum()) {
-      failures.add(members.get(0).name() + ": not what was written");
+      failures.add(members.get(0).name() + ": checksum mismatch");
       return Optional.empty();
     }
     return Optional.of(read);
@@ -276,6 +276,6 @@ final class ErasureCodingTask {
     ChunkId id = task.getSource().getChunk();
     String chunk = new io.skerry.proto.types.ChunkId(id.getHigh(), id.getLow()).toString();
     return new SkerryException(
-        ErrorCode.UNAVAILABLE, "", "chunk " + chunk + " stays in copies: " + reason);
+        ErrorCode.UNAVAILABLE, "", "cannot erasure-code chunk " + chunk + ": " + reason);
   }
 }

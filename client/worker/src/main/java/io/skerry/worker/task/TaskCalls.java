@@ -13,8 +13,8 @@ import io.skerry.proto.rpc.TakeTaskRequest;
 import io.skerry.proto.rpc.TaskServiceGrpc;
 import java.util.Collection;
 
-/// What a worker asks the leaders of groups. It has a session only while it has something to do:
-/// who has none holds nothing back.
+/// The worker's RPCs to metadata group leaders. A session is open only while there is work, so an
+/// idle worker holds no allocations.
 final class TaskCalls {
   private final MetadataRouter router;
   private final Sessions sessions;
@@ -24,7 +24,7 @@ final class TaskCalls {
     this.sessions = sessions;
   }
 
-  /// Asks whether there is something to do.
+  /// Checks for pending tasks without opening a session.
   TakeTaskReply ask(int group) throws SkerryException {
     try {
       return router.call(
@@ -39,9 +39,9 @@ final class TaskCalls {
     }
   }
 
-  /// Takes the next task, if there is one.
+  /// Claims the next task, if there is one.
   ///
-  /// @param avoid storage nodes that seem not to be well
+  /// @param avoid storage nodes suspected to be unhealthy
   TakeTaskReply take(int group, Collection<Integer> avoid) throws SkerryException {
     try {
       return sessions.mutate(
@@ -58,8 +58,9 @@ final class TaskCalls {
     }
   }
 
-  /// @param request without its number
-  /// @throws SkerryException VERSION_CONFLICT if somebody has written in between
+  /// Commits a compaction, filling in the request ID.
+  ///
+  /// @throws SkerryException `VERSION_CONFLICT` if the range was written concurrently
   void replace(ReplaceExtentsRequest request) throws SkerryException {
     try {
       MutationReply unused =
@@ -72,8 +73,9 @@ final class TaskCalls {
     }
   }
 
-  /// @param request without its number
-  /// @throws SkerryException STALE if the chunk is gone meanwhile, or lies in fragments already
+  /// Commits the shards of a chunk, filling in the request ID.
+  ///
+  /// @throws SkerryException `STALE` if the chunk was deleted or is already erasure-coded
   void code(CodeChunkRequest request) throws SkerryException {
     try {
       MutationReply unused =
@@ -86,7 +88,7 @@ final class TaskCalls {
     }
   }
 
-  /// Gives back whatever is left of tasks.
+  /// Ends the session, releasing any uncommitted allocations.
   void rest(int group) {
     sessions.end(Sessions.scope(group));
   }

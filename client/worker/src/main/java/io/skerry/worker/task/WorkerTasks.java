@@ -10,8 +10,7 @@ import io.skerry.proto.rpc.TakeTaskReply;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 
-/// Background work for the metadata service, which gives it to workers only: for everybody else all
-/// of this is refused.
+/// Claims and runs background tasks from the metadata service. Requires a worker certificate.
 public final class WorkerTasks {
   private final TaskCalls calls;
   private final DataContext context;
@@ -23,27 +22,27 @@ public final class WorkerTasks {
     this.context = connection.data();
   }
 
-  /// What came of a step.
+  /// The result of [#runNext].
   public enum Result {
-    /// There was nothing to do.
+    /// No task was pending.
     NOTHING,
-    /// A stretch of a file is one chunk now.
+    /// A file range was rewritten as one chunk.
     COMPACTED,
-    /// A chunk lies in fragments now.
+    /// A chunk was erasure-coded.
     CODED,
-    /// Somebody wrote to the file meanwhile and has won; nothing has changed.
+    /// The task's result was discarded because of a concurrent change.
     OVERTAKEN
   }
 
-  /// One step of work.
+  /// The outcome of one attempt to run a task.
   ///
-  /// @param bytes that were read and written again
-  /// @param next when to ask again if there was nothing
+  /// @param bytes amount of file data read and rewritten
+  /// @param pollDelay time to wait before polling again if no task was pending
   public record Step(Result result, long bytes, Duration next) {}
 
-  /// Does the next thing that waits in a group of metadata servers, a few megabytes at most.
+  /// Runs the next pending task of a metadata group, which covers at most one chunk of data.
   ///
-  /// @throws SkerryException if it cannot be done now; somebody will try again after a minute
+  /// @throws SkerryException if the task fails; it is reassigned when its one-minute lease expires
   public Step step(int group) throws SkerryException {
     TakeTaskReply waiting = calls.ask(group);
     TakeTaskReply taken =
@@ -60,7 +59,7 @@ public final class WorkerTasks {
       return step;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new SkerryException(ErrorCode.UNAVAILABLE, "", "interrupted while working", e);
+      throw new SkerryException(ErrorCode.UNAVAILABLE, "", "the task was interrupted", e);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.VERSION_CONFLICT || e.errorCode() == ErrorCode.STALE) {
         return new Step(Result.OVERTAKEN, 0, Duration.ZERO);
@@ -68,7 +67,7 @@ public final class WorkerTasks {
       throw e;
     } finally {
       if (!used) {
-        calls.rest(group); // the chunk of the task goes with the session
+        calls.rest(group); // releases the task's uncommitted chunks
       }
     }
   }

@@ -11,11 +11,12 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// A backup is about to be read: from now on nothing is deleted that it may know. Outcome: its id.
+/// Starts a backup, which prevents the deletion of chunks that it may reference. Outcome: the
+/// backup ID.
 ///
-/// @param untilMillis when it ends if it is not completed
+/// @param untilMillis expiry time if the backup is never completed
 public record BeginBackup(long nowMillis, Caller caller, long untilMillis) implements Command {
-  /// Backups at one time. Each death of a chunk looks at all of them.
+  /// Limited because every chunk deletion checks all backups.
   static final int MAX_BACKUPS = 100;
 
   @Override
@@ -24,9 +25,9 @@ public record BeginBackup(long nowMillis, Caller caller, long untilMillis) imple
     if (state.scan(Backup.all(), MAX_BACKUPS).size() == MAX_BACKUPS) {
       throw new RejectedException(
           ErrorCode.QUOTA_EXCEEDED,
-          "Data is held for "
+          "The limit of "
               + MAX_BACKUPS
-              + " backups already; release some: skerry backup list, skerry backup release ID");
+              + " retained backups has been reached; release some: skerry backup list, skerry backup release ID");
     }
     long id = state.next(Counter.Kind.BACKUP, 0);
     state.put(new Backup(id, nowMillis, untilMillis, caller.principal(), false));

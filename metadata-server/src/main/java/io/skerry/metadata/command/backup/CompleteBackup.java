@@ -10,7 +10,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// All of a backup has been read and is somebody's file: what it needs is held until its end.
+/// Marks a backup as complete and retains its chunks until `untilMillis`.
 public record CompleteBackup(Caller caller, long id, long untilMillis) implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
@@ -22,7 +22,7 @@ public record CompleteBackup(Caller caller, long id, long untilMillis) implement
                 () ->
                     new RejectedException(
                         ErrorCode.NOT_FOUND,
-                        "Backup " + id + " was released while it was read; take another one"));
+                        "Backup " + id + " was released before it completed; create a new backup"));
     state.put(backup.completed(untilMillis));
     MapVersions.bump(state);
     return Outcome.done(id);

@@ -11,8 +11,8 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// An administrator is content with what was restored: chunks of the cluster's former life that no
-/// row knows may be deleted. Backups that know them are of no use afterwards.
+/// Confirms a restore, which allows unreferenced chunks of earlier incarnations to be deleted.
+/// Backups that reference those chunks become unusable.
 public record FinalizeRestore(Caller caller) implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {

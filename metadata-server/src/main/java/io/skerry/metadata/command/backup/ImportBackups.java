@@ -15,18 +15,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Copies group 0's backups into a data group, which holds chunks for them from then on. While a
-/// backup is being read it may come to know any chunk; once that is over, none that is given out
-/// later.
+/// Imports the root group's backups into a data group as {@link BackupPins}. A backup in progress
+/// pins all chunks; a complete one does not pin chunks allocated later.
 ///
-/// @param mapVersion of group 0 when it had these backups; older ones than were adopted are void
-/// @param backups all of group 0, oldest first
+/// @param mapVersion the root group's map version for this list; the command does nothing if a
+///   newer one has been imported
+/// @param backups all backups, oldest first
 public record ImportBackups(int group, long mapVersion, List<Backup> backups) implements Command {
   public ImportBackups {
     backups = List.copyOf(backups);
   }
 
-  /// Whether a data group has these backups.
+  /// Returns whether the data group's pins differ from these backups.
   public static boolean due(StateReader state, List<Backup> backups) {
     List<Hold> holds = state.get(BackupPins.only()).orElse(BackupPins.NONE).holds();
     if (holds.size() != backups.size()) {

@@ -10,14 +10,14 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Nothing is held for a backup any more: nobody wants it, or its time is over.
+/// Stops retaining data for a backup, on request or at its expiry.
 public record ReleaseBackup(Caller caller, long id) implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     if (state.get(Backup.key(id)).isEmpty()) {
       throw new RejectedException(
-          ErrorCode.NOT_FOUND, "No backup " + id + " is held; see: skerry backup list");
+          ErrorCode.NOT_FOUND, "Backup " + id + " is not retained; see skerry backup list");
     }
     state.delete(Backup.key(id));
     MapVersions.bump(state);

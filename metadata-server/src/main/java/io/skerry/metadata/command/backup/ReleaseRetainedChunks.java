@@ -10,10 +10,10 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import java.util.List;
 
-/// Chunks that no backup needs any more become garbage. Decided here, whatever the caller believes
-/// to know. Outcome: how many they were.
+/// Turns retained chunks into garbage, after rechecking that no backup needs them. Outcome: the
+/// number of chunks released.
 public record ReleaseRetainedChunks(long nowMillis, List<RetainedChunk> chunks) implements Command {
-  /// Chunks of one command; each costs a handful of rows.
+  /// Maximum number of chunks per command. Each changes several rows.
   public static final int MAX_CHUNKS = 1_000;
 
   public ReleaseRetainedChunks {

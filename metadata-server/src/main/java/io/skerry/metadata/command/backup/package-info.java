@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// Commands that track backups, retain the chunks they need and finalize a restore.
 @NullMarked
 package io.skerry.metadata.command.backup;
 

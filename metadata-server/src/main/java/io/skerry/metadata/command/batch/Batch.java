@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The commands of one log entry, executed one after the other over the applied state. Each sees
-/// what those before it have done.
+/// Executes the commands of one Raft log entry sequentially on top of the applied state. Each
+/// command sees the changes of the earlier ones. Not thread-safe.
 public final class Batch {
   private final Overlay pending;
   private final BatchAdmission gate;
@@ -30,27 +30,26 @@ public final class Batch {
     this(applied, holds, Optional.empty(), BatchAdmission.OPEN);
   }
 
-  /// @param map the applied nodes and placement groups, if the caller knows them
+  /// @param map the applied cluster map, if the caller already has it
   public Batch(
       StateReader applied, OpenFileLeases holds, Optional<ClusterMap> map, BatchAdmission gate) {
     this.pending = new Overlay(applied, holds, map);
     this.gate = gate;
   }
 
-  /// The applied nodes and placement groups, if this batch has read them and leaves them as they
-  /// are.
+  /// Returns the applied cluster map if it has been loaded and this batch does not change it.
   public Optional<ClusterMap> unchangedMap() {
     return pending.unchangedMap();
   }
 
-  /// Executes one command that nothing stands against.
+  /// Like {@link #tryExecute}, for a command that is certain to be admitted.
   public Outcome execute(Submission submission) {
     return tryExecute(submission).orElseThrow();
   }
 
-  /// Executes one command, or answers a repeated request with its first outcome; empty, and nothing
-  /// has changed, if the gate does not admit it now. An exception is a bug: it fails this command
-  /// only and leaves the batch as it was.
+  /// Executes a command, or returns the original outcome of a retried request. Returns empty and
+  /// changes nothing if the command is not admitted. An exception indicates a bug; it fails only
+  /// this command and leaves the batch unchanged.
   public Optional<Outcome> tryExecute(Submission submission) {
     Optional<RequestKey> request = submission.request();
     if (request.isPresent()) {
@@ -70,8 +69,8 @@ public final class Batch {
     return Optional.of(outcome);
   }
 
-  /// Every change so far, one for each key: those of the commands in key order, then the events of
-  /// the change feed.
+  /// Returns all changes, one per key: those of the commands in key order, then the change feed
+  /// rows.
   public List<Change> changes() {
     events = feed.changes(pending);
     List<Change> changes = pending.changes();
@@ -79,10 +78,10 @@ public final class Batch {
     return changes;
   }
 
-  /// What the next batch can be executed over before this one is applied, after its {@link
-  /// #changes}; empty if that has to wait.
+  /// Returns a state on which the next batch can execute before this one is applied, or empty if it
+  /// must wait. Call {@link #changes} first.
   ///
-  /// @param view the applied state with everything before this batch, and perhaps this one, too
+  /// @param view the applied state, including all earlier batches and possibly this one
   public Optional<StateReader> over(StateReader view) {
     Optional<Overlay> after = pending.over(view);
     for (Change event : events) {
@@ -91,17 +90,16 @@ public final class Batch {
     return after.map(StateReader.class::cast);
   }
 
-  /// The keys of one table's rows that have changed so far.
   public Set<RowKey<?>> changedKeys(Table table) {
     return pending.changed(table).keySet();
   }
 
-  /// Rows changed so far.
+  /// Returns the number of changed rows.
   public int rows() {
     return pending.size();
   }
 
-  /// Contents and values of extended attributes among them; other rows are small.
+  /// Returns the bytes of inline data and xattr values written. All other rows are small.
   public long inlineBytes() {
     return pending.inlineBytes();
   }

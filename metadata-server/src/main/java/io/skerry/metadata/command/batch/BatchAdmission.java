@@ -2,13 +2,12 @@ package io.skerry.metadata.command.batch;
 
 import io.skerry.metadata.state.Overlay;
 
-/// Says whether the changes of a command may join its batch now. If not they are thrown away, and
-/// the command is executed again later, on the state of then.
+/// Decides whether a command's changes may be added to the batch now. If not, they are discarded
+/// and the command is executed again later.
 @FunctionalInterface
 public interface BatchAdmission {
-  /// Everything may.
   BatchAdmission OPEN = changes -> true;
 
-  /// @param changes what the command would change
+  /// @param changes the command's tentative changes
   boolean admits(Overlay changes);
 }

@@ -21,17 +21,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// What namespaces hold, counted where every command passes, by the extents that it puts and
-/// deletes. So the count is exact whatever a command does, and lies in the same entry. What files
-/// fall into is noted on the way, and so are their holes.
+/// Updates namespace usage and enforces quotas for every command. Usage is derived from extent
+/// changes, so it is exact and commits in the same log entry. Also tracks fragmentation and holes.
 final class NamespaceUsage {
   private NamespaceUsage() {}
 
-  /// Applies a command, counts what it changed, and refuses it if a namespace would hold more than
-  /// its quota allows and more than before.
+  /// Executes a command and accounts for its changes. Rejects it if it increases usage beyond a
+  /// quota.
   ///
-  /// @param own where the command writes; the caller throws it away if the command is refused
-  /// @param before the state below
+  /// @param overlay receives the changes; the caller must discard it on rejection
+  /// @param before the state before the command
   static Outcome apply(Command command, Overlay own, StateReader before) {
     Outcome outcome = command.apply(own);
     if (!(outcome instanceof Outcome.Done)) {
@@ -57,7 +56,7 @@ final class NamespaceUsage {
     return outcome;
   }
 
-  @SuppressWarnings("unchecked") // a key of the table of extents names extents only
+  @SuppressWarnings("unchecked") // keys of the extent table are RowKey<Extent>
   private static void count(Overlay own, StateReader before, Fragmentation pieces) {
     Map<Integer, Long> bytes = new TreeMap<>();
     Holes holes = new Holes();
@@ -100,20 +99,20 @@ final class NamespaceUsage {
     String trash =
         TrashEviction.isTrashEmpty(before, counter.scope())
             ? ""
-            : ", some of them in its trash: the oldest go now, try again";
+            : ", including the trash; the oldest trash entries are being purged, try again";
     return Optional.of(
         Outcome.rejected(
             ErrorCode.QUOTA_EXCEEDED,
-            "The namespace may hold " + limit + what + " and has " + was + trash));
+            "The namespace is limited to " + limit + what + " and uses " + was + trash));
   }
 
-  /// Notes how much room a command has missed in namespaces, so that their trash makes as much.
+  /// Records how much quota a rejected command needed, so that trash eviction can free it.
   ///
-  /// @param refused where the command has written
-  /// @param own what is committed instead
+  /// @param rejected the rejected command's changes
+  /// @param overlay the changes that are committed instead
   static void wantRoom(Overlay refused, Overlay own) {
     if (DirectoryUsage.anyExceeded(refused, own)) {
-      return; // no trash of others makes room there
+      return; // evicting unrelated trash would not help a directory quota
     }
     for (Optional<Row> row : refused.changed(Table.COUNTER).values()) {
       Optional<Counter> counter = row.map(Counter.class::cast);

@@ -16,14 +16,15 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
-/// One numbered request of a session, executed exactly once (P8): its outcome, refusal or not, is a
-/// row, and a repetition gets it back.
+/// Executes a numbered request exactly once (P8). The outcome, including a rejection, is stored as
+/// a row and returned to retries.
 record RequestDeduplicator(
     Overlay batch, BatchAdmission gate, FeedRecorder feed, Caller caller, RequestKey key) {
-  /// Requests between the oldest unanswered one and the newest; so many outcomes are kept at most.
+  /// Maximum distance between a session's oldest unacknowledged request and its newest. This bounds
+  /// the number of stored outcomes.
   static final int WINDOW = 1_024;
 
-  /// The outcome; empty if the gate does not admit the command now.
+  /// Returns the outcome, or empty if the command is not admitted yet.
   Optional<Outcome> execute(Command command) {
     Optional<Session> session = batch.get(Session.key(key.session())).filter(caller::owns);
     if (session.isEmpty()) {
@@ -41,20 +42,20 @@ record RequestDeduplicator(
     }
     long answeredBelow = Math.max(known, Math.min(key.answeredBelow(), key.number()));
     if (key.number() - answeredBelow >= WINDOW) {
-      return rejected(ErrorCode.BUSY, WINDOW + " requests of the session are unanswered");
+      return rejected(ErrorCode.BUSY, WINDOW + " requests of this session are already outstanding");
     }
     return execute(command, session.get(), answeredBelow);
   }
 
-  /// Replies are made of what an outcome names: keys, too. So whoever repeats a number must ask for
-  /// the same (P5).
+  /// Returns the stored outcome. A retry must have the same command type and namespace, because the
+  /// response, including keys, is built from the IDs in the outcome (P5).
   private Optional<Outcome> repeated(OutcomeRecord first, Command command) {
     boolean same =
         first.error() != 0 || first.message().isEmpty() || first.message().equals(name(command));
     return same
         ? Optional.of(outcome(first))
         : rejected(
-            ErrorCode.INVALID_ARGUMENT, "Request " + key.number() + " was for something else");
+            ErrorCode.INVALID_ARGUMENT, "Request number " + key.number() + " was already used for a different operation");
   }
 
   private static String name(Command command) {
@@ -75,7 +76,7 @@ record RequestDeduplicator(
     Outcome outcome = fenced() ? lockLost() : NamespaceUsage.apply(command, own, batch);
     if (outcome instanceof Outcome.Rejected(ErrorCode code, String message)
         && code == ErrorCode.RETRY) {
-      return Optional.of(outcome); // nothing was decided: the repetition is executed
+      return Optional.of(outcome); // not stored, so the retry executes the command again
     }
     if (outcome instanceof Outcome.Rejected rejected) {
       Overlay refused = own;
@@ -97,7 +98,7 @@ record RequestDeduplicator(
     return Optional.of(outcome);
   }
 
-  /// Whether the locks that the caller relies on are no longer his.
+  /// Returns whether the request's fencing token is no longer valid.
   private boolean fenced() {
     return key.holding() != 0 && batch.get(LockFence.key(key.session(), key.holding())).isEmpty();
   }
@@ -105,11 +106,11 @@ record RequestDeduplicator(
   private static Outcome lockLost() {
     return Outcome.rejected(
         ErrorCode.LOCK_LOST,
-        "the client that held it was away for too long; close the file, open and lock it again");
+        "the lock expired while the client was unreachable; close the file, then reopen and lock it");
   }
 
-  /// Drops what is answered, by its numbers: looking for it would walk over the traces of
-  /// everything that was dropped before. No outcome stands as far behind as the window is wide.
+  /// Deletes acknowledged outcomes by key, because a scan would traverse the tombstones of all
+  /// earlier ones. Stored outcomes always lie within one window.
   private void drop(Overlay own, Session session, long answeredBelow) {
     long known = session.answeredBelow();
     Session now = own.get(Session.key(session.id())).orElse(session);

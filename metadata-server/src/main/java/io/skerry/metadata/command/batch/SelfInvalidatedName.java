@@ -3,8 +3,8 @@ package io.skerry.metadata.command.batch;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 
-/// A name that the sender of a command already counts among those of a directory, which he has in
-/// memory (ADR 0087).
+/// A name that the requesting client has already added to its cached names of a directory, so that
+/// its delegation need not be recalled (ADR 0087).
 ///
-/// @param lease under which he has them
+/// @param lease the delegation lease that covers the cached names
 public record SelfInvalidatedName(long lease, InodeId directory, Name name) {}

@@ -15,7 +15,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
-/// The first command of a cluster, in group 0.
+/// Initializes the root group of a new cluster. Idempotent.
 public record Bootstrap(
     String cluster,
     long incarnation,
@@ -24,7 +24,7 @@ public record Bootstrap(
     List<Secret> secrets,
     String admin)
     implements Command {
-  /// Ids up to here are not given to people, as on other systems.
+  /// IDs up to this one are reserved for system accounts, as on Unix.
   private static final long LAST_SYSTEM_ID = 999;
 
   @Override

@@ -9,7 +9,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 
-/// Ends the leaving of a metadata server that votes in no group any more.
+/// Marks a leaving metadata server as removed, once it no longer votes in any metadata group.
 public record CompletePeerRemoval(String name) implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {

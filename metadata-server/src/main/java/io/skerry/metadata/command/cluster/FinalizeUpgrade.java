@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/// Raises the cluster's format level to what all of its servers support. It never falls again.
+/// Irreversibly raises the cluster's format level, provided that all servers support the new level.
 ///
-/// @param supported by the principal of each server, as the leader has heard; 0 if it has not
+/// @param supported the level that each server last reported, by principal; 0 if unknown
 public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported) implements Command {
   private static final int MAX_NAMED = 8;
 
@@ -43,7 +43,7 @@ public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported) imp
     if (!behind.isEmpty()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "Not all servers answer and support format level %d; upgrade, start or remove %s"
+          "Not all servers are up and support format level %d; upgrade, start or remove %s"
               .formatted(newest, String.join(", ", behind)));
     }
     state.put(cluster.withFormatLevel(newest));
@@ -51,7 +51,7 @@ public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported) imp
     return Outcome.done();
   }
 
-  /// From the rows: one may have come since the leader looked.
+  /// Reads the servers from the state, because one may have joined after `supported` was collected.
   private static Stream<String> servers(Overlay state) {
     return Stream.concat(
         state.scan(Peer.all(), Integer.MAX_VALUE).stream()

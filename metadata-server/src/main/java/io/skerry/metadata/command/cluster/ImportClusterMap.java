@@ -17,8 +17,8 @@ import io.skerry.proto.types.InodeId;
 import java.util.List;
 import java.util.Optional;
 
-/// Copies group 0's map into a data group's own log and makes roots of new namespaces. Outcome: the
-/// map version.
+/// Imports the root group's cluster map into a data group and creates the root directories of new
+/// namespaces. Outcome: the map version.
 public record ImportClusterMap(
     long nowNanos,
     int group,
@@ -48,16 +48,16 @@ public record ImportClusterMap(
   private void adopt(Overlay state, Namespace namespace) {
     Optional<Namespace> known = state.get(namespace.key());
     if (known.filter(row -> row.keyVersion() > namespace.keyVersion()).isPresent()) {
-      return; // of a server that is behind: files under a former key would be lost with it
+      return; // stale input: files created under a retired key would be lost with that key
     }
     put(state, namespace);
     if (known.isPresent()) {
       if (known.get().keyVersion() != namespace.keyVersion()) {
-        // All file keys have to be gone through, whatever was begun for the version before.
+        // Restart rewrapping, regardless of the progress made for the previous version.
         state.delete(Counter.key(Counter.Kind.KEYS_REWRAPPED, namespace.id()));
       }
       if (namespace.erased() && !known.get().erased()) {
-        // Whatever file key there is now is lost.
+        // All existing file keys are now unusable.
         int next = namespace.keyVersion() + 1;
         state.put(new Counter(Counter.Kind.KEYS_UNDER, namespace.id(), next));
       }
@@ -82,7 +82,7 @@ public record ImportClusterMap(
     state.put(new Counter(Counter.Kind.INODES_LIVE, id, 1));
   }
 
-  /// Writes only what differs, so that adopting the same again is an empty entry.
+  /// Skips unchanged rows, so that a repeated import produces no changes.
   private static void put(Overlay state, Row row) {
     if (state.get(row.key()).filter(row::equals).isEmpty()) {
       state.put(row);

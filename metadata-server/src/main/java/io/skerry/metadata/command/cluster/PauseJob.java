@@ -11,9 +11,9 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 
-/// Stops a background job for a while, which ends by itself, or lets it go on.
+/// Pauses a background job for a limited time, or resumes it.
 ///
-/// @param pause from now on; zero: it goes on
+/// @param pause the duration from now; zero resumes the job
 public record PauseJob(Caller caller, Job job, Duration pause, long nowMillis) implements Command {
   private static final Duration LONGEST = Duration.ofDays(7);
 
@@ -22,7 +22,7 @@ public record PauseJob(Caller caller, Job job, Duration pause, long nowMillis) i
     Permissions.requireSuperuser(caller);
     if (pause.isNegative() || pause.compareTo(LONGEST) > 0) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "A job can be paused for 7 days at most");
+          ErrorCode.INVALID_ARGUMENT, "A job can be paused for at most 7 days");
     }
     if (pause.isZero()) {
       state.delete(JobPause.key(job));

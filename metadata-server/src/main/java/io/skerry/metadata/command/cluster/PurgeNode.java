@@ -11,10 +11,10 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
-/// Forgets some of what a removed node owes and was to delete: it will do neither. Outcome: rows
-/// changed; none if nothing is left in this stretch.
+/// Drops a batch of a removed node's missing replicas and pending deletions. Outcome: the number of
+/// rows changed.
 ///
-/// @param garbage rows to look at, as somebody found them
+/// @param garbage candidate rows from an earlier scan
 public record PurgeNode(int node, List<Garbage> garbage, int maxMissingReplicas)
     implements Command {
   public PurgeNode {
@@ -24,7 +24,7 @@ public record PurgeNode(int node, List<Garbage> garbage, int maxMissingReplicas)
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     if (state.get(Node.key(node)).filter(row -> row.duty() == Node.Duty.REMOVED).isEmpty()) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Node " + node + " is not removed");
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Node " + node + " has not been removed");
     }
     long rows = 0;
     for (MissingReplica missingReplica : state.scan(MissingReplica.of(node), maxMissingReplicas)) {

@@ -15,7 +15,8 @@ import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Optional;
 
-/// A node says that it is there. Outcome: its id. The same name and role keep their id.
+/// Registers a storage node or worker. A node that registers again keeps its ID. Outcome: the node
+/// ID.
 public record RegisterNode(
     String name, Role role, Node.Place place, String address, Node.Space space) implements Command {
   @Override
@@ -27,7 +28,7 @@ public record RegisterNode(
             .findFirst();
     if (known.isPresent() && known.get().role() != role) {
       throw new RejectedException(
-          ErrorCode.ALREADY_EXISTS, "Node " + name + " has role " + known.get().role().word());
+          ErrorCode.ALREADY_EXISTS, "Node " + name + " is already registered with role " + known.get().role().word());
     }
     if (known.isEmpty()) {
       requireNoServer(state, name);
@@ -50,7 +51,8 @@ public record RegisterNode(
     return Outcome.done((long) id);
   }
 
-  /// Contents may be bound to sites: where a storage node stands is for an administrator to say.
+  /// Site constraints rely on a storage node's site, so it must match the administrator's join
+  /// token.
   private void requireSiteOfToken(Overlay state) throws RejectedException {
     List<String> sites =
         state.scan(Token.all(), Integer.MAX_VALUE).stream()
@@ -61,12 +63,12 @@ public record RegisterNode(
     if (role == Role.STORAGE && !sites.isEmpty() && !sites.contains(place.site())) {
       throw new RejectedException(
           ErrorCode.ROLE_REFUSED,
-          "The token of %s was for site %s; set that site, or join with a token for the other one"
+          "The join token of %s was issued for site %s; configure that site, or join with a token for the intended site"
               .formatted(name, sites.getFirst()));
     }
   }
 
-  /// `node remove` takes a name, and would hit the wrong one.
+  /// Names must be unique across roles, because commands such as `node remove` take only a name.
   public static void requireNoServer(Overlay state, String name) throws RejectedException {
     if (state.get(Peer.key(name)).isPresent()) {
       throw new RejectedException(

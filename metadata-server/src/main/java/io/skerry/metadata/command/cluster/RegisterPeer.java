@@ -13,18 +13,18 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
-/// A new metadata server says that it is there: from now on it shall be a member of every group.
-/// The same name at the same address may say so again, with another place or join port.
+/// Registers a metadata server as a desired member of every metadata group. Registering again with
+/// the same name and address updates the location and join address.
 ///
-/// A name or an address that a removed server had is refused. A leader of old that does not know
-/// yet that it leads no longer still counts the answers from that address: they must never be those
-/// of somebody who has promised nothing to the present leader.
+/// The name and address of a removed server cannot be reused. A deposed leader that is unaware of
+/// its successor still counts responses from that address, so they must never come from a server
+/// that has made no commitment to the current leader.
 ///
-/// @param learner whether a new one shall have no vote
+/// @param learner whether a new server joins as a learner
 public record RegisterPeer(
     String name, Node.Place place, String address, String joinAddress, boolean learner)
     implements Command {
-  /// A leader sends everything to each of them.
+  /// Limited because a leader replicates its log to every server.
   static final int MAX_PEERS = 64;
 
   @Override
@@ -48,11 +48,11 @@ public record RegisterPeer(
     return Outcome.done();
   }
 
-  /// They are written down only while there is no other row.
+  /// {@link SeedPeers} writes only to an empty table, so it must run first.
   static void requireFounders(List<Peer> rows) throws RejectedException {
     if (rows.isEmpty()) {
       throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, "The cluster has not written down its first servers yet");
+          ErrorCode.NOT_PERMITTED, "The cluster has not recorded its initial metadata servers yet");
     }
   }
 
@@ -65,8 +65,7 @@ public record RegisterPeer(
     if (!known.address().equals(address)) {
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS,
-          ("Metadata server %s is at %s, not at %s: its address never changes; set it back, or"
-                  + " remove it and join a new one")
+          ("Metadata server %s is registered at %s, not %s, and its address cannot change; restore the address, or remove the server and join a new one")
               .formatted(name, known.address(), address));
     }
   }
@@ -77,9 +76,8 @@ public record RegisterPeer(
         throw new RejectedException(
             ErrorCode.ALREADY_EXISTS,
             other.present()
-                ? "Address %s is of metadata server %s".formatted(address, other.name())
-                : ("Address %s was of metadata server %s, which was removed; it is not used again,"
-                        + " choose another port")
+                ? "Address %s is in use by metadata server %s".formatted(address, other.name())
+                : ("Address %s belonged to removed metadata server %s and cannot be reused; choose another port")
                     .formatted(address, other.name()));
       }
     }
@@ -88,12 +86,12 @@ public record RegisterPeer(
             .anyMatch(node -> node.name().equals(name));
     if (nodeName) {
       throw new RejectedException(
-          ErrorCode.ALREADY_EXISTS, "Another node of the cluster has the name " + name);
+          ErrorCode.ALREADY_EXISTS, "Another node is already named " + name);
     }
     if (all.stream().filter(Peer::present).count() >= MAX_PEERS) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "There are " + MAX_PEERS + " metadata servers already; remove one first");
+          "The limit of " + MAX_PEERS + " metadata servers has been reached; remove one first");
     }
     if (!learner) {
       VoterLiveness.requireRoom(all);

@@ -11,13 +11,13 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
-/// Takes a storage node or worker out of the cluster for good. Its row stays, so that its
-/// certificate opens nothing any more. Outcome: its id.
+/// Permanently removes a storage node or worker. Its row remains so that its certificate is
+/// rejected. Outcome: the node ID.
 ///
-/// @param lost it will not come back with what it holds; whoever submits this has made sure that no
-///   chunk has its last copy there
-/// @param unneeded placement groups of whose chunks nobody needs the node's copies: it is surplus
-///   there, and every chunk has been shown to be elsewhere
+/// @param lost whether the node's data is permanently lost; the submitter must have verified that
+///   it holds no chunk's last replica
+/// @param unneeded placement groups in which the node is surplus and all chunks are confirmed to be
+///   stored elsewhere
 public record RemoveNode(int node, boolean lost, List<Integer> unneeded) implements Command {
   public RemoveNode {
     unneeded = List.copyOf(unneeded);
@@ -49,14 +49,13 @@ public record RemoveNode(int node, boolean lost, List<Integer> unneeded) impleme
     if (known.up()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "Node %s is up and still needed in %d placement groups; drain it first and wait"
+          "Node %s is up and still needed in %d placement groups; drain it and wait for the drain to finish"
               .formatted(known.name(), groups));
     }
     if (!lost) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          ("Node %s is down and still needed in %d placement groups; start it, or say that it is"
-                  + " lost: --lost")
+          ("Node %s is down and still needed in %d placement groups; start it, or use --lost if it is permanently lost")
               .formatted(known.name(), groups));
     }
   }

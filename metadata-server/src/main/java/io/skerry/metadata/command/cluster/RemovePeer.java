@@ -12,11 +12,10 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Decides that a metadata server leaves the cluster for good; the leaders of the groups then take
-/// it out of their members. The last one that votes cannot leave, nor those without whom too few of
-/// the remaining ones answer.
+/// Starts the permanent removal of a metadata server; each metadata group's leader then removes it
+/// from its configuration. Rejected unless the remaining voters have a live majority.
 ///
-/// @param lost it is down and will not come back
+/// @param lost whether the server is down and will not return
 public record RemovePeer(Caller caller, String name, boolean lost, VoterLiveness seen)
     implements Command {
   @Override
@@ -29,7 +28,7 @@ public record RemovePeer(Caller caller, String name, boolean lost, VoterLiveness
     if (!lost && !seen.up().contains(name)) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "Metadata server %s is down; start it, or say that it is lost: --lost".formatted(name));
+          "Metadata server %s is down; start it, or use --lost if it is permanently lost".formatted(name));
     }
     MetadataGroups.requireUnnamed(state, name);
     if (known.votes()) {

@@ -9,9 +9,8 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
-/// Refuses from now on every certificate that a storage node or worker was given, and the open join
-/// tokens for it. What it holds is still its own: it comes back when it joins again with a new
-/// token. Outcome: its id.
+/// Revokes all certificates and join tokens of a storage node or worker. The node keeps its data
+/// and can rejoin with a new token. Outcome: the node ID.
 public record RevokeNode(int node, long nowMillis) implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {

@@ -8,8 +8,8 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
-/// Takes back the unused join tokens of a metadata server of the cluster. Its certificates cannot
-/// be revoked: they go with it. Outcome: nothing.
+/// Revokes the unused join tokens of a registered metadata server. Its certificates can be
+/// invalidated only by removing the server.
 public record RevokePeerTokens(String name) implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
@@ -21,8 +21,7 @@ public record RevokePeerTokens(String name) implements Command {
     if (unused.isEmpty()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          ("%s is a metadata server, whose certificate goes with it: skerry node remove %s, and"
-                  + " join a new one")
+          ("%s is a metadata server, whose certificate cannot be revoked; run skerry node remove %s and join a new server")
               .formatted(name, name));
     }
     unused.forEach(token -> state.delete(token.key()));

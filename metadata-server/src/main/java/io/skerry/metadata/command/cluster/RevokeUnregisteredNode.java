@@ -16,11 +16,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Takes back the join tokens of a server that has never reported. If one was used, the server is
-/// written down as removed, so that its certificate opens nothing (ADR 0098). Outcome: 1 in that
-/// case, otherwise 0.
+/// Revokes the join tokens of a server that has never registered. If one was redeemed, records the
+/// server as removed so that its certificate is rejected (ADR 0098). Outcome: 1 in that case,
+/// otherwise 0.
 public record RevokeUnregisteredNode(String name) implements Command {
-  /// Those of some tokens that are for servers of which there is no row.
+  /// Returns the tokens that were issued for servers which have not registered.
   public static List<Token> among(StateReader state, List<Token> tokens) {
     List<Token> servers = tokens.stream().filter(token -> token.role().server()).toList();
     if (servers.isEmpty()) {
@@ -41,7 +41,7 @@ public record RevokeUnregisteredNode(String name) implements Command {
     if (tokens.isEmpty()) {
       throw new RejectedException(
           ErrorCode.NOT_FOUND,
-          "No server \"%s\" and no join token for one: nothing was revoked; see: skerry node list"
+          "No server or join token named \"%s\"; nothing was revoked; see skerry node list"
               .formatted(name));
     }
     tokens.forEach(token -> state.delete(token.key()));
@@ -49,7 +49,7 @@ public record RevokeUnregisteredNode(String name) implements Command {
     if (used.isEmpty()) {
       return Outcome.done(0L);
     }
-    // Either row keeps the name from all roles; only that of a metadata server shuts Raft, too.
+    // Either row type reserves the name for all roles, but only a Peer row also blocks Raft access.
     if (used.stream().anyMatch(token -> token.role() == Role.METADATA)) {
       RegisterPeer.requireFounders(state.scan(Peer.all(), 1));
       state.put(new Peer(name, used.getFirst().place(), "", "", Peer.State.REMOVED));

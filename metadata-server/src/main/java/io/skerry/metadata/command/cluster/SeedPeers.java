@@ -8,8 +8,8 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import java.util.List;
 
-/// Writes down, once, the metadata servers that the cluster was founded with; until then they stand
-/// in configuration files only.
+/// Records the initial metadata servers from the configuration. Does nothing if any server is
+/// already recorded.
 public record SeedPeers(List<Peer> peers) implements Command {
   public SeedPeers {
     peers = List.copyOf(peers);

@@ -15,13 +15,13 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 
-/// Drains a storage node, or takes that and its maintenance back. A drain that could never end is
-/// refused. Outcome: its id.
+/// Drains a storage node, or returns it to service and ends its maintenance window. Rejects a drain
+/// that could never finish. Outcome: the node ID.
 public record SetNodeAdminState(int node, Node.Duty duty) implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     if (duty == Node.Duty.REMOVED) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Removing is another command");
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Use skerry node remove to remove a node");
     }
     Node known = StorageNodes.require(state, node);
     boolean serves = duty == Node.Duty.SERVING;
@@ -51,7 +51,7 @@ public record SetNodeAdminState(int node, Node.Duty duty) implements Command {
     if (others < replicas) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "Node %s cannot be drained: %d copies need %d other storage nodes, there are %d; add one"
+          "Node %s cannot be drained: %d replicas need %d other storage nodes, but there are only %d; add a node"
               .formatted(node.name(), replicas, replicas, others));
     }
     for (List<PlacementGroup> stripe : Stripes.of(state.clusterMap().groups())) {
@@ -59,8 +59,7 @@ public record SetNodeAdminState(int node, Node.Duty duty) implements Command {
           && stripe.stream().anyMatch(group -> group.holders().contains(node.id()))) {
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED,
-            ("Node %s cannot be drained: %d fragments need as many others, there are %d; add one,"
-                    + " or end that coding and see: skerry namespace recode --help")
+            ("Node %s cannot be drained: %d shards need as many other storage nodes, but there are only %d; add a node, or change the erasure scheme and see skerry namespace transcode --help")
                 .formatted(node.name(), stripe.size(), others));
       }
     }
@@ -74,8 +73,8 @@ public record SetNodeAdminState(int node, Node.Duty duty) implements Command {
       if (others < wanted.at(site)) {
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED,
-            "Node %s cannot be drained: it has %s that are bound to %s; add a node at %s"
-                .formatted(node.name(), group.striped() ? "fragments" : "contents", wanted, site));
+            "Node %s cannot be drained: it stores %s with the site constraint %s; add a node at %s"
+                .formatted(node.name(), group.striped() ? "shards" : "data", wanted, site));
       }
     }
   }

@@ -8,7 +8,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Whether a node is up, where it is reached and what space it has. Outcome: its id.
+/// Updates a node's liveness, address and free space. Outcome: the node ID.
 public record SetNodeState(int node, boolean up, String address, Node.Space space)
     implements Command {
   @Override
@@ -16,7 +16,7 @@ public record SetNodeState(int node, boolean up, String address, Node.Space spac
     Node known =
         state
             .get(Node.key(node))
-            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No node " + node));
+            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such node: " + node));
     if (known.duty() == Node.Duty.REMOVED) {
       throw new RejectedException(ErrorCode.NOT_FOUND, "Node " + known.name() + " was removed");
     }

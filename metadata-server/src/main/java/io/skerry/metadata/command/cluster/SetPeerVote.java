@@ -11,8 +11,8 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Decides whether a metadata server votes or follows as a learner; the leaders of the groups then
-/// make it so. Nobody loses his vote whom the others could not do without.
+/// Sets whether a metadata server should be a voter or a learner; each metadata group's leader then
+/// applies the change. A demotion is rejected unless the remaining voters have a live majority.
 public record SetPeerVote(Caller caller, String name, boolean votes, VoterLiveness seen)
     implements Command {
   @Override
@@ -21,7 +21,7 @@ public record SetPeerVote(Caller caller, String name, boolean votes, VoterLivene
     Peer known = VoterLiveness.require(state, name);
     if (!known.wanted()) {
       throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, "Metadata server " + name + " leaves the cluster");
+          ErrorCode.NOT_PERMITTED, "Metadata server " + name + " is leaving the cluster");
     }
     if (known.votes() == votes) {
       return Outcome.done();

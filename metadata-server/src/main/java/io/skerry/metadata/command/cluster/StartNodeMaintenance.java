@@ -13,10 +13,11 @@ import java.time.Duration;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
-/// Lets a storage node be away for a while, for work on its machine: until then its copies are not
-/// made elsewhere. Refused if a chunk would miss more than the copy that it has. Outcome: its id.
+/// Starts a maintenance window, during which a storage node may be down without its data being
+/// re-replicated. Rejected if another replica or shard of its chunks is already unavailable.
+/// Outcome: the node ID.
 ///
-/// @param away from now on
+/// @param duration the length of the window, starting now
 public record StartNodeMaintenance(int node, Duration away, long nowMillis) implements Command {
   private static final Duration SHORTEST = Duration.ofMinutes(1);
   private static final Duration LONGEST = Duration.ofDays(7);
@@ -26,7 +27,7 @@ public record StartNodeMaintenance(int node, Duration away, long nowMillis) impl
     if (away.compareTo(SHORTEST) < 0 || away.compareTo(LONGEST) > 0) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "A storage node can be away for a minute to 7 days; who is away longer: drain it");
+          "Maintenance must last between 1 minute and 7 days; drain the node for a longer outage");
     }
     Node known = StorageNodes.require(state, node);
     SortedSet<Integer> stripes = new TreeSet<>();
@@ -39,8 +40,7 @@ public record StartNodeMaintenance(int node, Duration away, long nowMillis) impl
       if (atHand < needed) {
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED,
-            ("Without node %s some chunks have %d of %d copies at hand; take one node after the"
-                    + " other, when skerry health is ok")
+            ("Without node %s, some chunks would have only %d of %d replicas available; wait until skerry health is ok and service one node at a time")
                 .formatted(known.name(), atHand, group.replicas()));
       }
     }
@@ -49,7 +49,7 @@ public record StartNodeMaintenance(int node, Duration away, long nowMillis) impl
     return Outcome.done((long) node);
   }
 
-  /// Other members that have every chunk of the group, and are up and not expected to go.
+  /// Counts the other complete members that are up and not in maintenance.
   private int atHand(Overlay state, PlacementGroup group) {
     return (int)
         group.complete().stream()
@@ -59,7 +59,8 @@ public record StartNodeMaintenance(int node, Duration away, long nowMillis) impl
             .count();
   }
 
-  /// How many there must be: all but this one, also of other fragments of its chunks.
+  /// Returns how many members must be available: all except this node, in its placement groups and
+  /// their stripes.
   private int needed(PlacementGroup group, SortedSet<Integer> stripes) {
     if (group.member(node).isPresent()) {
       return group.replicas() - 1;

@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// Commands for cluster administration: bootstrap, membership of nodes and metadata servers,
+/// cluster map imports, upgrades and job pauses.
 @NullMarked
 package io.skerry.metadata.command.cluster;
 

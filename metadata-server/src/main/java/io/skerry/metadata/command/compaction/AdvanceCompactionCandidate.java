@@ -6,12 +6,12 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import java.util.Optional;
 
-/// A look at an area has found nothing to compact up to a place. If that is its end the mark goes,
-/// unless more pieces have come since: then it is looked at again from the beginning. Outcome: 1 if
-/// the mark stays, otherwise 0.
+/// Records that a region has nothing to compact before `next`. At the end of the region, deletes
+/// the candidate, or restarts it if extents were added in the meantime. Outcome: 1 if the candidate
+/// remains, otherwise 0.
 ///
-/// @param seen the mark as it was when the look began
-/// @param next first byte that was not looked at
+/// @param scanned the candidate as it was when the search began
+/// @param next the first offset not yet examined
 public record AdvanceCompactionCandidate(CompactionCandidate seen, long next) implements Command {
   @Override
   public Outcome decide(Overlay state) {

@@ -18,12 +18,12 @@ import io.skerry.proto.types.InodeId;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/// Puts a chunk with the same bytes in the place of just these extents, one behind the other. If
-/// anything differs it is refused: whoever writes meanwhile wins. Version, times and size stay, and
-/// nobody is told. Only workers may ask for it, since nobody here can compare bytes. Outcome: the
-/// inode.
+/// Replaces an exact list of contiguous extents with one chunk that holds the same data. Rejected
+/// if they have changed, so concurrent writers win. Leaves version, timestamps and size unchanged
+/// and emits no event. Restricted to workers, because the metadata server cannot verify the data.
+/// Outcome: the inode ID.
 ///
-/// @param fileKey that sealed the chunk
+/// @param fileKey ID of the key that encrypted the chunk
 public record ReplaceExtents(
     long nowNanos,
     Caller caller,
@@ -44,7 +44,7 @@ public record ReplaceExtents(
     if (extents.isEmpty() || extents.size() > CompactionRange.MAX_EXTENTS) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          extents.size() + " extents are not 1 to " + CompactionRange.MAX_EXTENTS);
+          extents.size() + " extents given; the count must be between 1 and " + CompactionRange.MAX_EXTENTS);
     }
     Inode file =
         state
@@ -66,8 +66,8 @@ public record ReplaceExtents(
     return Outcome.done(inode.value());
   }
 
-  /// What lay in fragments keeps its age, or a namespace that is recoded would come to lie in
-  /// copies all at once.
+  /// Erasure-coded data keeps its age, so that it is erasure-coded again promptly. Otherwise a
+  /// transcode would leave the whole namespace replicated at once.
   private long bornNanos(Overlay state) {
     long youngest = 0;
     for (Extent extent : extents) {
@@ -80,10 +80,10 @@ public record ReplaceExtents(
     return TimeUnit.MILLISECONDS.toNanos(youngest);
   }
 
-  /// The chunk is as long as the extents, and no hole of the file becomes zeros.
+  /// Checks that the chunk covers exactly the extents and that there are no holes between them.
   private void requireSameBytes(long start, long end) throws RejectedException {
     if (!chunk.jumps().isEmpty()) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "The chunk has jumps");
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "A compacted chunk must not have extent mappings");
     }
     long bytes = extents.stream().mapToLong(Extent::length).sum();
     if (bytes != end - start || chunk.offset() != start || chunk.length() != bytes) {
@@ -93,13 +93,13 @@ public record ReplaceExtents(
               + chunk.length()
               + " bytes at "
               + chunk.offset()
-              + " is not what "
+              + " does not match the "
               + bytes
               + " bytes from "
               + start
               + " to "
               + end
-              + " are");
+              + " that it replaces");
     }
   }
 }

@@ -7,8 +7,8 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import java.util.Optional;
 
-/// Makes several extents of one that is too long for a worker's memory. No byte moves. Outcome: 1,
-/// or 0 if somebody has changed it meanwhile.
+/// Splits an extent that is too large for a worker's memory, without moving data. Outcome: 1, or 0
+/// if the extent has changed in the meantime.
 public record SplitExtent(Extent extent, int maxBytes) implements Command {
   @Override
   public Outcome decide(Overlay state) {

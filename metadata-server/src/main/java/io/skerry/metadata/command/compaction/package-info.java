@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// Commands that track compaction progress and commit the extents that workers rewrite.
 @NullMarked
 package io.skerry.metadata.command.compaction;
 

@@ -14,10 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Adds stripes that the planner proposed: a placement group for every node. Outcome: their ids.
+/// Creates the stripes proposed by the planner, with one placement group per node. Outcome: the
+/// placement group IDs.
 ///
-/// @param memberships node ids of each stripe
-/// @param bound if present, each group is bound to the site of its node
+/// @param memberships the node IDs of each stripe
+/// @param constraint if present, each placement group is constrained to its node's site
 public record AddStripes(List<List<Integer>> memberships, Optional<SiteErasureCoding> bound)
     implements Command {
   public AddStripes {

@@ -10,8 +10,8 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErasureScheme;
 import java.util.List;
 
-/// Gives a session chunk ids for the fragments of one chunk, each on another node. Outcome: chunks,
-/// with ids that follow each other.
+/// Allocates the IDs for one chunk's shards, each on a different node. Outcome: consecutive chunk
+/// IDs.
 public record AllocateStripe(
     Caller caller, int namespace, ErasureScheme coding, AllocationRequest demand)
     implements Command {

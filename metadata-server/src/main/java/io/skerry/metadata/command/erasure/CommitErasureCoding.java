@@ -24,12 +24,13 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
-/// A chunk lies in fragments from now on. Nothing that refers to it changes; its copies go later,
-/// and while a backup may know them they stay. Only workers may ask for it, since nobody here can
-/// compare bytes. Outcome: 1 if the copies go, otherwise 0.
+/// Commits a chunk's shards. References to the chunk do not change. Its replicas become garbage
+/// unless a backup may need them. Restricted to workers, because the metadata server cannot verify
+/// the data. Outcome: 1 if the replicas will be deleted, otherwise 0.
 ///
-/// @param replicasUntilMillis when the copies may go at the earliest: somebody may just be reading
-/// @param receipts one of each fragment, data first, their MACs verified
+/// @param receipts one per shard, data shards first, with verified MACs
+/// @param replicasUntilMillis earliest deletion time of the replicas, which lets current readers
+///   finish
 public record CommitErasureCoding(
     Caller caller,
     long session,
@@ -38,14 +39,14 @@ public record CommitErasureCoding(
     List<ChunkReceipt> receipts,
     long replicasUntilMillis)
     implements Command {
-  /// One node has each fragment.
+  /// Each shard is stored on one node.
   private static final Namespace.Policy ALONE = new Namespace.Policy(1, 1, 0, 0);
 
   public CommitErasureCoding {
     receipts = List.copyOf(receipts);
   }
 
-  /// Whether a chunk lies in copies that may become fragments.
+  /// Returns whether the chunk is live, replicated and not yet erasure-coded.
   public static boolean codable(Chunk chunk) {
     return chunk.liveBytes() > 0
         && !chunk.placeless()
@@ -71,7 +72,7 @@ public record CommitErasureCoding(
     Optional<BackupPins> holds = state.get(BackupPins.only()).filter(row -> row.covers(whole.id()));
     long backup = holds.map(BackupPins::newest).orElse(0L);
     Chunk.Coded coded = new Chunk.Coded(coding, receipts.get(0).chunk(), backup);
-    state.put(whole.withShards(coded, /* copies= */ backup != 0));
+    state.put(whole.withShards(coded, /* keepReplicas= */ backup != 0));
     state.add(Counter.Kind.CODED_BYTES, whole.namespace(), whole.length());
     if (backup == 0) {
       GarbageRows.discard(state, whole, replicasUntilMillis);
@@ -89,7 +90,7 @@ public record CommitErasureCoding(
     if (!stripe || nodes != receipts.size()) {
       throw new RejectedException(
           ErrorCode.NOT_ENOUGH_COPIES,
-          "Chunk %s: %d receipts of %d nodes are not one of each fragment of %s"
+          "Chunk %s: got %d receipts from %d nodes, but %s needs one per shard, each from a different node"
               .formatted(chunk, receipts.size(), nodes, coding));
     }
   }
@@ -106,7 +107,7 @@ public record CommitErasureCoding(
         new WriteQuorumCheck(state, incarnation, ALONE)
             .verify(allocation, new NewChunk(0, receipt.chunk(), length, List.of(receipt)));
     if (kept.group().closed() || !kept.missing().isEmpty()) {
-      // If it moves just now, another try costs less than to track who copies it.
+      // If the membership is changing, a retry is cheaper than tracking the missing shard.
       throw new RejectedException(ErrorCode.STALE_EPOCH, "The stripe has changed");
     }
     state.delete(allocation.key());

@@ -13,17 +13,18 @@ import io.skerry.proto.types.ChunkId;
 import java.util.List;
 import java.util.Optional;
 
-/// Copies of chunks that lie in fragments, too, become garbage once no backup needs them any more.
-/// Decided here, whatever the caller believes to know. Outcome: how many chunks they were of.
+/// Turns the retained replicas of erasure-coded chunks into garbage, after rechecking that no
+/// backup needs them. Outcome: the number of chunks affected.
 public record DropReplicas(long notBeforeMillis, List<ChunkId> chunks) implements Command {
-  /// Chunks of one command; each costs a handful of rows.
+  /// Maximum number of chunks per command. Each changes several rows.
   public static final int MAX_CHUNKS = 1_000;
 
   public DropReplicas {
     chunks = List.copyOf(chunks);
   }
 
-  /// Whether copies were kept for backups that have all ended, and no fragment is missing (P6).
+  /// Returns whether the chunk has replicas that no backup needs and all its shards are available
+  /// (P6).
   public static boolean due(StateReader state, Chunk chunk) {
     if (chunk.coded().isEmpty() || chunk.placeless()) {
       return false;
@@ -39,7 +40,7 @@ public record DropReplicas(long notBeforeMillis, List<ChunkId> chunks) implement
     for (ChunkId id : chunks.subList(0, Math.min(chunks.size(), MAX_CHUNKS))) {
       Optional<Chunk> chunk = state.get(Chunk.key(id)).filter(row -> due(state, row));
       if (chunk.isPresent()) {
-        state.put(chunk.get().withShards(chunk.get().coded().get(), /* copies= */ false));
+        state.put(chunk.get().withShards(chunk.get().coded().get(), /* keepReplicas= */ false));
         GarbageRows.discard(state, chunk.get(), notBeforeMillis);
         dropped++;
       }

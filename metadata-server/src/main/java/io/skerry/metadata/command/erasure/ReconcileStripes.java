@@ -10,7 +10,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import java.util.List;
 
-/// Closes the stripes that no namespace wants any more, and opens those that one wants again (ADR
+/// Closes stripes whose scheme no namespace uses, and reopens those that are in use again (ADR
 /// 0144).
 public record ReconcileStripes() implements Command {
   @Override

@@ -4,8 +4,8 @@ import io.skerry.metadata.command.Command;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 
-/// A count has found so much left to recode; 0 bytes end the order. Outcome: 1, or 0 if the order
-/// was stopped or the coding has changed meanwhile.
+/// Records the bytes left to transcode; 0 completes the transcode. Outcome: 1, or 0 if the
+/// transcode was stopped or the scheme has changed.
 public record RecordTranscodeProgress(Transcode counted, long bytesLeft) implements Command {
   @Override
   public Outcome decide(Overlay state) {

@@ -9,10 +9,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Lets the nodes of closed stripes go (ADR 0144). One that has changed since it was found empty is
-/// passed over: it may have been open meanwhile. Outcome: ids of the stripes that were dissolved.
+/// Removes closed, empty stripes (ADR 0144). Skips a stripe that has changed since it was found
+/// empty, because it may have been reopened. Outcome: the IDs of the removed stripes.
 ///
-/// @param stripes all groups of each, as every data group had them before its chunks were counted
+/// @param stripes the placement groups of each stripe, as every data group had imported them before
+///   the chunks were counted
 public record RemoveStripes(List<List<PlacementGroup>> stripes) implements Command {
   public RemoveStripes {
     stripes = stripes.stream().map(List::copyOf).toList();

@@ -9,16 +9,17 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Has workers write anew what lies in fragments of former codings. Outcome: how many bytes that
-/// are at most.
+/// Starts rewriting the data that uses a previous erasure scheme. Outcome: an upper bound on the
+/// bytes to rewrite.
 public record StartTranscode(Caller caller, Transcode transcode) implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     if (!transcode.present(state)) {
-      // By the former coding there would be nothing to do, and the order would end unnoticed.
+      // Under the old scheme there would be nothing to do, and the transcode would silently
+      // complete.
       throw new RejectedException(
-          ErrorCode.RETRY, "the coding is still on its way to the group of the namespace");
+          ErrorCode.RETRY, "the namespace's metadata group has not received the new erasure scheme yet");
     }
     long coded =
         state

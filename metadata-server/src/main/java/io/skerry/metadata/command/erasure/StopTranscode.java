@@ -7,8 +7,8 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
-/// What a namespace still has in fragments of former codings stays so. Outcome: the bytes that were
-/// left at the last count.
+/// Cancels a transcode, leaving the remaining data in its old scheme. Outcome: the bytes left at
+/// the last count.
 public record StopTranscode(Caller caller, Transcode transcode) implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {

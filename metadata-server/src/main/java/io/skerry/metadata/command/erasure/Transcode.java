@@ -10,30 +10,31 @@ import io.skerry.proto.types.ErasureScheme;
 import java.util.List;
 import java.util.Optional;
 
-/// The order to write anew what lies in fragments of another coding than a namespace has now (ADR
-/// 0145).
+/// A task that rewrites a namespace's erasure-coded data whose scheme differs from the current
+/// policy (ADR 0145).
 ///
-/// @param wanted empty: copies
+/// @param targetScheme empty to convert to replicas
 public record Transcode(int namespace, Optional<ErasureScheme> wanted) {
-  /// As it would be for a namespace.
+  /// Returns a transcode to the namespace's current scheme.
   public static Transcode of(Namespace namespace) {
     return new Transcode(
         namespace.id(), namespace.policy().coding().map(Namespace.CodingRule::coding));
   }
 
-  /// Those that are under way in a group, by namespace.
+  /// Returns the metadata group's running transcodes, ordered by namespace.
   public static List<Transcode> all(StateReader state) {
     return state.scan(Counter.of(Counter.Kind.RECODING), Integer.MAX_VALUE).stream()
         .map(row -> of(state.get(Namespace.key(row.scope())).orElseThrow()))
         .toList();
   }
 
-  /// At the last count; 0 if it is not under way.
+  /// Returns the bytes left at the last count, or 0 if the transcode is not running.
   public long bytesLeft(StateReader state) {
     return state.get(Counter.key(Counter.Kind.RECODING, namespace)).map(Counter::last).orElse(0L);
   }
 
-  /// Whether a chunk is to go. No worker can write anew what only a backup has, or what was erased.
+  /// Returns whether a chunk must be rewritten. Workers cannot rewrite chunks that only a backup
+  /// references or whose key is destroyed.
   public boolean replaces(StateReader state, Chunk chunk) {
     return chunk.namespace() == namespace
         && chunk.coded().isPresent()
@@ -42,12 +43,12 @@ public record Transcode(int namespace, Optional<ErasureScheme> wanted) {
         && !FileKeys.lost(state, namespace, chunk.fileKey());
   }
 
-  /// Whether the namespace has this coding, as far as its group knows.
+  /// Returns whether the target scheme matches the namespace's policy in this state.
   boolean present(StateReader state) {
     return state.get(Namespace.key(namespace)).map(Transcode::of).filter(this::equals).isPresent();
   }
 
-  /// @param bytes 0 ends it
+  /// @param bytes 0 ends the transcode
   void leave(Overlay state, long bytes) {
     if (bytes == 0) {
       state.delete(Counter.key(Counter.Kind.RECODING, namespace));

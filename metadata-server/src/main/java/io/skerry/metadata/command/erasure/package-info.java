@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// Commands for erasure coding: managing stripes, committing shards, dropping replicas and
+/// transcoding.
 @NullMarked
 package io.skerry.metadata.command.erasure;
 

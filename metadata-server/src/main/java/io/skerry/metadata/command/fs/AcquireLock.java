@@ -14,9 +14,9 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Takes a lock if nobody else's stands against it; what the owner has of the range is replaced in
-/// the same step, or stays as it is. Whoever has it gets it again. Outcome: inode, fence, number of
-/// the session's holding on the file.
+/// Acquires a lock unless another owner holds a conflicting one. Atomically replaces the owner's
+/// existing locks in the range, so reacquiring succeeds. Outcome: inode ID, fence, the session's
+/// fencing token.
 public record AcquireLock(Caller caller, FileTarget target, LockRequest wish)
     implements NamespaceCommand {
   @Override

@@ -18,8 +18,8 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 
-/// Makes a file with the content of another; they share its chunks until either is changed. What is
-/// written to the clone is sealed under a key of its own. Outcome: inode, version, file key id.
+/// Creates a copy-on-write clone of a file. New writes to the clone use its own key. Outcome: inode
+/// ID, version, file key ID.
 ///
 /// @param wrappedKey a new file key, wrapped by the namespace key
 public record CloneFile(

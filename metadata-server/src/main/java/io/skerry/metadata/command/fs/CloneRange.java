@@ -13,12 +13,12 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Puts a stretch of a file's content in the place of what another file has there, or the same file
-/// elsewhere; both share its chunks until either is changed. Outcome: inode of the target, version.
+/// Clones a byte range, copy-on-write, into another file or a disjoint range of the same file.
+/// Outcome: the target's inode ID and version.
 ///
-/// @param offset of the stretch in the source, where all of it must be
-/// @param targetOffset where it goes; the target grows if it must
-/// @param session that asks; 0: none
+/// @param offset start of the range, which must lie entirely within the source
+/// @param targetOffset destination offset; the target grows if necessary
+/// @param session the requesting session; 0 if none
 public record CloneRange(
     long nowNanos,
     Caller caller,
@@ -54,14 +54,14 @@ public record CloneRange(
     if (offset < 0 || length <= 0 || length > original.size() - offset) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "The file has " + original.size() + " bytes, not " + length + " at " + offset);
+          "The source has " + original.size() + " bytes; cannot clone " + length + " bytes at offset " + offset);
     }
     if (targetOffset < 0 || targetOffset > CommitFile.MAX_FILE_BYTES - length) {
       throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
     }
     if (original.id().equals(file.id()) && Math.abs(targetOffset - offset) < length) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "A stretch cannot be put over a part of itself");
+          ErrorCode.INVALID_ARGUMENT, "The source and target ranges overlap");
     }
   }
 }

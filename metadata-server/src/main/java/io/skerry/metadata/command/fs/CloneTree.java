@@ -12,13 +12,13 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.function.Supplier;
 
-/// Makes a directory with everything that another one has, all at once. Files share their content
-/// until either is changed; everything is the caller's, as if he had copied it. Outcome: inode of
-/// the directory, first new file key, and how much it is: files, directories, others, bytes.
+/// Atomically creates a copy-on-write clone of a directory tree, owned by the caller. Outcome: the
+/// new directory's inode ID, the first new file key ID, and the numbers of files, directories,
+/// other inodes and bytes.
 ///
-/// @param umask of the caller's process
-/// @param keepTimes whether modification times are those of the originals
-/// @param keys of the namespace, a new one for each file, wrapped
+/// @param umask the umask of the calling process
+/// @param keepTimes whether to preserve modification times
+/// @param keys supplies a new wrapped key for each file
 public record CloneTree(
     long nowNanos,
     Caller caller,

@@ -9,11 +9,11 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.InodeId;
 import java.util.List;
 
-/// Takes back opens of other people's files, whether or not these are still there. With the last
-/// one of a file the session loses the right to write it. Opens are counted, so this may come after
-/// the session has opened the file again (ADR 0095). Outcome: nothing.
+/// Closes write handles on other users' files, which need not exist any more. The session loses
+/// write access with the last close. Opens are counted, so a close may arrive after the file was
+/// reopened (ADR 0095).
 ///
-/// @param inodes one for each open
+/// @param inodes one element per open to close
 public record CloseForWrite(Caller caller, long session, int namespace, List<InodeId> inodes)
     implements NamespaceCommand {
   public CloseForWrite {

@@ -22,12 +22,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 
-/// Makes new extents, size and mtime of a file visible together. Outcome: inode, version.
+/// Atomically publishes a file's new extents, size and mtime. Outcome: inode ID, version.
 ///
-/// @param fileKey that sealed the new chunks
-/// @param where the new chunks go
-/// @param given what the file gets with it, if the caller owns it
-/// @param ifVersion not 0: the file must have this version
+/// @param fileKey ID of the key that encrypted the new chunks
+/// @param attributes applied only if the caller is the owner or a superuser
+/// @param ifVersion if not 0, the version that the file must have
 public record CommitFile(
     long nowNanos,
     Caller caller,
@@ -40,26 +39,26 @@ public record CommitFile(
     Given given,
     long ifVersion)
     implements NamespaceCommand {
-  /// Size that no file exceeds: 1 EiB.
+  /// Maximum file size: 1 EiB.
   public static final long MAX_FILE_BYTES = 1L << 60;
 
-  /// Chunks that one commit may bring; each jump counts as one more.
+  /// Maximum number of chunks plus extent mappings per commit.
   public static final int MAX_CHUNKS = 2_048;
 
-  /// What the offsets of new chunks mean.
+  /// How new chunks combine with the existing data.
   public enum Where {
-    /// They cover what they overlap.
+    /// The chunks overwrite the ranges that they overlap.
     OVER,
-    /// They are the whole content.
+    /// The chunks replace the entire file.
     INSTEAD,
-    /// They count from the end of the file as it is now, so that no two writers get the same bytes.
+    /// Offsets are relative to the current end of the file, so concurrent appends never overlap.
     APPENDED
   }
 
-  /// Attributes that come with a commit.
+  /// Attributes to set with a commit.
   ///
-  /// @param atimeNanos 0: stays
-  /// @param mtimeNanos 0: now
+  /// @param atimeNanos 0 leaves it unchanged
+  /// @param mtimeNanos 0 uses the time of the write
   public record Given(OptionalInt mode, long atimeNanos, long mtimeNanos) {
     public static final Given NONE = new Given(OptionalInt.empty(), 0, 0);
   }
@@ -102,32 +101,33 @@ public record CommitFile(
     return Outcome.done(committed.id().value(), committed.version());
   }
 
-  /// The owner may always write; anybody else holds the right since opening the file for writing.
+  /// The owner may always write. Other users need the write handle created when they opened the
+  /// file.
   private void requireWriter(Overlay state, Inode file) throws RejectedException {
     Allocation handle = Allocation.handle(session, namespace, inode);
     if (!Permissions.ownerOrSuperuser(caller, file) && state.get(handle.key()).isEmpty()) {
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED,
-          "The session has not opened the file for writing, or only as its former owner");
+          "The session has not opened the file for writing, or the file's owner has changed since");
     }
   }
 
-  /// The extents of the new chunks by offset, if they make sense side by side.
+  /// Validates the new chunks and returns their extents, sorted by offset.
   private List<Extent> sorted(Overlay state, Inode file, long base) throws RejectedException {
     long count = chunks.stream().mapToLong(chunk -> 1L + chunk.jumps().size()).sum();
     if (count > MAX_CHUNKS) {
-      throw invalid(count + " chunks and jumps are more than " + MAX_CHUNKS);
+      throw invalid(count + " chunks and extent mappings exceed the limit of " + MAX_CHUNKS);
     }
     if (!chunks.isEmpty() && fileKey != file.fileKey()) {
-      throw invalid("File key " + fileKey + " is not the key of the file");
+      throw invalid("File key " + fileKey + " is not the file's current key");
     }
     if (!chunks.isEmpty() && FileKeys.lost(state, namespace, fileKey)) {
-      throw new RejectedException(ErrorCode.KEY_DESTROYED); // nobody could read what was written
+      throw new RejectedException(ErrorCode.KEY_DESTROYED); // the data would be unreadable
     }
     List<Extent> extents = new ArrayList<>();
     for (NewChunk chunk : chunks) {
       if (chunk.length() < 1 || chunk.length() > BlockLayout.MAX_CHUNK_BYTES) {
-        throw invalid("Chunk of " + chunk.length() + " bytes");
+        throw invalid("Invalid chunk length: " + chunk.length() + " bytes");
       }
       extents.addAll(chunk.extents(namespace, inode));
     }
@@ -141,7 +141,7 @@ public record CommitFile(
     long end = 0;
     for (Extent extent : sorted) {
       if (extent.length() < 1) {
-        throw invalid("The jumps of chunk " + extent.chunk() + " do not rise within it");
+        throw invalid("The extent mappings of chunk " + extent.chunk() + " are out of order or out of range");
       }
       if (extent.offset() < end) {
         throw invalid("Chunks overlap at offset " + extent.offset());
@@ -162,7 +162,8 @@ public record CommitFile(
   private Inode written(Inode file, List<Extent> sorted) {
     long end = sorted.isEmpty() ? 0 : sorted.getLast().end();
     long size = where == Where.INSTEAD ? end : Math.max(file.size(), end);
-    // Nobody asks for more of an empty version, and most files are written once.
+    // The first write does not count as an append: readers of an empty version need nothing more,
+    // and most files are written only once.
     boolean appended =
         where != Where.INSTEAD && file.size() > 0 && sorted.get(0).offset() >= file.size();
     return (appended

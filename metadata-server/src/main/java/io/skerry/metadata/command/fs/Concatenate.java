@@ -16,14 +16,14 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
-/// Moves the content of files to the end of another, in order, and removes them. Outcome: inode,
-/// version.
+/// Moves the data of the source files to the end of the target, in order, and deletes the sources.
+/// Outcome: inode ID, version.
 public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<FileTarget> sources)
     implements NamespaceCommand {
-  /// Files that one command appends.
   public static final int MAX_SOURCES = 1_000;
 
-  /// Directories on the ways to all of them; everybody waits while they are walked.
+  /// Maximum number of directories traversed in total, because path resolution blocks the commit
+  /// loop.
   private static final int MAX_STEPS = 100 * MAX_SOURCES;
 
   public Concatenate {
@@ -34,7 +34,7 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
   public Outcome decide(Overlay state) throws RejectedException {
     if (sources.isEmpty() || sources.size() > MAX_SOURCES) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "1 to " + MAX_SOURCES + " files are appended at once");
+          ErrorCode.INVALID_ARGUMENT, "Between 1 and " + MAX_SOURCES + " source files are required");
     }
     PathWalk walk = new PathWalk(state, caller);
     Inode file = FileTypeChecks.requireRegular(walk.resolve(target));
@@ -44,14 +44,14 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
     for (FileTarget source : sources) {
       if (walk.steps() > MAX_STEPS) {
         throw new RejectedException(
-            ErrorCode.INVALID_ARGUMENT, "The files lie too deep for so many; append fewer at once");
+            ErrorCode.INVALID_ARGUMENT, "The source paths have too many components in total; concatenate fewer files at once");
       }
       Inode moved = take(state, walk, source, file);
       if (moved.size() > CommitFile.MAX_FILE_BYTES - end) {
         throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
       }
       extents += new FileContent(state, moved, nowNanos).move(file, end, extents);
-      // Whoever has it open sees that its content has gone elsewhere.
+      // The new version tells clients that have the source open that its data is gone.
       new Inodes(state, nowNanos).unlink(moved.withContent(0, nowNanos, nowNanos));
       end += moved.size();
     }
@@ -62,7 +62,7 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
     return Outcome.done(joined.id().value(), joined.version());
   }
 
-  /// Takes a source out of its directory.
+  /// Validates a source and removes its directory entry.
   private Inode take(Overlay state, PathWalk walk, FileTarget source, Inode file)
       throws RejectedException {
     if (source.namespace() != target.namespace()) {
@@ -77,7 +77,7 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
     }
     if (moved.links() > 1) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "A file with several names cannot be moved into another");
+          ErrorCode.INVALID_ARGUMENT, "A file with multiple hard links cannot be a concatenation source");
     }
     Permissions.require(state, caller, moved, Permissions.READ);
     Permissions.requireRemovable(state, caller, place.directory(), moved);

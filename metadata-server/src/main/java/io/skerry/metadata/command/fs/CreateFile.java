@@ -22,21 +22,21 @@ import io.skerry.proto.types.FileType;
 import java.util.List;
 import java.util.OptionalInt;
 
-/// Makes a file: empty, with a new key and chunks to write into, or at once with its content.
-/// Outcome: inode, file key id; chunks.
+/// Creates a regular file, either empty with a new key and allocated chunks, or with data that is
+/// already uploaded. Outcome: inode ID, file key ID; allocated chunks.
 public record CreateFile(long nowNanos, Caller caller, FileTarget target, Mode mode, Start start)
     implements NamespaceCommand {
-  /// What the file begins with.
+  /// The initial data of the file.
   public sealed interface Start {}
 
-  /// Nothing yet.
+  /// An empty file.
   ///
   /// @param wrappedKey a new file key, wrapped by the namespace key
   public record Empty(WrappedKey wrappedKey, AllocationRequest demand) implements Start {}
 
-  /// Chunks that have been written under a key of the session ({@link AllocateChunks}).
+  /// Chunks encrypted with a key that the session preallocated through `AllocateChunks`.
   ///
-  /// @param mtimeNanos 0: now
+  /// @param mtimeNanos 0 uses the current time
   public record Content(long session, long fileKey, List<NewChunk> chunks, long mtimeNanos)
       implements Start {
     public Content {

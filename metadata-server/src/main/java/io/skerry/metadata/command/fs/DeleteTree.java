@@ -22,11 +22,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Detaches a whole tree; it is purged afterwards, or when its time in the trash is over. Outcome:
-/// the inode, its number in the trash or 0.
+/// Deletes a tree by detaching its root. The tree is purged in the background, after any trash
+/// retention. Outcome: inode ID, trash sequence number or 0.
 ///
-/// @param forGood whether it goes past the trash
-/// @param inspected what is known already of a tree that is too large to be inspected here
+/// @param skipTrash whether to delete permanently
+/// @param priorCheck progress of the permission check, for a tree too large to check in one command
 public record DeleteTree(
     long nowNanos,
     Caller caller,
@@ -34,14 +34,14 @@ public record DeleteTree(
     boolean forGood,
     Optional<TreeDeleteCheck> inspected)
     implements NamespaceCommand {
-  /// One of a tree that nobody has looked at.
+  /// Creates a command without a prior permission check.
   public DeleteTree(long nowNanos, Caller caller, FileTarget target, boolean forGood) {
     this(nowNanos, caller, target, forGood, Optional.empty());
   }
 
-  /// One that can be brought back if the namespace keeps what is removed.
+  /// Creates a command that uses the trash if it is enabled.
   public DeleteTree(long nowNanos, Caller caller, FileTarget target) {
-    this(nowNanos, caller, target, /* forGood= */ false);
+    this(nowNanos, caller, target, /* skipTrash= */ false);
   }
 
   @Override
@@ -53,7 +53,7 @@ public record DeleteTree(
         known = known.with(justChanged(state, top.inode()));
       }
       if (!known.step(state, caller).finished(state)) {
-        throw new RejectedException(ErrorCode.RETRY, "the tree is still being inspected");
+        throw new RejectedException(ErrorCode.RETRY, "permissions in the tree are still being checked");
       }
     }
     Trash trash = new Trash(state, nowNanos);
@@ -66,7 +66,8 @@ public record DeleteTree(
     return Outcome.done(top.inode().id().value(), number);
   }
 
-  /// Takes one more step of the inspection ahead of the command; empty if that can decide as it is.
+  /// Runs one step of the permission check outside the commit loop. Returns empty if the command
+  /// can be submitted as it is.
   public Optional<Prepared> prepare(StateReader state) {
     try {
       Inode top = top(state).inode();
@@ -79,11 +80,12 @@ public record DeleteTree(
           ? Optional.empty()
           : Optional.of(new Prepared(next, finished));
     } catch (RejectedException e) {
-      return Optional.empty(); // for the command to say: it may have been made before (P8)
+      // let the command report it: this may be a retry of a successful delete (P8)
+      return Optional.empty(); 
     }
   }
 
-  /// What a step has come to.
+  /// The result of one {@link #prepare} step.
   public record Prepared(TreeDeleteCheck inspected, boolean finished) {}
 
   private record Top(Dentry entry, Inode inode) {}
@@ -104,7 +106,7 @@ public record DeleteTree(
     return top.directory() && top.children() > 0 && !caller.superuser();
   }
 
-  /// Directories of the tree that earlier commands of this batch have changed or moved.
+  /// Returns the tree's directories that earlier, uncommitted commands have changed or moved.
   private List<TreeDeleteCheck.Stop> justChanged(Overlay state, Inode top)
       throws RejectedException {
     PathWalk walk = new PathWalk(state, caller);

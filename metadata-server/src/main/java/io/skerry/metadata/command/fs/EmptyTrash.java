@@ -14,13 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Does away with things in the trash before their time. What the caller may not remove stays, and
-/// what is not there any more is no error. Outcome: how many went.
+/// Purges trash entries before they expire. Skips entries that no longer exist or that the caller
+/// may not purge. Outcome: the number purged.
 ///
-/// @param numbers of the {@link Trashed}
+/// @param numbers sequence numbers of {@link TrashedInode} rows
 public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long> numbers)
     implements NamespaceCommand {
-  /// Things that one command may name.
+  /// Maximum number of entries per command.
   public static final int MAX_NUMBERS = 1_000;
 
   public EmptyTrash {
@@ -31,7 +31,7 @@ public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long>
   public Outcome decide(Overlay state) throws RejectedException {
     if (numbers.size() > MAX_NUMBERS) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, numbers.size() + " things are more than " + MAX_NUMBERS);
+          ErrorCode.INVALID_ARGUMENT, numbers.size() + " trash entries exceed the per-request limit of " + MAX_NUMBERS);
     }
     TrashPermissions rights = new TrashPermissions(state, caller, namespace);
     Map<Long, TrashedInode> going = new TreeMap<>();
@@ -41,7 +41,7 @@ public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long>
           .filter(row -> removable(state, rights, row))
           .ifPresent(row -> going.put(number, row));
     }
-    // Only now: without its directory nobody could say whose something is.
+    // Purge after all checks, because checking an entry needs its parent, which may also be purged.
     going.values().forEach(new Trash(state, nowNanos)::discard);
     return Outcome.done((long) going.size());
   }
@@ -49,7 +49,7 @@ public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long>
   private boolean removable(Overlay state, TrashPermissions rights, TrashedInode row) {
     Inode inode = state.get(Inode.key(namespace, row.inode())).orElseThrow();
     int all = Permissions.WRITE | Permissions.EXECUTE;
-    // Only who has removed a tree is known to have the rights on all of it (ADR 0081).
+    // Only the user that deleted a tree is known to have permission on all of it (ADR 0081).
     boolean remover = caller.superuser() || caller.uid() == row.uid();
     return rights.decides(row, inode)
         && (inode.children() == 0 || (remover && Permissions.allow(state, caller, inode, all)));

@@ -11,7 +11,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 
-/// Makes an empty directory. Outcome: its inode.
+/// Creates an empty directory. Outcome: the inode ID.
 public record MakeDirectory(long nowNanos, Caller caller, FileTarget target, Mode mode)
     implements NamespaceCommand {
   @Override

@@ -12,10 +12,10 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 
-/// Gives a file one more name. Outcome: its inode.
+/// Creates a hard link. Outcome: the inode ID.
 public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTarget target)
     implements NamespaceCommand {
-  /// Names that a file may have, as in ext4.
+  /// Maximum link count, as in ext4.
   public static final int MAX_LINKS = 65_000;
 
   private static final int SETGID_PROGRAM = Permissions.SETGID | 010;
@@ -35,10 +35,10 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
     Permissions.require(state, caller, place.directory(), Permissions.WRITE | Permissions.EXECUTE);
     if (file.directory()) {
       throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, "A directory has one name; use a symbolic link");
+          ErrorCode.NOT_PERMITTED, "Hard links to directories are not allowed; use a symbolic link");
     }
     if (file.links() == 0) {
-      throw new RejectedException(ErrorCode.NOT_FOUND, "The file has lost its last name already");
+      throw new RejectedException(ErrorCode.NOT_FOUND, "The file has been deleted");
     }
     if (file.links() >= MAX_LINKS) {
       throw new RejectedException(ErrorCode.TOO_MANY_LINKS);
@@ -49,19 +49,20 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
     return Outcome.done(linked.id().value());
   }
 
-  /// A new name must not lead round a closed door, nor round one of a removed tree, which may be
-  /// restored. There the age of a handle says nothing: who holds the file gets new ones.
+  /// A new link must not bypass directory permissions, including those of a deleted tree, which may
+  /// be restored. In such a tree a recent handle proves nothing, because open handles keep being
+  /// renewed.
   private Inode source(PathWalk walk) throws RejectedException {
     Inode file = walk.resolveToReadOn(existing);
     boolean removed = existing.names().isEmpty() && file.links() > 0 && !walk.named(file);
     if (removed && !Permissions.ownerOrSuperuser(caller, file)) {
       throw new RejectedException(
-          ErrorCode.CAPABILITY_REFUSED, "Only its owner may link a file of a removed tree");
+          ErrorCode.CAPABILITY_REFUSED, "Only the owner may link to a file in a deleted directory");
     }
     return file;
   }
 
-  /// Nobody pins a file of someone else's that they could not write anyway, as Linux has it with
+  /// Prevents pinning another user's file without write access, like Linux's
   /// fs.protected_hardlinks.
   private void requireSafe(Overlay state, Inode file) throws RejectedException {
     if (Permissions.ownerOrSuperuser(caller, file)) {
@@ -75,7 +76,7 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
     if (special || !Permissions.allow(state, caller, file, Permissions.READ | Permissions.WRITE)) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "A file of someone else's is linked only by who may read and write it");
+          "Linking to another user's file requires a regular, non-setuid file and read and write permission");
     }
   }
 }

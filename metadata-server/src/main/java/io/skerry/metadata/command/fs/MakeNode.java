@@ -11,9 +11,9 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 
-/// Makes a fifo, socket or device. Outcome: its inode.
+/// Creates a FIFO, socket or device file. Outcome: the inode ID.
 ///
-/// @param device of a device, major << 32 | minor
+/// @param device the device number, `major << 32 | minor`
 public record MakeNode(
     long nowNanos, Caller caller, FileTarget target, FileType type, Mode mode, long device)
     implements NamespaceCommand {
@@ -21,14 +21,14 @@ public record MakeNode(
   public Outcome decide(Overlay state) throws RejectedException {
     boolean isDevice = type == FileType.CHARACTER_DEVICE || type == FileType.BLOCK_DEVICE;
     if (!isDevice && type != FileType.FIFO && type != FileType.SOCKET) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, type + " is no special file");
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, type + " is not a special file type");
     }
     PathWalk.Place place = new PathWalk(state, caller).place(target, ErrorCode.ALREADY_EXISTS);
     Inodes inodes = new Inodes(state, nowNanos);
     inodes.requireFree(caller, place);
     if (isDevice && !caller.superuser()) {
       throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, "Only an administrator makes device files");
+          ErrorCode.NOT_PERMITTED, "Only an administrator may create device files");
     }
     Inodes.Birth birth = new Inodes.Birth(type, mode, "", 0, isDevice ? device : 0);
     return Outcome.done(inodes.create(caller, place, birth).id().value());

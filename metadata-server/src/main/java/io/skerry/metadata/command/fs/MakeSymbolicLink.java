@@ -12,10 +12,10 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.nio.charset.StandardCharsets;
 
-/// Makes a symbolic link. Outcome: its inode.
+/// Creates a symbolic link. Outcome: the inode ID.
 public record MakeSymbolicLink(long nowNanos, Caller caller, FileTarget target, String linkTarget)
     implements NamespaceCommand {
-  /// Bytes of a target, as of any path.
+  /// The same limit as for any path.
   public static final int MAX_TARGET_BYTES = 4_096;
 
   private static final Mode MODE = Mode.of(0777);
@@ -24,10 +24,10 @@ public record MakeSymbolicLink(long nowNanos, Caller caller, FileTarget target, 
   public Outcome decide(Overlay state) throws RejectedException {
     int length = linkTarget.getBytes(StandardCharsets.UTF_8).length;
     if (length == 0 || linkTarget.indexOf('\0') >= 0) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "The target of the link is no path");
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "The link target is not a valid path");
     }
     if (length > MAX_TARGET_BYTES) {
-      throw new RejectedException(ErrorCode.NAME_TOO_LONG, "The target of the link is too long");
+      throw new RejectedException(ErrorCode.NAME_TOO_LONG, "The link target is too long");
     }
     PathWalk.Place place = new PathWalk(state, caller).place(target, ErrorCode.ALREADY_EXISTS);
     Inodes.Birth birth = new Inodes.Birth(FileType.SYMBOLIC_LINK, MODE, linkTarget, 0, 0);

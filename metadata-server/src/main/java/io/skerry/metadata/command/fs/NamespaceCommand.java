@@ -2,8 +2,8 @@ package io.skerry.metadata.command.fs;
 
 import io.skerry.metadata.command.Command;
 
-/// What people do to files and directories. Sealed, so that a model of the namespace that forgets
-/// one does not compile.
+/// A user operation on files and directories. The interface is `sealed`, so a reference model that
+/// omits an operation does not compile.
 public sealed interface NamespaceCommand extends Command
     permits CloneFile,
         CloneRange,
@@ -33,7 +33,7 @@ public sealed interface NamespaceCommand extends Command
         AcquireLock,
         Truncate,
         Unlink {
-  /// The namespace that it happens in. Most find it by their target.
+  /// Returns the ID of the namespace that the command operates on.
   default int namespace() {
     return switch (this) {
       case CloneFile it -> it.target().namespace();

@@ -19,10 +19,10 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 
-/// Opens an existing regular file for writing. Outcome: inode, file key id, 1 if {@link
-/// CloseForWrite} is to take this open back and otherwise 0; chunks.
+/// Opens an existing regular file for writing. Outcome: inode ID, file key ID, 1 if a {@link
+/// CloseForWrite} must follow or 0 if not; allocated chunks.
 ///
-/// @param wrappedKey used if the file has no key yet, or one that was destroyed or that others know
+/// @param wrappedKey a new key, used if the file's key is missing, destroyed or exposed
 public record OpenForWrite(
     long nowNanos,
     Caller caller,

@@ -13,12 +13,11 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Takes bytes out of the middle of a file; they read as zeros from then on and its size stays.
-/// Outcome: inode, version.
+/// Deallocates a byte range, which then reads as zeros. Outcome: inode ID, version.
 ///
-/// @param session that asks; 0: none
-/// @param extend whether a file that ends before the hole does grows to its end. Then the hole may
-///   be empty: a file is extended without the danger of cutting off what others have added
+/// @param session the requesting session; 0 if none
+/// @param extend whether to grow the file to the end of the range; otherwise the size is unchanged.
+///   With an empty range, this extends a file without the risk of truncating concurrent appends
 public record PunchHole(
     long nowNanos,
     Caller caller,
@@ -36,7 +35,7 @@ public record PunchHole(
   public Outcome decide(Overlay state) throws RejectedException {
     if (offset < 0 || length < (extend ? 0 : 1)) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "No hole of " + length + " bytes at " + offset);
+          ErrorCode.INVALID_ARGUMENT, "Invalid hole: " + length + " bytes at offset " + offset);
     }
     if (extend && length > CommitFile.MAX_FILE_BYTES - offset) {
       throw new RejectedException(ErrorCode.FILE_TOO_LARGE);

@@ -12,9 +12,8 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 
-/// A session that goes on gives up chunks and file keys, as its end would (ADR 0126). What it has
-/// committed is no allocation any more, and so is passed over like what it never had. Outcome:
-/// nothing.
+/// Releases unused chunk and file key allocations of a live session (ADR 0126). Ignores IDs that
+/// are already committed or were never allocated to it.
 public record ReleaseAllocations(
     long nowMillis,
     Caller caller,
@@ -45,7 +44,7 @@ public record ReleaseAllocations(
     return new Outcome.Done(List.of(), List.of());
   }
 
-  /// Changes two rows at most.
+  /// Releases one allocation. Changes at most two rows.
   public static void release(Overlay state, Allocation allocation, long nowMillis) {
     state.delete(allocation.key());
     if (allocation.isFileKey()) {

@@ -9,9 +9,8 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.InodeId;
 
-/// Takes a range of a file from an owner, whatever he has of it, whether or not the file is still
-/// there. Outcome: rows that the owner has left on the file, number of the session's holding or 0
-/// if it is over.
+/// Releases an owner's locks in a range, even if the file no longer exists. Outcome: the number of
+/// locks that the owner still holds on the file, the session's fencing token or 0 if it has ended.
 public record ReleaseLocks(
     Caller caller, int namespace, InodeId inode, Lock.Owner owner, Lock.Range range)
     implements NamespaceCommand {

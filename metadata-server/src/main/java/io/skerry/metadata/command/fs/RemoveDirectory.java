@@ -13,7 +13,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Removes an empty directory. Outcome: the inode, its number in the trash or 0.
+/// Removes an empty directory. Outcome: inode ID, trash sequence number or 0.
 public record RemoveDirectory(long nowNanos, Caller caller, FileTarget target)
     implements NamespaceCommand {
   @Override

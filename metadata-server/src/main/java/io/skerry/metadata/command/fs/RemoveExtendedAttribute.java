@@ -11,7 +11,7 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Takes a value away from an inode. Outcome: the inode.
+/// Removes an extended attribute. Outcome: the inode ID.
 public record RemoveExtendedAttribute(long nowNanos, Caller caller, FileTarget target, String name)
     implements NamespaceCommand {
   @Override

@@ -15,18 +15,18 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 
-/// Moves an entry, or exchanges two. Outcome: the moved inode, and the number in the trash of what
-/// it has replaced or 0.
+/// Renames an entry or exchanges two. Outcome: the moved inode's ID, the trash sequence number of
+/// the replaced inode or 0.
 public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget target, Over over)
     implements NamespaceCommand {
-  /// What becomes of something that has the new name.
+  /// How to treat an existing target, as in renameat2(2).
   public enum Over {
     REPLACE,
     NO_REPLACE,
     EXCHANGE
   }
 
-  /// Where both names lead.
+  /// The resolved source and target.
   private record Pair(PathWalk.Place from, PathWalk.Place to, Inode moved, Optional<Inode> other) {
     boolean sameDirectory() {
       return from.directory().id().equals(to.directory().id());
@@ -110,7 +110,7 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
     }
   }
 
-  /// The ".." of a directory changes when it moves elsewhere.
+  /// Moving a directory to another parent changes its "..", which requires write permission.
   private void requireMovable(Overlay state, Inode inode) throws RejectedException {
     if (inode.directory()) {
       Permissions.require(state, caller, inode, Permissions.WRITE);
@@ -147,7 +147,7 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
 
   private void settle(Overlay state, Inode inode, PathWalk.Place place) {
     new Dentries(state, nowNanos).add(place.directory(), place.name(), inode);
-    // Its row may have changed since it was found: a directory that is moved between its children.
+    // Reread the inode, because the entry changes above may have modified it.
     Inode now = state.get(inode.key()).map(Inode.class::cast).orElseThrow().touched(nowNanos);
     boolean elsewhere = now.parent() != place.directory().id().value();
     if (now.directory() && elsewhere) {

@@ -17,10 +17,10 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
-/// Gives something in the trash a name again, with all below it. Outcome: the inode.
+/// Restores a trash entry and its subtree. Outcome: the inode ID.
 ///
-/// @param number of the {@link Trashed}
-/// @param target the new name; empty: the one that it had
+/// @param number sequence number of the {@link TrashedInode}
+/// @param target the destination; empty for the original location
 public record RestoreTrash(
     long nowNanos, Caller caller, int namespace, long number, Optional<FileTarget> target)
     implements NamespaceCommand {
@@ -45,7 +45,7 @@ public record RestoreTrash(
     }
     Inode named = inode.withLinks(row.links()).touched(nowNanos);
     if (inode.directory()) {
-      walk.isSameOrAbove(inode, directory); // refuses what would lie too deep
+      walk.isSameOrAbove(inode, directory); // called only to enforce the depth limit
       named = (elsewhere ? Trash.marked(state, named) : named).withParent(directory.id());
     }
     state.delete(row.key());
@@ -65,15 +65,15 @@ public record RestoreTrash(
     if (rights.way(row).filter(TrashPermissions.Way::inPlace).isEmpty()) {
       throw new RejectedException(
           ErrorCode.NOT_FOUND,
-          "The directory of \""
+          "The parent directory of \""
               + row.name()
-              + "\" was removed, too: restore that, or say where to");
+              + "\" was also deleted; restore it first or specify a destination");
     }
     return walk.place(
         new FileTarget(namespace, row.parent(), List.of(row.name())), ErrorCode.ALREADY_EXISTS);
   }
 
   private String gone() {
-    return "Nothing that you may restore has number " + number + " in the trash";
+    return "Trash entry " + number + " does not exist, or you may not restore it";
   }
 }

@@ -17,10 +17,10 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.util.List;
 
-/// Gives an inode a list of rights, or a directory the list that new entries start with. Outcome:
-/// the inode.
+/// Sets an inode's access ACL or a directory's default ACL. Outcome: the inode ID.
 ///
-/// @param entries a whole list; none removes it, and the permission bits stay as they are
+/// @param entries the complete ACL; an empty list removes it and leaves the permission bits
+///   unchanged
 public record SetAcl(
     long nowNanos, Caller caller, FileTarget target, boolean byDefault, List<Acl.Entry> entries)
     implements NamespaceCommand {
@@ -33,12 +33,12 @@ public record SetAcl(
     Inode inode = new PathWalk(state, caller).resolve(target);
     if (inode.type() == FileType.SYMBOLIC_LINK) {
       throw new RejectedException(
-          ErrorCode.NOT_SUPPORTED, "A symbolic link has no permissions of its own");
+          ErrorCode.NOT_SUPPORTED, "Permissions cannot be set on a symbolic link");
     }
     List<Acl.Entry> list = entries.isEmpty() ? List.of() : AclRules.checked(entries);
     if (byDefault && !inode.directory() && !list.isEmpty()) {
       throw new RejectedException(
-          ErrorCode.PERMISSION_DENIED, "Only a directory has a default ACL");
+          ErrorCode.PERMISSION_DENIED, "Only directories can have a default ACL");
     }
     Permissions.requireOwner(caller, inode);
     Acls acls = new Acls(state, inode.namespace());

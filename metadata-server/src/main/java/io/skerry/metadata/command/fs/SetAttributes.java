@@ -14,7 +14,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 
-/// Changes mode, owner, group or times. Outcome: the inode.
+/// Changes the mode, owner, group or timestamps. Outcome: the inode ID.
 public record SetAttributes(long nowNanos, Caller caller, FileTarget target, AttributeChange change)
     implements NamespaceCommand {
   @Override
@@ -38,10 +38,10 @@ public record SetAttributes(long nowNanos, Caller caller, FileTarget target, Att
     int uid = change.uid().orElse(owned.uid());
     int gid = change.gid().orElse(owned.gid());
     if (uid < 0 || gid < 0) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Ids are not negative");
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "IDs must not be negative");
     }
     if (uid != owned.uid()) {
-      requireSuperuser("Only an administrator may give files away");
+      requireSuperuser("Only an administrator may change a file's owner");
     }
     if (gid != owned.gid() && !caller.in(gid)) {
       requireSuperuser("Only an administrator may set a group that the owner is not in");
@@ -57,7 +57,7 @@ public record SetAttributes(long nowNanos, Caller caller, FileTarget target, Att
     Permissions.requireOwner(caller, inode);
     if (inode.type() == FileType.SYMBOLIC_LINK) {
       throw new RejectedException(
-          ErrorCode.NOT_SUPPORTED, "A symbolic link has no permissions of its own");
+          ErrorCode.NOT_SUPPORTED, "Permissions cannot be set on a symbolic link");
     }
     int mode = Permissions.granted(caller, change.mode().getAsInt(), owned.gid());
     return new Inode.Ownership(owned.uid(), owned.gid(), mode);

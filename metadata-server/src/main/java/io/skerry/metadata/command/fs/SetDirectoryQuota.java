@@ -18,23 +18,23 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.util.Optional;
 
-/// Limits what a directory may hold with all below it. One that holds more keeps what it has; one
-/// whose limits are taken away goes on being counted. Outcome: its inode.
+/// Sets the quota of a directory tree. Existing data above the limit is unaffected, and usage is
+/// still tracked after the limits are removed. Outcome: the inode ID.
 ///
-/// @param limits 0 for none
+/// @param limits the limits, where 0 means unlimited
 public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Quota limits)
     implements NamespaceCommand {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     if (limits.bytes() < 0 || limits.inodes() < 0) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "A quota is not negative");
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "A quota must not be negative");
     }
     Inode inode = FileTypeChecks.requireDirectory(new PathWalk(state, caller).resolve(directory));
     if (inode.id().equals(InodeId.ROOT)) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "A namespace has a quota of its own: skerry namespace set NAME quota-bytes=SIZE");
+          "Use the namespace quota for a root directory: skerry namespace set NAME quota-bytes=SIZE");
     }
     Optional<DirectoryQuota> known = state.get(DirectoryQuota.key(inode.namespace(), inode.id()));
     if (known.isPresent()) {
@@ -54,14 +54,14 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
     if (walk.count(top, quota)) {
       if (walk.namesElsewhere()) {
         throw new RejectedException(
-            ErrorCode.CROSS_NAMESPACE, "A file in it has a name outside, too: copy that one");
+            ErrorCode.CROSS_NAMESPACE, "A file in the directory has a hard link outside it; replace the link with a copy");
       }
       return;
     }
     if (QuotaScanWalk.scannedDirectory(state, top.namespace()) != 0) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "Another large directory of this namespace is being counted for its quota; try later");
+          "Another quota scan is running in this namespace; try again later");
     }
     state.put(new Counter(Counter.Kind.RECOUNTED, top.namespace(), quota));
   }

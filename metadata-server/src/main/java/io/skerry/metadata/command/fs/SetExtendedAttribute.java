@@ -12,12 +12,12 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 
-/// Puts a value beside an inode. Outcome: the inode.
+/// Sets an extended attribute. Outcome: the inode ID.
 @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
 public record SetExtendedAttribute(
     long nowNanos, Caller caller, FileTarget target, String name, byte[] value, When when)
     implements NamespaceCommand {
-  /// Whether a value may, may not or must be there already.
+  /// The precondition on an existing value, like the flags of setxattr(2).
   public enum When {
     ALWAYS,
     ABSENT,
@@ -30,7 +30,7 @@ public record SetExtendedAttribute(
     if (value.length > ExtendedAttributes.MAX_VALUE_BYTES) {
       throw new RejectedException(
           ErrorCode.TOO_BIG,
-          "A value has at most " + ExtendedAttributes.MAX_VALUE_BYTES + " bytes");
+          "Extended attribute values are limited to " + ExtendedAttributes.MAX_VALUE_BYTES + " bytes");
     }
     Inode inode = new PathWalk(state, caller).resolve(target);
     ExtendedAttributes.requireChangeable(state, caller, inode);
@@ -49,9 +49,9 @@ public record SetExtendedAttribute(
     if (bytes > ExtendedAttributes.MAX_TOTAL_BYTES) {
       throw new RejectedException(
           ErrorCode.NO_SPACE,
-          "All attributes of a file have at most "
+          "The extended attributes of a file are limited to "
               + ExtendedAttributes.MAX_TOTAL_BYTES
-              + " bytes together");
+              + " bytes in total");
     }
     state.put(row);
     state.put(inode.withExtras(inode.extras().withAttributeBytes(bytes)).touched(nowNanos));

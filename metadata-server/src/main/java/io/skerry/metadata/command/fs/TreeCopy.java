@@ -21,9 +21,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/// One tree that {@link CloneTree} makes after another, directory by directory.
+/// The breadth-first traversal that implements {@link CloneTree}.
 final class TreeCopy {
-  /// Files, directories and extents that one command may copy; others wait for it meanwhile.
+  /// Maximum number of inodes and extents per command, because cloning blocks the commit loop.
   static final int MAX_COPIED = 2_000;
 
   private final Overlay state;
@@ -43,7 +43,7 @@ final class TreeCopy {
     this.inodes = new Inodes(state, order.nowNanos());
   }
 
-  /// A directory and its copy, whose entries are still missing.
+  /// A source directory and its clone, which has not been populated yet.
   private record Pair(Inode original, Inode copy) {}
 
   Outcome copy(Inode original, PathWalk.Place place) throws RejectedException {
@@ -135,8 +135,8 @@ final class TreeCopy {
     Permissions.require(state, order.caller(), original, rights);
   }
 
-  /// The bits of a copy that gets no list of its own: beside a list they show its mask in the place
-  /// of what the owning group may.
+  /// Returns the clone's mode. ACLs are not cloned, so group bits that represent an ACL mask are
+  /// reduced to the owning group's permissions.
   private Mode mode(Inode original) {
     int group =
         Acls.entries(state, original.namespace(), original.extras().acl()).stream()
@@ -144,7 +144,8 @@ final class TreeCopy {
             .mapToInt(Acl.Entry::rights)
             .findFirst()
             .orElse(7);
-    // The copy is the caller's: somebody else's program must not run with his rights.
+    // The caller owns the clone, so another user's program must not become setuid or setgid to the
+    // caller.
     int setId = original.type() == FileType.REGULAR ? 06000 : 0;
     return new Mode(original.ownership().mode() & (~070 | group << 3) & ~setId, order.umask());
   }
@@ -169,9 +170,8 @@ final class TreeCopy {
   private static RejectedException tooMuch() {
     return new RejectedException(
         ErrorCode.FILE_TOO_LARGE,
-        "More than "
+        "Cannot clone more than "
             + MAX_COPIED
-            + " files, directories and extents would be copied at once; clone what is in it one by"
-            + " one");
+            + " files, directories and extents at once; clone the entries separately");
   }
 }

@@ -13,12 +13,12 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Sets the size of a file. Outcome: inode, version.
+/// Sets the size of a file. Outcome: inode ID, version.
 ///
-/// @param session that asks; 0: none
+/// @param session the requesting session; 0 if none
 public record Truncate(long nowNanos, Caller caller, FileTarget target, long size, long session)
     implements NamespaceCommand {
-  /// One of a caller who has nothing open.
+  /// Creates a command for a caller without an open handle.
   public Truncate(long nowNanos, Caller caller, FileTarget target, long size) {
     this(nowNanos, caller, target, size, 0);
   }

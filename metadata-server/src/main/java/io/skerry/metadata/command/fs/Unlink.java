@@ -14,12 +14,13 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.util.Optional;
 
-/// Removes the name of a file or symbolic link. Outcome: the inode, its number in the trash or 0.
+/// Removes a non-directory entry. Outcome: inode ID, trash sequence number or 0.
 ///
-/// @param only what the name must stand for, and nobody else be writing to; empty: whatever it does
+/// @param expected if present, the entry must refer to this inode and version, and no other writer
+///   may have it open
 public record Unlink(long nowNanos, Caller caller, FileTarget target, Optional<Content> only)
     implements NamespaceCommand {
-  /// A content that a file had.
+  /// A specific version of a file.
   public record Content(InodeId inode, long version) {}
 
   public Unlink(long nowNanos, Caller caller, FileTarget target) {
@@ -40,7 +41,7 @@ public record Unlink(long nowNanos, Caller caller, FileTarget target, Optional<C
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
     }
     if (only.isPresent() && state.holds().shared(child.namespace(), child.id())) {
-      throw new RejectedException(ErrorCode.VERSION_CONFLICT, "Somebody else has opened it");
+      throw new RejectedException(ErrorCode.VERSION_CONFLICT, "The file has been opened by another writer");
     }
     long number = new Trash(state, nowNanos).remove(caller, entry, child);
     return Outcome.done(child.id().value(), number);

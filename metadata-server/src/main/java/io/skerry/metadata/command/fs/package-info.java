@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// File system operations, one command per operation. Start with {@link
+/// io.skerry.metadata.command.fs.NamespaceCommand}.
 @NullMarked
 package io.skerry.metadata.command.fs;
 

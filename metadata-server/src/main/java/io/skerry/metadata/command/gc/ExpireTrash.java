@@ -12,29 +12,30 @@ import io.skerry.metadata.state.StateReader;
 import java.util.List;
 import java.util.Optional;
 
-/// One bounded step of leaving to the purge what has been in the trash of a namespace for long
-/// enough, oldest first. Outcome: 1 if more may be due, otherwise 0.
+/// Queues a bounded number of expired trash entries for purging, oldest first. Outcome: 1 if more
+/// may be due, otherwise 0.
 ///
-/// @param beforeNanos what was removed earlier than this goes
-/// @param maxRows things that go at most
-/// @param witness number of something whose time is over, or 0: what came before it is older still,
-///   and goes though a clock that was ahead has dated it in the future
+/// @param beforeNanos entries deleted before this time expire
+/// @param maxRows maximum number of entries to expire
+/// @param witness sequence number of an expired entry, or 0. Earlier entries must be older, so they
+///   expire even if a fast clock gave them a future timestamp
 public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int maxRows, long witness)
     implements Command {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-  /// Things of one step. Each costs the commit loop some microseconds.
+  /// Each entry takes a few microseconds in the commit loop.
   private static final int ROWS = 500;
 
-  /// Numbers of things that have left the trash in front of the oldest, after which it is noted.
+  /// Once this many sequence numbers before the oldest entry are vacant, a step advances the trim
+  /// position.
   private static final long MAX_HOLES = 10_000;
 
-  /// By dates alone.
+  /// Creates a step without a witness.
   public ExpireTrash(long nowNanos, int namespace, long beforeNanos, int maxRows) {
     this(nowNanos, namespace, beforeNanos, maxRows, 0);
   }
 
-  /// What has been in the trash of a namespace for longest.
+  /// Returns a namespace's oldest trash entry.
   public static Optional<TrashedInode> oldest(StateReader state, int namespace) {
     if (TrashEviction.isTrashEmpty(state, namespace)) {
       return Optional.empty();
@@ -43,7 +44,7 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
     return state.scan(TrashedInode.after(namespace, gone), 1).stream().findFirst();
   }
 
-  /// The next step for a namespace, if one is due.
+  /// Returns the next step for a namespace, if one is due.
   public static Optional<ExpireTrash> due(StateReader state, Namespace namespace, long nowNanos) {
     if (TrashEviction.isTrashEmpty(state, namespace.id())) {
       return Optional.empty();
@@ -69,8 +70,8 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
         : Optional.empty();
   }
 
-  /// What follows the things from this one on that are dated in the future, by halving. If a clock
-  /// was ahead several times, it may be what follows a later run of them.
+  /// Binary-searches for the first entry after a run of future-dated ones. If there are several
+  /// such runs, the result may follow a later one.
   private static Optional<TrashedInode> firstOfThePast(
       StateReader state, TrashedInode ahead, long nowNanos) {
     Optional<TrashedInode> past = Optional.empty();
@@ -121,7 +122,7 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
         || (row.removedNanos() > nowNanos && row.number() < witness);
   }
 
-  /// Nobody has to look any more for what is not there up to this number.
+  /// Advances the trim position, so that later scans skip the deleted rows.
   private Outcome went(Overlay state, long gone, long through, long more) {
     if (through > gone) {
       state.put(new Counter(Counter.Kind.TRASH_GONE, namespace, through));

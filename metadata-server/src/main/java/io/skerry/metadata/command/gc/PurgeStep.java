@@ -17,27 +17,29 @@ import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
 
-/// One bounded step of removing what no directory names any more and nobody has open. Outcome: 1 if
-/// more may remain, otherwise 0.
+/// Deletes a bounded number of rows of detached inodes that are no longer open. Outcome: 1 if more
+/// may remain, otherwise 0.
 ///
-/// @param start where to begin, so that no step walks over the traces of all before it
+/// @param start where to resume, which avoids scanning the tombstones of earlier steps
 public record PurgeStep(long nowNanos, int maxRows, Start start) implements Command {
   private static final int MIN_ROWS = 16;
   private static final int PAGE = 64;
 
-  /// Inodes that somebody has open, passed over in one step; who starts it passes over more.
+  /// Maximum number of open inodes skipped per step. The submitter skips further ones through
+  /// `start`.
   private static final int MAX_HELD = 64;
 
-  /// Rows that change with an extent: itself, its chunk, garbage, debts, key.
+  /// Estimated rows changed per extent: the extent and its chunk, garbage, missing-replica and key
+  /// rows.
   private static final int ROWS_OF_EXTENT = 4;
 
-  /// Rows that change with an entry at least: itself and its inode.
+  /// Minimum rows changed per directory entry: the dentry and its inode.
   private static final int ROWS_OF_ENTRY = 2;
 
-  /// A hint: what comes before is not looked at and stays for another step.
+  /// A resume hint. Anything before it is left for a later step.
   ///
-  /// @param sequence number of the first detached inode
-  /// @param entry if that is a directory, its first name to look at
+  /// @param sequence sequence number of the first detached inode
+  /// @param entry if that inode is a directory, the first name to process
   public record Start(long sequence, Optional<Name> entry) {
     public static final Start BEGINNING = new Start(0, Optional.empty());
   }
@@ -66,9 +68,9 @@ public record PurgeStep(long nowNanos, int maxRows, Start start) implements Comm
     }
   }
 
-  /// Some of one inode's rows; when none is left the inode and its row go.
+  /// Purges part of one inode, and deletes the inode once nothing is left.
   ///
-  /// @return whether none is left
+  /// @return whether it is fully purged
   private boolean purge(Overlay state, DetachedInode detached, int budget) {
     Optional<Inode> inode = state.get(Inode.key(detached.namespace(), detached.inode()));
     boolean done = inode.isEmpty() || purge(state, detached, inode.get(), budget);
@@ -97,7 +99,8 @@ public record PurgeStep(long nowNanos, int maxRows, Start start) implements Comm
         .orElseGet(() -> Dentry.of(directory.namespace(), directory.id()));
   }
 
-  /// Forgets entries one by one; a subdirectory or long file becomes a row of its own to purge.
+  /// Unlinks a directory's entries. Non-empty subdirectories and large files are detached and
+  /// purged separately.
   private boolean empty(Overlay state, Inode directory, RowRange<Dentry> from, int budget) {
     int limit = Math.max(1, budget / ROWS_OF_ENTRY);
     int rows = state.size();

@@ -9,10 +9,10 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import java.util.List;
 
-/// Counts some more of a large directory that has got its first quota. Outcome: 1 if there is more
-/// to do, otherwise 0.
+/// Advances the initial usage scan of a new directory quota. Outcome: 1 if work remains, otherwise
+/// 0.
 ///
-/// @param maxRows inodes and extents to look at, about
+/// @param maxRows approximate limit on the inodes and extents read
 public record QuotaScanStep(int namespace, int maxRows) implements Command {
 
   @Override

@@ -6,10 +6,10 @@ import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 
-/// Drops the oldest events of a namespace's change feed, as one range. Who has not read them has
-/// lost its place. Outcome: the number of the last event that is gone.
+/// Deletes the oldest change feed events with one range delete. Cursors before the new start
+/// expire. Outcome: the sequence number of the last trimmed event.
 ///
-/// @param through number of the last event to drop
+/// @param through sequence number of the last event to delete
 public record TrimFeed(int namespace, long through) implements Command {
   @Override
   public Outcome decide(Overlay state) {

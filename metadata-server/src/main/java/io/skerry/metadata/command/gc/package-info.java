@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// Bounded background steps: purging deleted inodes, expiring trash, trimming the change feed and
+/// scanning new quotas.
 @NullMarked
 package io.skerry.metadata.command.gc;
 

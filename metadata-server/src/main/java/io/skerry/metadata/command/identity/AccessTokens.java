@@ -8,12 +8,12 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 
-/// What several commands do with access tokens.
+/// Logic shared by the access token commands.
 public final class AccessTokens {
-  /// No certificate that a token is exchanged for lives longer.
+  /// Maximum lifetime of a certificate issued for an access token.
   public static final Duration MAX_CERTIFICATE_LIFE = Duration.ofHours(1);
 
-  /// Clocks of servers differ, and certificates end by the whole second.
+  /// Includes a margin for clock skew and for the one-second precision of certificate expiry.
   private static final Duration REMEMBERED = MAX_CERTIFICATE_LIFE.plusMinutes(10);
 
   private static final int MAX_SWEPT = 100;
@@ -23,11 +23,11 @@ public final class AccessTokens {
   static void requireOwn(Caller caller, int uid) throws RejectedException {
     if (caller.uid() != uid && !caller.superuser()) {
       throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, caller.principal() + " has no say over tokens of others");
+          ErrorCode.NOT_PERMITTED, caller.principal() + " may not manage other users' tokens");
     }
   }
 
-  /// Takes a token back, and forgets those whose certificates have ended long ago.
+  /// Revokes a token, and deletes old revocations whose certificates have all expired.
   static void revoke(Overlay state, AccessToken token, long nowMillis) {
     state.delete(token.key());
     for (RevokedToken old : state.scan(RevokedToken.all(), MAX_SWEPT)) {

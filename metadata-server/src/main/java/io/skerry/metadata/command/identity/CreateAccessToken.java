@@ -9,10 +9,11 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Registers an access token by the SHA-256 of its secret: one's own, or as an administrator
-/// anybody's. Clears away those of the user that have ended.
+/// Stores a new access token and deletes the user's expired ones. Only administrators may create
+/// tokens for other users.
 public record CreateAccessToken(Caller caller, String user, AccessToken token) implements Command {
-  /// Of a user at one time. A job that does not give its token back holds it for a week.
+  /// Maximum number of valid tokens per user. A job that does not revoke its token leaves it valid
+  /// for a week.
   static final int MAX_TOKENS = 4_000;
 
   private static final int HASH_LENGTH = 64;
@@ -23,14 +24,14 @@ public record CreateAccessToken(Caller caller, String user, AccessToken token) i
     AccessTokens.requireOwn(caller, token.uid());
     boolean known = state.get(User.key(user)).filter(row -> row.uid() == token.uid()).isPresent();
     if (!known) {
-      throw new RejectedException(ErrorCode.NOT_FOUND, "No user " + user);
+      throw new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + user);
     }
     if (token.hash().length() != HASH_LENGTH
         || token.note().length() > MAX_NOTE_LENGTH
         || !token.alive(token.createdAtMillis())) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "An access token has a life and a note of at most " + MAX_NOTE_LENGTH + " characters");
+          "An access token needs a positive TTL, and its note is limited to " + MAX_NOTE_LENGTH + " characters");
     }
     int alive = 0;
     for (AccessToken other : state.scan(AccessToken.of(token.uid(), ""), 2 * MAX_TOKENS)) {
@@ -46,7 +47,7 @@ public record CreateAccessToken(Caller caller, String user, AccessToken token) i
           user
               + " has "
               + alive
-              + " access tokens; revoke some (skerry token list) or make them for a shorter time");
+              + " access tokens, which is the limit; revoke some (see skerry token list) or use a shorter TTL");
     }
     state.put(token);
     return Outcome.done();

@@ -18,7 +18,7 @@ import io.skerry.proto.types.Role;
 import java.util.List;
 import java.util.Optional;
 
-/// Registers a join token by the SHA-256 of its secret.
+/// Stores a new join token under the SHA-256 hash of its secret.
 @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
 public record CreateToken(
     Caller caller, byte[] hash, Role role, String name, Node.Place place, long expiresAtMillis)
@@ -30,26 +30,26 @@ public record CreateToken(
     Permissions.requireSuperuser(caller);
     AccountName.requireAccount(name);
     if (hash.length != HASH_BYTES) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "The hash of a token has 32 bytes");
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "A token hash must be 32 bytes long");
     }
     if (role == Role.METADATA
         && state.get(Peer.key(name)).filter(peer -> !peer.present()).isPresent()) {
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS,
-          "Metadata server " + name + " was removed; its name is not used again");
+          "Metadata server " + name + " was removed; its name cannot be reused");
     }
     if (role.server()) {
       requireOneRole(state);
     }
     if (!role.server() && state.get(User.key(name)).isEmpty()) {
-      throw new RejectedException(ErrorCode.NOT_FOUND, "No user " + name);
+      throw new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + name);
     }
     state.put(new Token(hash, role, name, place, expiresAtMillis, Optional.empty()));
     return Outcome.done();
   }
 
-  /// Of two servers with one name only one could report, and its row would hide the certificate of
-  /// the other from `health` and `node revoke`.
+  /// If two servers shared a name, only one could register, and its row would hide the other's
+  /// certificate from `health` and `node revoke`.
   private void requireOneRole(Overlay state) throws RejectedException {
     Optional<Node> node =
         state.scan(Node.all(), Integer.MAX_VALUE).stream()
@@ -57,7 +57,7 @@ public record CreateToken(
             .findFirst();
     if (node.filter(it -> it.role() != role).isPresent()) {
       throw new RejectedException(
-          ErrorCode.ALREADY_EXISTS, "Another node of the cluster has the name " + name);
+          ErrorCode.ALREADY_EXISTS, "Another node is already named " + name);
     }
     if (node.isEmpty() && role != Role.METADATA) {
       RegisterNode.requireNoServer(state, name);
@@ -69,7 +69,7 @@ public record CreateToken(
     if (!RevokeUnregisteredNode.among(state, others).isEmpty()) {
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS,
-          "%s has a token for another role; choose another name, or: skerry node revoke %s"
+          "%s already has a join token for another role; choose another name, or run skerry node revoke %s"
               .formatted(name, name));
     }
   }

@@ -12,9 +12,9 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
-/// Creates a user and the user's primary group of the same name. Outcome: uid, gid.
+/// Creates a user and a primary group of the same name. Outcome: uid, gid.
 ///
-/// @param uid 0: the next free one
+/// @param uid 0 to assign the next free uid
 /// @param groups names of supplementary groups
 public record CreateUser(Caller caller, String name, int uid, List<String> groups)
     implements Command {
@@ -23,12 +23,12 @@ public record CreateUser(Caller caller, String name, int uid, List<String> group
     Permissions.requireSuperuser(caller);
     AccountName.requireAccount(name);
     if (state.get(User.key(name)).isPresent()) {
-      throw new RejectedException(ErrorCode.ALREADY_EXISTS, "User " + name + " exists");
+      throw new RejectedException(ErrorCode.ALREADY_EXISTS, "User " + name + " already exists");
     }
     if (state.get(UserGroup.key(name)).isPresent()) {
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS,
-          "Group " + name + " exists; a user has a group of the same name");
+          "Group " + name + " already exists; a new user needs that name for its primary group");
     }
     List<Integer> supplementary = SetUserGroups.numbers(state, groups);
     int newUid = PosixIds.uid(state, uid);

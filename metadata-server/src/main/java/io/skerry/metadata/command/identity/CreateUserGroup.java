@@ -10,16 +10,16 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Creates a group of users. Outcome: gid.
+/// Creates a user group. Outcome: gid.
 ///
-/// @param gid 0: the next free one
+/// @param gid 0 to assign the next free gid
 public record CreateUserGroup(Caller caller, String name, int gid) implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     AccountName.requireAccount(name);
     if (state.get(UserGroup.key(name)).isPresent()) {
-      throw new RejectedException(ErrorCode.ALREADY_EXISTS, "Group " + name + " exists");
+      throw new RejectedException(ErrorCode.ALREADY_EXISTS, "Group " + name + " already exists");
     }
     int newGid = PosixIds.gid(state, gid);
     state.put(new UserGroup(name, newGid));

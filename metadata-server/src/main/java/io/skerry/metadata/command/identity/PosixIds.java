@@ -9,7 +9,8 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Numbers of users and groups: the wanted one if it is free, or the next that is.
+/// Allocates uids and gids: the requested ID, which must be free, or the next free one if 0 is
+/// requested.
 final class PosixIds {
   private PosixIds() {}
 
@@ -23,7 +24,7 @@ final class PosixIds {
     return free(state, Counter.Kind.GID, gids(state), wanted);
   }
 
-  /// Like the user id where that is free, as people expect.
+  /// Allocates a gid, by convention equal to the uid if that is free.
   static int gidLike(Overlay state, int uid) throws RejectedException {
     Set<Integer> taken = gids(state);
     return taken.contains(uid) ? free(state, Counter.Kind.GID, taken, 0) : uid;
@@ -38,11 +39,11 @@ final class PosixIds {
   private static int free(Overlay state, Counter.Kind kind, Set<Integer> taken, int wanted)
       throws RejectedException {
     if (wanted < 0) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Ids are not negative");
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "IDs must not be negative");
     }
     if (wanted > 0) {
       if (taken.contains(wanted)) {
-        throw new RejectedException(ErrorCode.ALREADY_EXISTS, "Id " + wanted + " is taken");
+        throw new RejectedException(ErrorCode.ALREADY_EXISTS, "ID " + wanted + " is already in use");
       }
       return wanted;
     }

@@ -10,14 +10,15 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
-/// Uses up a join token for one applicant; TOKEN_REFUSED if it is unknown, expired or another's.
-/// The same applicant may ask again within the token's life: his first answer may have been lost.
+/// Redeems a join token. Fails with TOKEN_REFUSED if it is unknown, expired or was redeemed by
+/// another applicant. The same applicant may retry until the token expires, in case the response
+/// was lost.
 ///
-/// @param applicant SHA-256 of the public key that shall be certified
+/// @param applicant SHA-256 of the public key for the certificate
 @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
 public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis) implements Command {
-  /// Rows looked at for expired tokens on the way. They are those behind the redeemed one; hashes
-  /// are even, so every row is looked at sooner or later.
+  /// Number of rows after the redeemed token that are checked for expiry. Hashes are uniformly
+  /// distributed, so every row is checked eventually.
   private static final int MAX_SWEPT = 100;
 
   @Override
@@ -26,7 +27,7 @@ public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis) impleme
         state.get(Token.key(hash)).filter(row -> row.openTo(applicant, nowMillis));
     if (token.isEmpty()) {
       throw new RejectedException(
-          ErrorCode.TOKEN_REFUSED, "The token is unknown, used or expired; ask for a new one");
+          ErrorCode.TOKEN_REFUSED, "The join token is unknown, already used or expired; ask an administrator for a new one");
     }
     if (token.get().use().isPresent()) {
       return Outcome.done();
@@ -37,7 +38,7 @@ public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis) impleme
   }
 
   private void sweep(Overlay state, List<Token> tokens) {
-    // Nothing else says that a server which has never reported has a certificate.
+    // A redeemed token is the only record that an unregistered server has a certificate.
     List<Token> kept =
         RevokeUnregisteredNode.among(
             state, tokens.stream().filter(it -> it.use().isPresent()).toList());

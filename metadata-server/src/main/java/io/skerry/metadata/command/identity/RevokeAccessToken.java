@@ -9,9 +9,9 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
-/// Takes an access token back, and with it every certificate that it was exchanged for.
+/// Revokes an access token and all certificates issued for it.
 ///
-/// @param id of the token
+/// @param id the token's ID
 public record RevokeAccessToken(long nowMillis, Caller caller, int uid, String id)
     implements Command {
   @Override
@@ -19,7 +19,7 @@ public record RevokeAccessToken(long nowMillis, Caller caller, int uid, String i
     AccessTokens.requireOwn(caller, uid);
     List<AccessToken> found = state.scan(AccessToken.of(uid, id), 1);
     if (found.isEmpty()) {
-      throw new RejectedException(ErrorCode.NOT_FOUND, "No access token " + id);
+      throw new RejectedException(ErrorCode.NOT_FOUND, "No such access token: " + id);
     }
     AccessTokens.revoke(state, found.get(0), nowMillis);
     return Outcome.done();

@@ -11,8 +11,8 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Refuses all certificates, join tokens and access tokens that a user was given until now. The
-/// user and all files stay; a new token lets the person join again. Outcome: the moment,
+/// Revokes all current certificates, join tokens and access tokens of a user. The account and its
+/// files remain, and the user can rejoin with a new token. Outcome: the revocation time in
 /// milliseconds.
 public record RevokeUser(long nowMillis, Caller caller, String name) implements Command {
   @Override
@@ -21,12 +21,11 @@ public record RevokeUser(long nowMillis, Caller caller, String name) implements 
     User user =
         state
             .get(User.key(name))
-            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No user " + name));
+            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + name));
     if (caller.principal().endsWith("/" + name)) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "Nobody revokes the certificate that he uses; make a token for another administrator and"
-              + " revoke it as that one");
+          "You cannot revoke your own credentials; create a token for another administrator and run the command as that user");
     }
     long moment = Math.max(nowMillis, user.revokedAtMillis());
     state.put(user.revokedAt(moment));

@@ -11,10 +11,10 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
-/// Says for whom a user may make calls on files, as the mount of a machine with many users does
-/// (ADR 0031). Outcome: nothing.
+/// Sets the uids that a user may impersonate in file operations, as a multi-user mount does (ADR
+/// 0031).
 ///
-/// @param ranges instead of those before; none takes the right away
+/// @param ranges replaces the previous ranges; empty disables impersonation
 public record SetImpersonation(Caller caller, String name, List<IdRange> ranges)
     implements Command {
   static final int MAX_RANGES = 100;
@@ -29,14 +29,14 @@ public record SetImpersonation(Caller caller, String name, List<IdRange> ranges)
     User user =
         state
             .get(User.key(name))
-            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No user " + name));
+            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + name));
     if (ranges.size() > MAX_RANGES) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "At most " + MAX_RANGES + " ranges of users");
+          ErrorCode.INVALID_ARGUMENT, "At most " + MAX_RANGES + " uid ranges are allowed");
     }
     if (ranges.stream().anyMatch(range -> range.contains(0))) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "Nobody acts for uid 0, the first administrator");
+          ErrorCode.INVALID_ARGUMENT, "The initial administrator (uid 0) cannot be impersonated");
     }
     state.put(user.actingFor(ranges));
     return Outcome.done();

@@ -13,10 +13,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 
-/// Says which groups a user is in beside the primary one. Data groups have nothing to adopt: every
-/// call finds its caller's groups in group 0. Outcome: nothing.
+/// Sets a user's supplementary groups. Needs no cluster map update, because every request resolves
+/// the caller's user groups in the root group.
 ///
-/// @param groups names, instead of those before
+/// @param groups user group names, which replace the previous ones
 public record SetUserGroups(Caller caller, String name, List<String> groups) implements Command {
   public SetUserGroups {
     groups = List.copyOf(groups);
@@ -28,19 +28,19 @@ public record SetUserGroups(Caller caller, String name, List<String> groups) imp
     User user =
         state
             .get(User.key(name))
-            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No user " + name));
+            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + name));
     state.put(user.inGroups(numbers(state, groups)));
     return Outcome.done();
   }
 
-  /// Of each group once.
+  /// Resolves user group names to gids, dropping duplicates.
   static List<Integer> numbers(Overlay state, List<String> groups) throws RejectedException {
     List<Integer> numbers = new ArrayList<>();
     for (String group : new LinkedHashSet<>(groups)) {
       UserGroup row =
           state
               .get(UserGroup.key(group))
-              .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No group " + group));
+              .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such group: " + group));
       numbers.add(row.gid());
     }
     return numbers;

@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// Commands that manage users, user groups, impersonation, join tokens and access tokens in the
+/// root group.
 @NullMarked
 package io.skerry.metadata.command.identity;
 

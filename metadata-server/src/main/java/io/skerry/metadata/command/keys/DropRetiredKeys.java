@@ -6,9 +6,9 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
-/// Forgets the former keys of a namespace, under which no file key is any more. Outcome: how many.
+/// Deletes retired namespace keys that no longer wrap any file key. Outcome: the number deleted.
 ///
-/// @param version of the key that wraps every file key now
+/// @param version the key version that now wraps all file keys
 public record DropRetiredKeys(int namespace, int version) implements Command {
   @Override
   public Outcome decide(Overlay state) throws RejectedException {

@@ -12,10 +12,10 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Destroys every version of a namespace's key: no byte of its files can be read any more. Names
-/// stay until somebody removes them. Outcome: the namespace's id.
+/// Destroys all versions of a namespace key, which makes all its file data unreadable. Directory
+/// entries remain until they are deleted. Outcome: the namespace ID.
 ///
-/// @param confirmation the name again, said on purpose
+/// @param confirmation must repeat the namespace name
 public record EraseNamespaceKeys(Caller caller, String name, String confirmation)
     implements Command {
   @Override
@@ -24,7 +24,7 @@ public record EraseNamespaceKeys(Caller caller, String name, String confirmation
     Namespace namespace = Namespaces.named(state, name);
     if (!confirmation.equals(name)) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "Erasing " + name + " must be confirmed by its name");
+          ErrorCode.INVALID_ARGUMENT, "Erasing " + name + " must be confirmed by repeating the namespace name");
     }
     for (RetiredKey key : state.scan(RetiredKey.of(namespace.id()), Integer.MAX_VALUE)) {
       state.put(new RetiredKey(key.namespace(), key.version(), new byte[0]));

@@ -17,16 +17,16 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/// One step on the way to having all file keys of a namespace under its present key. No byte of a
-/// file changes. Outcome: 0 if the namespace has got yet another key meanwhile, otherwise 1.
+/// Rewraps one page of file keys with the current namespace key. File data does not change.
+/// Outcome: 0 if the namespace key has changed again, otherwise 1.
 ///
-/// @param version of the present key
-/// @param through number of the last file key that was looked at
-/// @param last whether there was none behind it
-/// @param keys those that were under a former version
+/// @param version the current key version
+/// @param through ID of the last file key scanned
+/// @param last whether this is the final page
+/// @param keys the keys that needed rewrapping
 public record RewrapFileKeys(
     int namespace, int version, long through, boolean last, List<Anew> keys) implements Command {
-  /// A file key, wrapped by the present key.
+  /// A file key wrapped by the current namespace key.
   @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
   public record Anew(long id, byte[] wrapped) {}
 
@@ -34,16 +34,16 @@ public record RewrapFileKeys(
     keys = List.copyOf(keys);
   }
 
-  /// Whether no file key is left that a former key of the namespace opens.
+  /// Returns whether no file key depends on a retired namespace key.
   public static boolean done(StateReader state, Namespace namespace) {
     return FileKeys.oldestKeyVersion(state, namespace.id()) >= namespace.keyVersion();
   }
 
-  /// The next step. None if all is done, or if the group has not heard of the present key: until
-  /// then it takes file keys under the former one.
+  /// Prepares the next step. Returns empty if rewrapping is complete, or if the data group has not
+  /// imported the current key and so still accepts file keys wrapped by the previous one.
   ///
-  /// @param maxKeys that are looked at
-  /// @param anew wraps a key by the present one; empty if nobody can open it any more
+  /// @param maxKeys maximum number of keys to scan
+  /// @param rewrap wraps a key with the current version; returns empty if it cannot be unwrapped
   public static Optional<RewrapFileKeys> next(
       StateReader state,
       Namespace namespace,
@@ -92,13 +92,13 @@ public record RewrapFileKeys(
     return Outcome.done(1L);
   }
 
-  /// Whether a version of a namespace's key is gone from group 0 that may wrap file keys in its
-  /// data group, which can be if the two are of different moments.
+  /// Returns whether the root group lacks a key version that the data group may still need, which
+  /// is possible if their snapshots were taken at different times.
   public static boolean lacksKey(StateReader root, StateReader data, Namespace namespace) {
     return !lackedKeys(root, data, namespace).isEmpty();
   }
 
-  /// Those versions.
+  /// Returns the key versions that the data group may need and the root group lacks.
   public static List<Integer> lackedKeys(StateReader root, StateReader data, Namespace namespace) {
     return IntStream.range(FileKeys.oldestKeyVersion(data, namespace.id()), namespace.keyVersion())
         .filter(version -> root.get(RetiredKey.key(namespace.id(), version)).isEmpty())

@@ -18,14 +18,13 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// Puts everything that the master key wraps under another one, in one step: there is no moment in
-/// which both are needed. Outcome: the version of the new one.
+/// Atomically switches all secrets to a new master key, so that both keys are never needed at once.
+/// Outcome: the new key version.
 ///
-/// @param to the new master key
-/// @param secrets all that group 0 has
+/// @param secrets every wrapped secret in the root group
 public record RotateMasterKey(Caller caller, ActiveMasterKey to, List<Rewrapped> secrets)
     implements Command {
-  /// The same secret under the old and the new key.
+  /// One secret, wrapped by the old and by the new master key.
   @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
   public record Rewrapped(byte[] before, byte[] after) {}
 
@@ -65,12 +64,12 @@ public record RotateMasterKey(Caller caller, ActiveMasterKey to, List<Rewrapped>
       throws RejectedException {
     byte[] after = anew.get(before);
     if (after == null) {
-      throw retry(); // a key that has come since they were wrapped
+      throw retry(); // this key was added after the secrets were rewrapped
     }
     return after;
   }
 
   private static RejectedException retry() {
-    return new RejectedException(ErrorCode.RETRY, "Keys have changed meanwhile");
+    return new RejectedException(ErrorCode.RETRY, "Keys changed during the rotation");
   }
 }

@@ -14,12 +14,12 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Gives a namespace another key. The one before stays until every file key is wrapped anew.
-/// Outcome: the namespace's id.
+/// Rotates a namespace key. The previous version is retained until all file keys are rewrapped.
+/// Outcome: the namespace ID.
 ///
-/// @param fresh the new key, wrapped by the master key
+/// @param newKey the new key, wrapped by the master key
 public record RotateNamespaceKey(Caller caller, String name, WrappedKey fresh) implements Command {
-  /// Whoever rotates faster than file keys are wrapped anew has to wait.
+  /// Keeps rotations from outpacing the rewrapping of file keys.
   static final int MAX_FORMER = 8;
 
   @Override
@@ -34,7 +34,7 @@ public record RotateNamespaceKey(Caller caller, String name, WrappedKey fresh) i
     if (former >= MAX_FORMER) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "File keys are still under " + former + " former versions; wait for: skerry key list");
+          "File keys still depend on " + former + " retired key versions; wait for rewrapping to finish, see skerry key list");
     }
     int version = namespace.keyVersion();
     state.put(new RetiredKey(namespace.id(), version, namespace.wrappedKey()));

@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// Commands that rotate, rewrap and erase encryption keys.
 @NullMarked
 package io.skerry.metadata.command.keys;
 

@@ -23,12 +23,13 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.SiteReplicas;
 import java.util.Optional;
 
-/// Creates a namespace. Outcome: its id. Zero fields of mode and policy take the defaults.
+/// Creates a namespace. A zero mode or policy field selects the default. Outcome: the namespace ID.
 ///
-/// @param owner name of a user; empty: the caller
-/// @param group name of a user group; empty: the owner's primary group
+/// @param owner a user name; empty for the caller
+/// @param group a user group name; empty for the owner's primary group
 /// @param wrappedKey a new namespace key, wrapped by the master key
-/// @param founders of a metadata group for it alone; empty: it shares one
+/// @param dedicatedGroup if present, creates a dedicated metadata group, given this voter liveness;
+///   otherwise the namespace shares one
 public record CreateNamespace(
     Caller caller,
     String name,
@@ -46,7 +47,7 @@ public record CreateNamespace(
   private static final int CHUNK_BYTES_DEFAULT = 16 << 20;
   private static final int INLINE_BYTES_DEFAULT = 4 << 10;
 
-  /// Of the policy's `inlineBytes`, where 0 means none: takes the default.
+  /// Selects the default for the policy's `inlineBytes`, where 0 disables inlining.
   public static final int INLINE_BY_DEFAULT = -1;
 
   @Override
@@ -56,7 +57,7 @@ public record CreateNamespace(
     MasterKeys.require(state, wrappedKey);
     for (Namespace other : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
       if (other.name().equals(name)) {
-        throw new RejectedException(ErrorCode.ALREADY_EXISTS, "Namespace " + name + " exists");
+        throw new RejectedException(ErrorCode.ALREADY_EXISTS, "Namespace " + name + " already exists");
       }
     }
     ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
@@ -66,7 +67,7 @@ public record CreateNamespace(
     if (!complete.sites().anywhere()) {
       SiteRules.requireArrived(state, complete.sites());
     }
-    SiteRules.requireNodes(state, complete.sites(), "copy");
+    SiteRules.requireNodes(state, complete.sites(), "replica");
     SiteRules.requireKept(state, complete);
     int id = (int) state.next(Counter.Kind.NAMESPACE, 0);
     int dataGroup =
@@ -82,7 +83,7 @@ public record CreateNamespace(
   private User user(Overlay state) throws RejectedException {
     return state
         .get(User.key(owner))
-        .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No user " + owner));
+        .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + owner));
   }
 
   private int gid(Overlay state) throws RejectedException {
@@ -91,11 +92,11 @@ public record CreateNamespace(
     }
     return state
         .get(UserGroup.key(group))
-        .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No group " + group))
+        .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such group: " + group))
         .gid();
   }
 
-  /// The policy with defaults for zeros, if it can be kept.
+  /// Fills in defaults and validates the policy.
   private Namespace.Policy complete() throws RejectedException {
     SiteReplicas sites = policy.sites();
     int replicas = replicas();
@@ -105,17 +106,17 @@ public record CreateNamespace(
         policy.blockBytes() == 0 ? BlockLayout.BLOCK_BYTES_DEFAULT : policy.blockBytes();
     int chunkBytes = policy.chunkBytes() == 0 ? CHUNK_BYTES_DEFAULT : policy.chunkBytes();
     if (replicas < 1 || replicas > MAX_REPLICAS || minReplicas < 1 || minReplicas > replicas) {
-      throw invalid("copies are 1 to " + MAX_REPLICAS + ", and a write waits for 1 to all of them");
+      throw invalid("replicas must be between 1 and " + MAX_REPLICAS + ", and min-replicas between 1 and replicas");
     }
     if (blockBytes < BlockLayout.MIN_BLOCK_BYTES
         || blockBytes > BlockLayout.MAX_BLOCK_BYTES
         || Integer.bitCount(blockBytes) != 1) {
-      throw invalid("a block has a power of two from 4 KiB to 1 MiB");
+      throw invalid("the block size must be a power of two between 4 KiB and 1 MiB");
     }
     if (chunkBytes < blockBytes
         || chunkBytes > BlockLayout.MAX_CHUNK_BYTES
         || chunkBytes % blockBytes != 0) {
-      throw invalid("a chunk has whole blocks and at most 64 MiB");
+      throw invalid("the chunk size must be a multiple of the block size and at most 64 MiB");
     }
     int usualInline = sites.anywhere() ? INLINE_BYTES_DEFAULT : 0;
     int inline =
@@ -139,12 +140,12 @@ public record CreateNamespace(
     }
     int bound = policy.sites().ofReplicas().size();
     if (policy.replicas() != 0 && policy.replicas() != bound) {
-      throw invalid("its sites have " + bound + " copies together, not " + policy.replicas());
+      throw invalid("the site constraint specifies " + bound + " replicas in total, not " + policy.replicas());
     }
     return bound;
   }
 
   private static RejectedException invalid(String rule) {
-    return new RejectedException(ErrorCode.INVALID_ARGUMENT, "The policy cannot be kept: " + rule);
+    return new RejectedException(ErrorCode.INVALID_ARGUMENT, "Invalid storage policy: " + rule);
   }
 }

@@ -15,7 +15,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 
-/// Gives somebody a role in a namespace instead of the one before. Outcome: the namespace's id.
+/// Sets a grantee's role in a namespace, replacing any previous one. Outcome: the namespace ID.
 ///
 /// @param grantee `everybody`, `user:NAME` or `group:NAME`
 public record GrantRole(Caller caller, String name, String grantee, NamespaceRole role)
@@ -24,7 +24,7 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
   public static final String USER = "user:";
   public static final String GROUP = "group:";
 
-  /// They are a part of the namespace's row, which every server keeps in memory.
+  /// Grants are stored in the namespace row, which every server caches.
   private static final int MAX_GRANTS = 256;
 
   @Override
@@ -33,7 +33,7 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
     Permissions.requireRole(caller, namespace, NamespaceRole.OWNER);
     Roles changed = changed(state, namespace);
     if (changed.users().size() + changed.groups().size() > MAX_GRANTS) {
-      throw invalid("At most " + MAX_GRANTS + " have roles in a namespace; grant them to groups");
+      throw invalid("A namespace is limited to " + MAX_GRANTS + " grants; grant roles to groups instead of users");
     }
     return Namespaces.change(state, namespace.withRoles(changed));
   }
@@ -41,14 +41,14 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
   private Roles changed(Overlay state, Namespace namespace) throws RejectedException {
     if (grantee.equals(EVERYBODY)) {
       if (role == NamespaceRole.OWNER) {
-        throw invalid("Everybody is a writer at most; owners are users or groups");
+        throw invalid("The owner role can be granted only to a user or group");
       }
       return namespace.roles().withEverybody(role);
     }
     if (grantee.startsWith(USER)) {
       User user = state.get(User.key(account(USER))).orElseThrow(this::unknown);
       if (user.uid() == namespace.uid()) {
-        throw invalid("The namespace was made for " + user.name() + ", who stays its owner");
+        throw invalid("Cannot change the role of " + user.name() + ", the namespace's permanent owner");
       }
       return namespace.roles().withUser(user.uid(), role);
     }
@@ -56,7 +56,7 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
       UserGroup group = state.get(UserGroup.key(account(GROUP))).orElseThrow(this::unknown);
       return namespace.roles().withGroup(group.gid(), role);
     }
-    throw invalid("Roles are granted to everybody, user:NAME or group:NAME");
+    throw invalid("The grantee must be everybody, user:NAME or group:NAME");
   }
 
   private String account(String kind) throws RejectedException {
@@ -66,7 +66,7 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
   }
 
   private RejectedException unknown() {
-    return new RejectedException(ErrorCode.NOT_FOUND, "No " + grantee.replace(':', ' '));
+    return new RejectedException(ErrorCode.NOT_FOUND, "No such " + grantee.replace(":", ": "));
   }
 
   private static RejectedException invalid(String reason) {

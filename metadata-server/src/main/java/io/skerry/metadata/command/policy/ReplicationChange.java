@@ -145,7 +145,7 @@ final class ReplicationChange {
     for (SiteErasureCoding old :
         groups.stream().flatMap(group -> group.bound().stream()).distinct().toList()) {
       SiteRules.requireNodes(
-          state, new SiteErasureCoding(old.coding(), sites).shares(), "fragment");
+          state, new SiteErasureCoding(old.coding(), sites).shares(), "shard");
     }
     groups.stream()
         .filter(group -> !group.striped())

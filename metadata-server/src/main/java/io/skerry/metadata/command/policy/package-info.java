@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// Commands that create namespaces and change their settings and roles.
 @NullMarked
 package io.skerry.metadata.command.policy;
 

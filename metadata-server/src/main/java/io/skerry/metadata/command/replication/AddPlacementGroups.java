@@ -17,17 +17,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
 
-/// Adds replica sets that the planner proposed. Outcome: ids of the new placement groups.
+/// Creates the placement groups proposed by the planner. Outcome: their IDs.
 ///
-/// @param memberships node ids of each
-/// @param sites that they are bound to
+/// @param memberships the node IDs of each placement group
+/// @param sites their site constraint
 public record AddPlacementGroups(List<List<Integer>> memberships, SiteReplicas sites)
     implements Command {
   public AddPlacementGroups {
     memberships = memberships.stream().map(List::copyOf).toList();
   }
 
-  /// Of nodes at any sites.
+  /// Creates a command without a site constraint.
   public AddPlacementGroups(List<List<Integer>> memberships) {
     this(memberships, SiteReplicas.ANYWHERE);
   }
@@ -69,7 +69,7 @@ public record AddPlacementGroups(List<List<Integer>> memberships, SiteReplicas s
             && members.stream().allMatch(node -> isStorageNode(state, node));
     if (!fit) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, members + " are not different storage nodes");
+          ErrorCode.INVALID_ARGUMENT, members + " are not distinct serving storage nodes");
     }
   }
 

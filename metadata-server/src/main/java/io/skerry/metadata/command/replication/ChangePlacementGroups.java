@@ -13,11 +13,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// Changes memberships as the planner proposed. One that was planned from another epoch, or would
-/// leave out a step between a copy and its end, is passed over: the next plan knows better.
-/// Outcome: ids of the groups that were changed.
+/// Applies the membership changes proposed by the planner. Skips changes that are based on a stale
+/// epoch or contain an invalid state transition; the next plan corrects them. Outcome: the IDs of
+/// the changed placement groups.
 ///
-/// @param changed each with the epoch that follows the one it was planned from
+/// @param changed the new memberships, each one epoch after the one it was planned from
 public record ChangePlacementGroups(List<PlacementGroup> changed) implements Command {
   public ChangePlacementGroups {
     changed = List.copyOf(changed);
@@ -50,7 +50,6 @@ public record ChangePlacementGroups(List<PlacementGroup> changed) implements Com
         && known.get().members().stream().allMatch(member -> mayGo(next, member));
   }
 
-  /// Whether a member may have this state next.
   private static boolean mayBecome(Overlay state, PlacementGroup group, Member next) {
     Optional<Member> known = group.member(next.node());
     if (known.isEmpty()) {
@@ -72,7 +71,7 @@ public record ChangePlacementGroups(List<PlacementGroup> changed) implements Com
     };
   }
 
-  /// Only what is surplus may be left out.
+  /// Only surplus members may be dropped.
   private static boolean mayGo(PlacementGroup next, Member member) {
     return member.state() == State.SURPLUS || next.member(member.node()).isPresent();
   }

@@ -12,9 +12,10 @@ import io.skerry.proto.types.ChunkReceipt;
 import java.util.List;
 import java.util.Optional;
 
-/// What a storage node has done as told: deleted chunks, fetched copies. Outcome: rows changed.
+/// Records the deletions and replica fetches that a storage node has completed. Outcome: the number
+/// of rows changed.
 ///
-/// @param fetched receipts of this node, their MACs verified
+/// @param fetched the node's receipts, with verified MACs
 public record ConfirmTasks(int node, List<ChunkId> deleted, List<ChunkReceipt> fetched)
     implements Command {
   @Override
@@ -29,7 +30,7 @@ public record ConfirmTasks(int node, List<ChunkId> deleted, List<ChunkReceipt> f
     return Outcome.done(rows);
   }
 
-  /// Only a receipt for exactly what was committed clears a debt.
+  /// Clears a missing replica only if the receipt matches the committed chunk exactly.
   private boolean confirmCopy(Overlay state, ChunkReceipt receipt) {
     Optional<Chunk> chunk = state.get(Chunk.key(receipt.chunk()));
     boolean same =

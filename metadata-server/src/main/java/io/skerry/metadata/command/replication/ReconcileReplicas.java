@@ -14,17 +14,17 @@ import io.skerry.proto.types.ChunkId;
 import java.util.List;
 import java.util.Optional;
 
-/// Decides about chunks in which a storage node differs from the rows. Only here does a copy that
-/// the node lacks become a debt, and a copy that nobody knows become garbage; whatever does not fit
-/// the state any more is passed over. Outcome: debts and garbage added.
+/// Resolves the differences that anti-entropy found on a storage node: schedules repair of missing
+/// replicas and deletion of orphans. Skips findings that no longer match the state. Outcome: the
+/// numbers of missing replicas and garbage rows added.
 ///
-/// @param lacking committed chunks of which the node has no copy, or another one
-/// @param unknown chunks on the node that its group had issued and that were, in some applied
-///   state, neither committed nor allocated: an id is given out once, so they never will be again
+/// @param missing committed chunks whose replica on the node is absent or different
+/// @param unknown chunks on the node whose IDs this metadata group issued, but that were neither
+///   committed nor allocated in some applied state; IDs are never reused, so that is permanent
 public record ReconcileReplicas(
     long nowMillis, int node, int pg, List<ChunkId> lacking, List<ChunkId> unknown)
     implements Command {
-  /// Chunks of each kind that one command decides about.
+  /// Maximum number of chunks per list and command.
   public static final int MAX_CHUNKS = 256;
 
   public ReconcileReplicas {
@@ -61,10 +61,12 @@ public record ReconcileReplicas(
     return true;
   }
 
-  /// Whether the node has left the group and enough others hold the chunk, or no node needs to.
+  /// Returns whether the chunk needs no replicas, or the node has left the placement group and
+  /// enough members store it.
   private boolean spare(Overlay state, Chunk chunk) {
     if (chunk.placeless()) {
-      // After a restore an earlier backup may still be restored instead.
+      // After a restore, the operator may still switch to an earlier backup that needs the
+      // replicas.
       boolean kept = ErasureCodedChunks.keptForBackup(chunk) && !issued(state, chunk.id());
       return chunk.inline() || (!kept && ErasureCodedChunks.whole(state, chunk));
     }
@@ -75,8 +77,8 @@ public record ReconcileReplicas(
         && SweepStep.enoughOthers(state, group.get(), chunk.id());
   }
 
-  /// Whether this incarnation has given out the id. What an older one gave out stays, unless an
-  /// administrator has given it up.
+  /// Returns whether this incarnation issued the ID. IDs of older incarnations qualify only after
+  /// an administrator has finalized the restore.
   private static boolean issued(Overlay state, ChunkId id) {
     ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
     if (id.incarnation() < cluster.incarnation()) {

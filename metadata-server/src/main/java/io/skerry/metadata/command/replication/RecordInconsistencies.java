@@ -7,8 +7,8 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import java.util.List;
 
-/// Writes down which storage nodes differ from the metadata and which no longer do, so that it is
-/// known after a change of leader and to the leader of group 0. Outcome: rows changed.
+/// Persists new and resolved inconsistencies, so that they survive a leader change and are visible
+/// to the root group's leader. Outcome: the number of rows changed.
 public record RecordInconsistencies(List<Inconsistency> found, List<RowKey<Inconsistency>> gone)
     implements Command {
   public RecordInconsistencies {
@@ -20,7 +20,7 @@ public record RecordInconsistencies(List<Inconsistency> found, List<RowKey<Incon
   public Outcome decide(Overlay state) {
     long rows = 0;
     for (Inconsistency row : found) {
-      // That a node is not compared takes back nothing that is known of it.
+      // An "unverified" row never overwrites an existing finding.
       if (state.get(row.key()).filter(known -> row.isUnverified() || row.equals(known)).isEmpty()) {
         state.put(row);
         rows++;

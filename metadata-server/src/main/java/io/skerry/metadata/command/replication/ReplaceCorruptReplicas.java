@@ -11,15 +11,14 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 
-/// A storage node has read copies of its own and found them damaged. Each becomes a debt with
-/// replacement: it counts as good for nothing any more, and the node drops it only after it has
-/// read all of a good one. So the worst that a report can do is to have a chunk copied again.
-/// Outcome: debts added.
+/// Schedules the replacement of replicas that a storage node found corrupt. They stop counting as
+/// good, but the node discards one only after fetching a complete good replica, so a false report
+/// costs at most an unnecessary transfer. Outcome: the number of missing replicas added.
 public record ReplaceCorruptReplicas(int node, List<Copy> replicas) implements Command {
-  /// Copies that one command decides about.
+  /// Maximum number of replicas per command.
   public static final int MAX_REPLICAS = 256;
 
-  /// What a node says it holds.
+  /// A replica as reported by a node.
   public record Copy(int pg, ChunkId chunk) {}
 
   public ReplaceCorruptReplicas {
@@ -35,7 +34,7 @@ public record ReplaceCorruptReplicas(int node, List<Copy> replicas) implements C
             .count());
   }
 
-  /// Makes what a member should have and has not a debt with replacement, unless it is one.
+  /// Records a missing replica with the `replace` flag, and returns whether that changed anything.
   static boolean owe(Overlay state, int node, int pg, ChunkId chunk) {
     boolean wanted = wanted(state, node, new Copy(pg, chunk));
     if (wanted) {
@@ -44,8 +43,8 @@ public record ReplaceCorruptReplicas(int node, List<Copy> replicas) implements C
     return wanted;
   }
 
-  /// Whether the node should hold a good copy, and nobody has noted yet that it does not. A member
-  /// that is being replaced should, for others copy from it.
+  /// Returns whether the node should store the replica and it is not yet marked for replacement.
+  /// This includes leaving members, because they serve as repair sources.
   public static boolean wanted(StateReader state, int node, Copy copy) {
     int pg = copy.pg();
     return state.get(Chunk.key(copy.chunk())).filter(row -> row.pg() == pg).isPresent()

@@ -26,36 +26,39 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/// Goes some chunks further for the members of placement groups that come or go: a filling member
-/// gets a debt for each chunk, a surplus one is told to delete each that enough others hold. It
-/// goes on where the most urgent sweep is, and takes along those that it meets, so that one pass
-/// serves them all. Outcome: 1 if more should be looked at now, otherwise 0.
+/// Advances the {@link Sweep}s by one page of chunks. Records a missing replica per chunk for
+/// backfilling members, and schedules deletion on surplus members once enough others store the
+/// chunk.
 ///
-/// @param busy sweeps whose members have enough to fetch; nothing is added for them now
+/// The step starts at the cursor of the most urgent sweep and also advances the sweeps that it
+/// catches up with, so one pass serves them all. Outcome: 1 if another step should follow
+/// immediately, otherwise 0.
+///
+/// @param busy sweeps to skip because their members already have a large fetch backlog
 public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
     implements Command {
-  /// Rows that one step changes at most, but for the sweeps themselves.
+  /// Maximum number of rows changed per step, excluding the sweep rows.
   private static final int MAX_ROWS = 8_000;
 
   private static final int BUSY_PARTS = 8;
 
-  /// The most urgent first.
+  /// In order of decreasing urgency.
   private enum Urgency {
     COPIES_MISSING,
     ROOM_TO_FREE,
-    /// Too few members vouch for any copy to go. It still ends if the group has no chunks.
+    /// Too few members are healthy to delete any replica. The sweep can still finish if the
+    /// placement group has no chunks.
     HELD_UP
   }
 
-  /// What one sweep is for.
+  /// A sweep and the member state that it serves.
   private record Job(Sweep sweep, PlacementGroup group, State state, Urgency urgency) {
     Job with(Sweep next) {
       return new Job(next, group, state, urgency);
     }
   }
 
-  /// Whether a group has members that come or go and that are not all swept, or sweeps of members
-  /// that have gone.
+  /// Returns whether any sweep is unfinished or obsolete.
   public static boolean due(List<PlacementGroup> groups, List<Sweep> sweeps) {
     long wanted = 0;
     for (PlacementGroup group : groups) {
@@ -75,8 +78,9 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
     return sweeps.size() > wanted;
   }
 
-  /// Filling members whose nodes have so many copies to make, an eighth of them for that group.
-  /// What nobody can send for one group must not keep the node from others.
+  /// Returns the sweeps of backfilling members whose node has at least `maxMissingReplicas` to
+  /// fetch, an eighth of them in that placement group. The second condition keeps one stalled
+  /// placement group from blocking the others.
   public static List<RowKey<Sweep>> busy(StateReader state, int maxMissingReplicas) {
     int ofGroup = Math.ceilDiv(maxMissingReplicas, BUSY_PARTS);
     Map<Integer, Boolean> nodes = new TreeMap<>();
@@ -142,8 +146,8 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
     return Outcome.done(end || jobs.getFirst().urgency() == Urgency.HELD_UP ? 0L : 1L);
   }
 
-  /// What is still to be swept, of the most urgent sweeps the least far first; forgets sweeps of
-  /// members that have changed since.
+  /// Returns the unfinished sweeps, ordered by urgency and then by cursor. Deletes the sweeps of
+  /// members whose state has changed.
   private List<Job> jobs(Overlay state) {
     List<PlacementGroup> groups = state.scan(PlacementGroup.all(), Integer.MAX_VALUE);
     Set<RowKey<Sweep>> waiting = new TreeSet<>(busy);
@@ -184,7 +188,7 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
   }
 
   private static boolean concerns(Job job, Chunk chunk) {
-    // Who fills already takes part in what is committed from then on.
+    // Commits since the member started backfilling already account for it.
     boolean before = job.state() != State.FILLING || chunk.epoch() < job.sweep().since();
     return before && job.sweep().behind().compareTo(chunk.id()) < 0;
   }
@@ -197,12 +201,14 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
       if (!owed) {
         state.put(missingReplica);
       }
-      // It may have been surplus before. Told to fetch, it is never told to delete from then on.
+      // The member may have been surplus before. Cancel any pending deletion of a chunk that it
+      // must now fetch.
       GarbageRows.confirm(state, chunk.id(), node);
       return job;
     }
-    // No later commit has counted on this member, and under load some are always owed by another.
-    // What it may have of them still goes only when enough others hold it: see NodeTasks.
+    // Later commits did not rely on this member, and under load some of them always have a missing
+    // replica, so they must not block the sweep. NodeTasks still delays their deletion until enough
+    // other members store them.
     boolean countedOn = chunk.epoch() < job.sweep().since();
     if (countedOn && !enoughOthers(state, job.group(), chunk.id())) {
       return job.with(job.sweep().withRest());
@@ -211,15 +217,16 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
       state.delete(missingReplica.key());
     }
     if (state.get(Garbage.key(chunk.id())).filter(row -> row.nodes().contains(node)).isPresent()) {
-      return job; // told in an earlier pass: its time would never come if each put it off
+      // already scheduled; rescheduling on every pass would postpone the deletion forever
+      return job; 
     }
     long notBefore = nowMillis + state.holds().lifeMillis();
     state.put(new Garbage(chunk.id(), chunk.pg(), notBefore, others(state, chunk.id(), node)));
     return job;
   }
 
-  /// Whether as many full members as the policy wants copies hold the chunk and are up. There is
-  /// one of each fragment, so all of them must be there.
+  /// Returns whether the target number of full members are up and store the chunk. Shards are not
+  /// replicated, so for a shard, all shards of its parent must be available.
   public static boolean enoughOthers(StateReader state, PlacementGroup group, ChunkId chunk) {
     if (group.striped()) {
       return state
@@ -241,7 +248,7 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
         .filter(node -> !ErasureCodedChunks.mayLackChunks(state, group.id(), node));
   }
 
-  /// Nodes that are to delete the chunk: those that are told so already, and this one.
+  /// Returns the nodes already scheduled to delete the chunk, plus `node`.
   static List<Integer> others(Overlay state, ChunkId chunk, int node) {
     List<Integer> nodes =
         new ArrayList<>(state.get(Garbage.key(chunk)).map(Garbage::nodes).orElse(List.of()));

@@ -15,8 +15,8 @@ import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Gives a session more chunks to write into, and keys for files that it will make with their
-/// content. Outcome: file key ids; chunks.
+/// Allocates chunks to a session, and keys for files that it will create together with their data.
+/// Outcome: file key IDs; allocated chunks.
 ///
 /// @param wrappedKeys new file keys, wrapped by the namespace key
 public record AllocateChunks(

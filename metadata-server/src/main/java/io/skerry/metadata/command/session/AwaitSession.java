@@ -9,10 +9,10 @@ import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import java.util.List;
 
-/// Notes in which placement groups the members that leave are to wait for the commits of a session
-/// (ADR 0104). Outcome: nothing.
+/// Records the placement groups whose leaving members must wait for this session's commits (ADR
+/// 0104).
 ///
-/// @param groups all of them, in place of those before
+/// @param groups replaces the previous list
 public record AwaitSession(Caller caller, long session, List<Integer> groups) implements Command {
   public AwaitSession {
     groups = List.copyOf(groups);

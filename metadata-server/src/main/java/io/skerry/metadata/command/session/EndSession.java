@@ -15,9 +15,9 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
-/// Ends a session: its locks end first, its chunks become garbage, its unused file keys and its
-/// outcomes go. Works in steps of at most 10,000 rows. Outcome: 1 if rows remain and the command
-/// must be submitted again, otherwise 0.
+/// Ends a session in steps of at most 10,000 rows: first releases its locks, then its allocated
+/// chunks and keys, then deletes its stored outcomes. Outcome: 1 if the command must be submitted
+/// again, otherwise 0.
 public record EndSession(Caller caller, long session, long nowMillis) implements Command {
   private static final int MAX_ROWS = 10_000;
   private static final String ENDED = "";
@@ -26,18 +26,19 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
   public Outcome decide(Overlay state) throws RejectedException {
     Optional<Session> row = state.get(Session.key(session));
     if (row.isPresent() && !mayEnd(row.get())) {
-      throw new RejectedException(ErrorCode.NOT_PERMITTED, "The session belongs to someone else");
+      throw new RejectedException(ErrorCode.NOT_PERMITTED, "The session belongs to another user");
     }
     int rows = endLocks(state) ? MAX_ROWS : endAllocations(state);
     if (rows < MAX_ROWS) {
-      // Those below were dropped one by one, and looking for them would walk over all their traces.
+      // Earlier outcomes are already deleted, and scanning from 0 would traverse their tombstones.
       long first = row.map(Session::answeredBelow).orElse(0L);
       rows += endOutcomes(state, first, MAX_ROWS - rows);
     }
     boolean remaining = rows >= MAX_ROWS;
     if (row.isPresent()) {
       if (remaining) {
-        // Nobody has this name: the session is over, and its row says that work is left.
+        // No caller matches this principal, so the session is unusable while its row marks the
+        // unfinished cleanup.
         int locks = state.get(Session.key(session)).orElseThrow().locks();
         state.put(row.get().withPrincipal(ENDED).withLocks(locks));
       } else {
@@ -51,9 +52,9 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
     return caller.superuser() || caller.owns(row);
   }
 
-  /// A step that ends locks does nothing else.
+  /// Releases a batch of locks. A step that releases any does nothing else.
   ///
-  /// @return whether there were any
+  /// @return whether any locks were released
   private boolean endLocks(Overlay state) {
     int rows = 0;
     int locks = 0;

@@ -8,11 +8,11 @@ import io.skerry.metadata.state.Outcome;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
-/// Opens a session of this group. Outcome: its id.
+/// Opens a session with this metadata group. Outcome: the session ID.
 ///
-/// @param delegations whether the client will keep answers in memory
+/// @param delegations whether the client will cache metadata
 public record OpenSession(Caller caller, long nowMillis, boolean delegations) implements Command {
-  /// One of a client that keeps nothing.
+  /// Creates a command for a client without a metadata cache.
   public OpenSession(Caller caller, long nowMillis) {
     this(caller, nowMillis, false);
   }

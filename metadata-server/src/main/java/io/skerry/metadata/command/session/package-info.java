@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// Commands that open and end client sessions and allocate chunks to them.
 @NullMarked
 package io.skerry.metadata.command.session;
 

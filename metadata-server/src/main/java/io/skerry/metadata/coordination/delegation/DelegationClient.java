@@ -1,9 +1,9 @@
 package io.skerry.metadata.coordination.delegation;
 
-/// Who may keep answers in memory.
+/// A client session that may cache metadata under delegations.
 ///
-/// @param namespace the one that the answers are about
-/// @param principal whose certificate the session was opened with
-/// @param holder the way to it
+/// @param namespace the namespace whose metadata is cached
+/// @param principal the identity whose certificate opened the session
+/// @param channel delivers recalls to the client
 public record DelegationClient(
     int namespace, long session, String principal, RecallChannel holder) {}

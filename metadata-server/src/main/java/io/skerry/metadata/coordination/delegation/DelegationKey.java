@@ -12,13 +12,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.zip.CRC32C;
 
-/// What is delegated: an inode with everything that is stored under its number, a directory's names
-/// among it; or less than that: the way through a directory, or a single name in one, which stay as
-/// they are while other names come and go; or that a directory has no other names than it has,
-/// which stays so while names go; or the row of the namespace, whose key opens its files.
+/// Identifies the metadata that a delegation covers. There are five kinds of key:
 ///
-/// @param mark an inode's number, or that with some of the highest bits set. Clients only compare
-///   it
+/// - inode: all rows stored under an inode ID, including a directory's entries
+/// - traversal: the attributes needed to resolve a path through a directory
+/// - name: a single directory entry
+/// - siblings: the absence of further names in a directory, which only additions invalidate
+/// - namespace: the namespace row, whose key wraps the file keys
+///
+/// Traversal and name keys remain valid while other entries are added and removed.
+///
+/// @param invalidationKey an inode ID or name hash, with the kind in the top two bits; opaque to
+///   clients
 public record DelegationKey(int namespace, long mark) {
   private static final int NO_NAMESPACE = -1;
   private static final int BYTES = Integer.BYTES + Long.BYTES;
@@ -26,12 +31,12 @@ public record DelegationKey(int namespace, long mark) {
   private static final long WAY = 1L << 62;
   private static final long NAME = 1L << 63;
 
-  /// The inode or namespace that a row belongs to, if it belongs to one.
+  /// Returns the key of the inode or namespace that a row belongs to, if any.
   static Optional<DelegationKey> of(RowKey<?> key) {
     return of(key.table(), key.bytes());
   }
 
-  /// The way through a directory.
+  /// Returns the traversal key of a directory.
   static DelegationKey way(RowKey<Inode> directory) {
     return of(directory).orElseThrow().asWay();
   }
@@ -48,14 +53,14 @@ public record DelegationKey(int namespace, long mark) {
     return (mark & (WAY | NAME)) == (WAY | NAME);
   }
 
-  /// The names of the directory that a changed row adds one to, if it does.
+  /// Returns the siblings key of the parent directory if the changed row adds a directory entry.
   static Optional<DelegationKey> siblings(RowKey<?> key, Overlay changed) {
     return key.table() == Table.DENTRY && changed.get(key).isPresent()
         ? of(key).map(DelegationKey::asSiblings)
         : Optional.empty();
   }
 
-  /// One name, by a digest: two that share it are asked back together.
+  /// Returns the key of one directory entry. Entries whose hashes collide are recalled together.
   static DelegationKey name(RowKey<?> entry) {
     CRC32C digest = new CRC32C();
     digest.update(entry.bytes());
@@ -64,21 +69,21 @@ public record DelegationKey(int namespace, long mark) {
         directory.namespace, NAME | ((digest.getValue() << 30) ^ (directory.mark & ~WAY)));
   }
 
-  /// Whether it is less than an inode: changes of the rest do not matter to who holds it.
+  /// Returns whether the key covers only part of an inode.
   boolean partial() {
     return mark >>> 62 != 0;
   }
 
-  /// What a command touches that has changed some rows.
+  /// Returns the keys that a command's changes invalidate.
   ///
-  /// @param changed rows over those that were there before
+  /// @param changed the command's changes, overlaid on the previous state
   static Set<DelegationKey> touched(Overlay changed) {
     Set<DelegationKey> touched = new LinkedHashSet<>();
     for (RowKey<?> key : changed.keys()) {
       of(key).ifPresent(touched::add);
       if (key.table() == Table.DENTRY) {
         touched.add(name(key));
-        // Who has a name from a listing holds what it names instead: half as much to note.
+        // A listing delegates each child's inode instead of its name, which halves the grants.
         if (changed.before(key).orElse(null) instanceof Dentry former) {
           touched.add(new DelegationKey(former.namespace(), former.child().value()));
         }
@@ -89,13 +94,14 @@ public record DelegationKey(int namespace, long mark) {
     return touched;
   }
 
-  /// A session as what a batch removes: not to be delegated, but to be known while it is in flight.
+  /// Returns a pseudo-key that tracks an in-flight session removal. It is never granted.
   static DelegationKey ofSession(long session) {
     return new DelegationKey(NO_NAMESPACE, session);
   }
 
-  /// A new leader learns from the sessions whether anybody may hold anything: none may go while its
-  /// lease lasts, or is about to begin.
+  /// Returns the pseudo-keys of the sessions that a command removes. A new leader infers from the
+  /// session rows whether delegations may exist, so a session must not be removed while its lease
+  /// is active or about to start.
   static Set<DelegationKey> removedSessions(Overlay changed) {
     Set<DelegationKey> removed = new LinkedHashSet<>();
     for (RowKey<?> key : changed.keys()) {
@@ -109,7 +115,7 @@ public record DelegationKey(int namespace, long mark) {
     return removed;
   }
 
-  /// @param bytes a row's key, or the beginning of one
+  /// @param bytes a row key or key prefix
   static Optional<DelegationKey> of(Table table, byte[] bytes) {
     if (table == Table.NAMESPACE && bytes.length == Integer.BYTES) {
       return Optional.of(new DelegationKey(ByteBuffer.wrap(bytes).getInt(), NO_INODE));

@@ -14,16 +14,17 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Which sessions of a group may answer from memory, kept by its leader. A grant is given only for
-/// what is still as it was read; a command that changes something granted waits until its holders
-/// have given it back or their leases have run out. The sender of a command is asked like everybody
-/// else, unless he has said it with his request. Over any bound nothing is granted, which costs
-/// speed only.
+/// The leader's record of which sessions may serve which metadata from their caches. Thread-safe.
+///
+/// A delegation is granted only if the metadata has not changed since it was read. A command that
+/// changes delegated metadata waits until every holder has acknowledged the recall or its lease has
+/// expired. This includes the sender of the command, unless the request declared a
+/// self-invalidation. When a limit is reached nothing is granted, which affects performance only.
 public final class DelegationTable {
-  /// Short enough to run out while another leader is elected, with the usual election timeout.
+  /// Lease duration. Short enough to expire during an election with the default timeout.
   public static final Duration LEASE = Duration.ofMillis(600);
 
-  /// What somebody changes is not granted before it has been left alone for so long.
+  /// How long metadata must remain unchanged before it is delegated again.
   static final Duration REST = Duration.ofSeconds(1);
 
   static final int MAX_LEASES = 10_000;
@@ -33,7 +34,7 @@ public final class DelegationTable {
 
   private final LongSupplier nanoClock;
 
-  /// Tells holders and resumes commands, never under the lock.
+  /// Notifies clients and resumes commands outside the table's lock.
   private final Executor outside;
 
   private final RecentChanges changes;
@@ -51,8 +52,8 @@ public final class DelegationTable {
   private long granted;
   private long waited;
 
-  /// @param outside runs what may take a moment
-  /// @param heapBytes of the server
+  /// @param callbackExecutor runs client notifications and resumed commands
+  /// @param heapBytes the server's heap size, which bounds the number of grants
   public DelegationTable(LongSupplier nanoClock, Executor outside, long heapBytes) {
     this.grants = new GrantIndex(heapBytes);
     this.nanoClock = nanoClock;
@@ -62,15 +63,15 @@ public final class DelegationTable {
     this.quietUntilNanos = now;
   }
 
-  /// This replica begins to lead.
+  /// Starts granting delegations when this replica becomes leader.
   ///
-  /// @param quiet for how long leases of an earlier leader may last: nothing that could be in a
-  ///   client's memory changes meanwhile
+  /// @param gracePeriod how long leases from an earlier leader may remain valid. Changes to
+  ///   cacheable metadata are blocked until then.
   public synchronized void lead(long term, Duration quiet) {
     cease();
     long now = nanoClock.getAsLong();
     if (lastLease >>> TERM_SHIFT == term) {
-      changes.forget(now); // handing over has failed: what is in flight may still commit
+      changes.forget(now); // failed transfer: in-flight batches may still commit
     } else {
       epoch++;
       unseenFlights = 0;
@@ -81,8 +82,9 @@ public final class DelegationTable {
     open = true;
   }
 
-  /// This replica leads no longer: what it has granted holds until the leases run out, and what
-  /// waits is for others to decide. A batch that was begun may still take commands and commit.
+  /// Stops granting and resumes all parked commands when this replica loses leadership. Existing
+  /// grants remain valid until their leases expire and must still be honored, because a batch that
+  /// has already started may accept more commands and commit.
   public synchronized void cease() {
     open = false;
     leases.values().forEach(lease -> quietUntilNanos = lease.endOr(quietUntilNanos));
@@ -91,11 +93,11 @@ public final class DelegationTable {
     List.copyOf(waits).forEach(this::finish);
   }
 
-  /// Begins a session's lease, but not while it has one: the request may be older than that, and a
-  /// kernel may still answer by it. That the session is there must be looked at again afterwards:
-  /// until then it may have been removed.
+  /// Starts a lease for a session, unless it has an unexpired one: the request may be a delayed
+  /// duplicate, and a kernel cache may still rely on the existing lease. The caller must check
+  /// afterwards that the session has not been removed in the meantime.
   ///
-  /// @return its number; empty if there is none now
+  /// @return the lease ID, or empty if no lease can be granted now
   public synchronized OptionalLong begin(DelegationClient client) {
     long now = nanoClock.getAsLong();
     Lease earlier = bySession.get(client.session());
@@ -113,7 +115,7 @@ public final class DelegationTable {
       return OptionalLong.empty();
     }
     if (leases.isEmpty()) {
-      changes.forget(now); // while nobody had a lease nobody looked
+      changes.forget(now); // changes are not tracked while there are no leases
     }
     Lease lease = new Lease(++lastLease, client, now + LEASE.toNanos());
     leases.put(lease.number, lease);
@@ -121,17 +123,17 @@ public final class DelegationTable {
     return OptionalLong.of(lease.number);
   }
 
-  /// What came of a renewal.
+  /// The result of a lease renewal.
   public enum Renewal {
     RENEWED,
-    /// Something is asked back that the client has not answered: not now.
+    /// Not renewed, because the client has not yet acknowledged a recall.
     LATER,
-    /// The lease is over.
+    /// The lease has expired or is unknown.
     OVER
   }
 
-  /// Renews a lease. This replica must have led under a lease of its own when the renewal had been
-  /// received already.
+  /// Renews a lease. The caller must have verified this replica's leader lease after receiving the
+  /// renewal request.
   public synchronized Renewal renew(long number) {
     long now = nanoClock.getAsLong();
     Lease lease = leases.get(number);
@@ -149,20 +151,19 @@ public final class DelegationTable {
     return Renewal.RENEWED;
   }
 
-  /// The client has forgotten everything and wants no more.
+  /// Ends a lease whose client has dropped its whole cache.
   public synchronized void end(long number) {
     Optional.ofNullable(leases.get(number)).ifPresent(this::drop);
   }
 
-  /// Whether a lease is one of this principal.
   public synchronized boolean owned(long number, String principal) {
     Lease lease = leases.get(number);
     return lease != null && lease.client.principal().equals(principal);
   }
 
-  /// The client has forgotten some subjects.
+  /// Releases keys that the client has evicted from its cache.
   ///
-  /// @param grant those granted to it later stay
+  /// @param grant a grant sequence number; keys granted again after it are not released
   public synchronized void returned(long number, long grant, List<Long> marks) {
     Lease lease = leases.get(number);
     if (lease == null) {
@@ -173,7 +174,7 @@ public final class DelegationTable {
     }
   }
 
-  /// The client has forgotten what a recall asked for.
+  /// Records that the client has invalidated the keys named in a recall.
   public synchronized void givenBack(long number, long recall) {
     Lease lease = leases.get(number);
     Lease.Recall asked = lease == null ? null : lease.asked.remove(recall);
@@ -188,10 +189,10 @@ public final class DelegationTable {
     answered(asked.waiting(), lease);
   }
 
-  /// Grants a client what its answer was made from.
+  /// Delegates the keys that a response depends on.
   ///
-  /// @param readNanos a moment before the rows were read
-  /// @return the number of the grant; empty if there is none
+  /// @param readNanos a timestamp taken before the rows were read
+  /// @return the grant sequence number, or empty if nothing was granted
   public synchronized OptionalLong grant(
       long number, String principal, Set<DelegationKey> subjects, long readNanos) {
     long now = nanoClock.getAsLong();
@@ -217,7 +218,7 @@ public final class DelegationTable {
     return OptionalLong.of(grant);
   }
 
-  /// Those that would keep a grant from being given, since they are changing.
+  /// Returns the keys that cannot be granted because of pending or recent changes.
   public synchronized List<DelegationKey> changing(Set<DelegationKey> subjects, long readNanos) {
     long now = nanoClock.getAsLong();
     return subjects.stream()
@@ -225,7 +226,7 @@ public final class DelegationTable {
         .toList();
   }
 
-  /// The changes of one batch, from their execution until they are applied.
+  /// Starts tracking the changes of one batch, from execution until they are applied.
   public synchronized InFlightBatch flight() {
     changes.sweep(nanoClock.getAsLong());
     return new InFlightBatch(this, epoch);
@@ -233,7 +234,7 @@ public final class DelegationTable {
 
   synchronized boolean admits(InFlightBatch flight, Overlay changed) {
     if (flight.epoch != epoch) {
-      return true; // it belongs to a term that is over
+      return true; // the batch belongs to an earlier term
     }
     long now = nanoClock.getAsLong();
     Set<DelegationKey> removed = DelegationKey.removedSessions(changed);
@@ -243,20 +244,20 @@ public final class DelegationTable {
         unseenFlights++;
       }
       takeOff(flight, removed);
-      return true; // nobody can hold anything
+      return true; // no delegations can exist
     }
     Set<DelegationKey> subjects = DelegationKey.touched(changed);
     Map<Lease, Set<DelegationKey>> wanted = holders(subjects, flight, changed, now);
     for (DelegationKey session : removed) {
       Optional.ofNullable(bySession.get(session.mark())).ifPresent(it -> wanted.put(it, Set.of()));
     }
-    boolean quiet = quietUntilNanos - now > 0 && !(subjects.isEmpty() && removed.isEmpty());
-    if (wanted.isEmpty() && !quiet) {
+    boolean inGracePeriod = quietUntilNanos - now > 0 && !(subjects.isEmpty() && removed.isEmpty());
+    if (wanted.isEmpty() && !inGracePeriod) {
       takeOff(flight, subjects);
       takeOff(flight, removed);
       return true;
     }
-    flight.blocked = Optional.of(new RecallWait(subjects, wanted, quiet ? quietUntilNanos : now));
+    flight.blocked = Optional.of(new RecallWait(subjects, wanted, inGracePeriod ? quietUntilNanos : now));
     return false;
   }
 
@@ -285,18 +286,18 @@ public final class DelegationTable {
 
   private void ask(RecallWait wait, Lease lease, Set<DelegationKey> subjects) {
     if (!leases.containsKey(lease.number)) {
-      return; // it has ended since the command was executed
+      return; // the lease ended after the command was executed
     }
-    long number = ++lastRecall;
-    lease.asked.put(number, new Lease.Recall(wait, subjects));
+    long recallId = ++lastRecall;
+    lease.asked.put(recallId, new Lease.Recall(wait, subjects));
     wait.pending.add(lease);
     wait.endNanos = lease.endOr(wait.endNanos);
     List<Long> marks = subjects.stream().map(DelegationKey::mark).sorted().toList();
-    outside.execute(() -> lease.client.holder().recall(number, marks));
+    outside.execute(() -> lease.client.holder().recall(recallId, marks));
   }
 
-  /// Asks the holders back and resumes the command when none is left, which may be at once. Until
-  /// then nobody is granted what it waits for.
+  /// Sends the recalls and resumes the command once none is outstanding, possibly immediately.
+  /// Until then the affected keys are not granted to any client.
   public synchronized void park(RecallWait wait, Runnable resume) {
     wait.resume = Optional.of(resume);
     wait.subjects.forEach(subject -> awaited.merge(subject, 1, Integer::sum));
@@ -306,14 +307,14 @@ public final class DelegationTable {
     finishIfAnswered(wait);
   }
 
-  /// Ends the leases that a command has waited for and that have run out.
+  /// Ends the expired leases among those that a command is waiting for.
   public synchronized void expire(RecallWait wait) {
     long now = nanoClock.getAsLong();
     List.copyOf(wait.pending).stream().filter(lease -> lease.over(now)).forEach(this::drop);
     finishIfAnswered(wait);
   }
 
-  /// Ends all leases that have run out.
+  /// Ends all expired leases.
   public synchronized void sweep() {
     long now = nanoClock.getAsLong();
     List.copyOf(leases.values()).stream().filter(lease -> lease.over(now)).forEach(this::drop);
@@ -366,14 +367,14 @@ public final class DelegationTable {
     wait.resume.ifPresent(outside::execute);
   }
 
-  /// What the table holds and has done.
+  /// Delegation metrics. Totals count from the start of this replica.
   ///
-  /// @param leases of clients that keep answers
-  /// @param held inodes, counted for each client
-  /// @param waiting commands that wait for clients now
-  /// @param granted answers that clients might keep, since this replica runs
-  /// @param waited commands that had to wait
-  /// @param recalls asked of clients
+  /// @param leases number of active client leases
+  /// @param delegatedKeys number of delegated keys, summed over all leases
+  /// @param waiting number of commands currently parked
+  /// @param granted total number of grants
+  /// @param waited total number of commands parked
+  /// @param recalls total number of recalls sent
   public record Counts(
       int leases, int held, int waiting, long granted, long waited, long recalls) {}
 
@@ -381,12 +382,12 @@ public final class DelegationTable {
     return new Counts(leases.size(), grants.total(), waits.size(), granted, waited, lastRecall);
   }
 
-  /// The nanoseconds of the table's clock.
+  /// Returns the current time of the table's clock.
   public long nanos() {
     return nanoClock.getAsLong();
   }
 
-  /// How long from now, for a timer.
+  /// Returns the delay until the given time, rounded up for use with a timer.
   public long millisUntil(long nanos) {
     return Math.max(0, TimeUnit.NANOSECONDS.toMillis(nanos - nanos())) + 1;
   }

@@ -7,17 +7,17 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Who has been granted what. Guarded by the table.
+/// Maps delegation keys to the leases that hold them. Guarded by the [DelegationTable] lock.
 final class GrantIndex {
   private static final int MAX_TOTAL = 2_000_000;
   private static final int HEAP_PARTS = 8;
 
-  /// What a subject costs for each of two leases that hold it; for one or many it costs less.
+  /// Heap cost per key and lease in the worst case, which is exactly two holders.
   private static final int GRANT_BYTES = 192;
 
   private final long maxTotal;
 
-  /// Most subjects have one holder, whose own set stands here.
+  /// Most keys have one holder and share that lease's singleton set.
   private final Map<DelegationKey, Set<Lease>> holders = new HashMap<>();
 
   private int total;
@@ -26,12 +26,11 @@ final class GrantIndex {
     this.maxTotal = Math.min(MAX_TOTAL, heapBytes / HEAP_PARTS / GRANT_BYTES);
   }
 
-  /// Whether there is room for so many more.
   boolean fit(int subjects) {
     return total + subjects <= maxTotal;
   }
 
-  /// Subjects, counted for each lease.
+  /// Returns the number of keys, summed over all leases.
   int total() {
     return total;
   }
@@ -40,7 +39,7 @@ final class GrantIndex {
     return holders.getOrDefault(subject, Set.of());
   }
 
-  /// @param grant its number, which all of them share
+  /// @param grant the grant sequence number, boxed once and shared by all keys
   void add(Lease lease, Set<DelegationKey> subjects, Long grant) {
     for (DelegationKey subject : subjects) {
       if (lease.held.put(subject, grant) == null) {
@@ -56,7 +55,7 @@ final class GrantIndex {
     return all;
   }
 
-  /// Not if it has been granted again since the grant of this number.
+  /// Releases a key unless it was granted again after the given grant.
   void release(Lease lease, DelegationKey subject, long grant) {
     Long last = lease.held.get(subject);
     if (last != null && last <= grant) {
@@ -79,7 +78,7 @@ final class GrantIndex {
     return holders.size() == 1 ? holders.iterator().next().alone : holders;
   }
 
-  /// Of all leases, faster than one subject after the other.
+  /// Releases all keys of all leases. Faster than releasing them individually.
   void clear(Collection<Lease> all) {
     all.forEach(lease -> lease.held.clear());
     holders.clear();

@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// One batch on its way, from the execution of its commands until it is applied or given up: what
-/// it changes is granted to nobody. Used by the thread that executes.
+/// Tracks one batch from execution until it is applied or aborted. The keys that it changes are not
+/// delegated during that time. Used by the commit loop thread.
 public final class InFlightBatch implements BatchAdmission {
   final long epoch;
   final List<RecentChanges.Trace> traces = new ArrayList<>();
 
-  /// Whether it has changes that nobody wrote down, since nobody could hold anything.
+  /// Whether some changes were not recorded because no delegations could exist at the time.
   boolean unseen;
 
   Optional<RecallWait> blocked = Optional.empty();
@@ -27,13 +27,13 @@ public final class InFlightBatch implements BatchAdmission {
     this.epoch = epoch;
   }
 
-  /// Before a command is executed: what its sender has foreseen.
+  /// Sets the name that the sender of the next command has already invalidated in its own cache.
   public void next(Optional<SelfInvalidatedName> name) {
     foreseen = name;
   }
 
-  /// Whether what a client holds stays right for it: the names of a directory to which the command
-  /// adds the one that it has foreseen, and no other, as a symbolic link could make it do.
+  /// Returns whether a siblings delegation needs no recall because its holder has self-invalidated
+  /// the only name that the command adds. A symbolic link can cause a different name to be added.
   boolean foreseenBy(Lease lease, DelegationKey subject, Overlay changed) {
     if (!subject.siblings() || foreseen.filter(it -> it.lease() == lease.number).isEmpty()) {
       return false;
@@ -50,14 +50,14 @@ public final class InFlightBatch implements BatchAdmission {
     return table.admits(this, changes);
   }
 
-  /// What the command that was not admitted has to wait for.
+  /// Returns and clears the wait of the command that was just denied admission.
   public RecallWait blocked() {
     RecallWait wait = blocked.orElseThrow();
     blocked = Optional.empty();
     return wait;
   }
 
-  /// The changes are applied here, or will never be; exactly once.
+  /// Must be called exactly once, when the batch has been applied locally or aborted.
   public void over() {
     table.applied(this);
   }

@@ -4,22 +4,23 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// One session's right to answer from memory, and what it has there. Guarded by the table.
+/// One session's delegation lease and the keys granted under it. Guarded by the [DelegationTable]
+/// lock.
 final class Lease {
   final long number;
   final DelegationClient client;
   final Set<Lease> alone = Set.of(this);
 
-  /// With the number of the last grant of each.
+  /// Maps each key to the sequence number of its latest grant.
   final Map<DelegationKey, Long> held = new HashMap<>();
 
-  /// Recalls that are not answered yet, by their number.
+  /// Unacknowledged recalls by recall ID.
   final Map<Long, Recall> asked = new HashMap<>();
 
   long endNanos;
   long grants;
 
-  /// What was asked back; without subjects: everything.
+  /// An outstanding recall. An empty key set recalls everything.
   record Recall(RecallWait waiting, Set<DelegationKey> subjects) {}
 
   Lease(long number, DelegationClient client, long endNanos) {
@@ -28,7 +29,6 @@ final class Lease {
     this.endNanos = endNanos;
   }
 
-  /// Its end or another moment, whichever is later.
   long endOr(long nanos) {
     return endNanos - nanos > 0 ? endNanos : nanos;
   }

@@ -13,8 +13,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// A view that notes what an answer is made from, inodes and names that are not there included: no
-/// query has to say it, and none can forget to.
+/// A reader that records the delegation keys a response depends on, including those of inodes and
+/// names that do not exist. Queries therefore need not declare their dependencies and cannot omit
+/// any.
 public final class ReadSet implements StateReader {
   private final StateReader rows;
   private final Set<DelegationKey> subjects = new LinkedHashSet<>();
@@ -23,13 +24,13 @@ public final class ReadSet implements StateReader {
     this.rows = rows;
   }
 
-  /// What was looked at so far.
+  /// Returns the keys of everything read so far.
   public Set<DelegationKey> subjects() {
     return subjects;
   }
 
-  /// The same for an answer of which only the place of a directory is kept, and who may go through
-  /// it: names may come and go there.
+  /// Returns the keys for a client that caches only the directory's location and traversal
+  /// permissions. They remain valid when entries of the directory change.
   public Set<DelegationKey> subjectsOfPlace(InodeId directory) {
     Set<DelegationKey> place = new LinkedHashSet<>();
     for (DelegationKey subject : subjects) {
@@ -38,7 +39,7 @@ public final class ReadSet implements StateReader {
     return place;
   }
 
-  /// The same, and that the directory has no other names.
+  /// Returns the keys of [#dentryDependencies] plus the directory's siblings key.
   public Set<DelegationKey> subjectsOfSiblings(InodeId directory) {
     Set<DelegationKey> all = subjectsOfPlace(directory);
     subjects.stream()
@@ -50,7 +51,7 @@ public final class ReadSet implements StateReader {
   @Override
   public <R extends Row> Optional<R> get(RowKey<R> key) {
     Optional<R> row = rows.get(key);
-    // That there is no such name is known by whoever knows all names.
+    // A negative lookup depends on the whole directory.
     if (key.table() == Table.DENTRY && row.isPresent()) {
       subjects.add(DelegationKey.name(key));
     } else {

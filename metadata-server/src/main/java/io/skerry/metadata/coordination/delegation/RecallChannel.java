@@ -2,14 +2,15 @@ package io.skerry.metadata.coordination.delegation;
 
 import java.util.List;
 
-/// The way to a client that keeps answers in memory. Called on a thread that others share: nothing
-/// here may wait.
+/// Sends notifications to a client that holds delegations. Called on a shared thread, so
+/// implementations must not block.
 public interface RecallChannel {
-  /// Asks the client to forget every answer that was made from these inodes, and to say so.
+  /// Asks the client to invalidate all cached responses that depend on the keys, and to
+  /// acknowledge.
   ///
-  /// @param inodes empty: everything
+  /// @param invalidationKeys the keys to recall, or an empty list to recall everything
   void recall(long number, List<Long> inodes);
 
-  /// The lease is over; whatever the client has is void.
+  /// Notifies the client that its lease has ended and all its delegations are invalid.
   void over();
 }

@@ -5,19 +5,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// What one command waits for: clients that must first forget what it would change. Guarded by the
-/// table.
+/// The recalls that must complete before one command can proceed. Guarded by the [DelegationTable]
+/// lock.
 public final class RecallWait {
   final Set<DelegationKey> subjects;
   final Set<Lease> pending = new HashSet<>();
 
-  /// What each client is asked for if the command is parked; without subjects: everything.
+  /// The keys to recall from each lease if the command is parked. An empty set means all keys.
   final Map<Lease, Set<DelegationKey>> wanted;
 
-  /// No earlier than this, whoever answers.
+  /// Earliest time to resume, even if all recalls have been acknowledged.
   long notBeforeNanos;
 
-  /// When everybody's lease has run out.
+  /// The time by which all pending leases have expired.
   long endNanos;
 
   Optional<Runnable> resume = Optional.empty();
@@ -30,8 +30,7 @@ public final class RecallWait {
     this.endNanos = notBeforeNanos;
   }
 
-  /// The clock's nanoseconds at which {@link DelegationTable#expire} is to be called, once the
-  /// command is parked.
+  /// Returns when to call {@link DelegationTable#expire}. Valid once the command is parked.
   public long endNanos() {
     return endNanos;
   }

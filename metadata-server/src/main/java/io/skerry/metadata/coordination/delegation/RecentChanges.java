@@ -5,30 +5,31 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// Which inodes are being changed, or were a moment ago. Guarded by the table.
+/// Tracks the delegation keys with in-flight or recent changes. Guarded by the [DelegationTable]
+/// lock.
 final class RecentChanges {
-  /// A busy group changes some ten thousand inodes in a second.
+  /// A busy metadata group changes tens of thousands of inodes per second.
   static final int MAX_INODES = 200_000;
 
-  /// Names and ways that have come a moment ago seldom go at once: a folder that is being filled is
-  /// gone through for each file.
+  /// Shorter cooldown for name and traversal keys. They rarely change again soon, and a new
+  /// directory is traversed for every file created in it.
   private static final long PARTIAL_REST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
   private final long restNanos;
   private final Map<DelegationKey, Trace> traces = new HashMap<>();
 
-  /// Of anything before this moment nothing is known.
+  /// Changes before this time are not tracked.
   private long knownSinceNanos;
 
   private long sweptNanos;
 
-  /// What is known of one subject. It stays as long as a change is in flight, and that holds it, so
-  /// that its end looks nothing up.
+  /// The state of one key. It is retained while a change is in flight, so the batch can reference
+  /// it directly and finish without a lookup.
   static final class Trace {
     private int inFlight;
     private long changedNanos;
 
-    /// Once for each beginning.
+    /// Must be called once per call to [RecentChanges#beginChange].
     void ends(long nowNanos) {
       inFlight--;
       changedNanos = nowNanos;
@@ -41,13 +42,13 @@ final class RecentChanges {
     this.sweptNanos = nowNanos;
   }
 
-  /// Forgets everything; what was read before now counts as out of date.
+  /// Discards all state. Earlier reads are considered stale.
   void restart(long nowNanos) {
     traces.clear();
     knownSinceNanos = nowNanos;
   }
 
-  /// The same for what has been done; what is in flight stays known.
+  /// Like [#reset], but retains in-flight changes.
   void forget(long nowNanos) {
     traces.values().removeIf(trace -> trace.inFlight == 0);
     knownSinceNanos = nowNanos;
@@ -68,13 +69,14 @@ final class RecentChanges {
     return trace != null && trace.inFlight > 0;
   }
 
-  /// Lets the command that has waited for it come before the next grant.
+  /// Starts a cooldown so that the parked command runs before the key is granted again.
   void givenBack(DelegationKey subject, long nowNanos) {
-    // Siblings need no rest otherwise.
+    // Siblings keys have no cooldown of their own, so postdate the change.
     trace(subject).changedNanos = subject.siblings() ? nowNanos + PARTIAL_REST_NANOS : nowNanos;
   }
 
-  /// Now and then drops what has rested, and everything if too much is left.
+  /// Periodically drops keys whose cooldown has passed, or all completed changes if too many
+  /// remain.
   void sweep(long nowNanos) {
     if (nowNanos - sweptNanos < restNanos && traces.size() <= MAX_INODES) {
       return;
@@ -82,12 +84,12 @@ final class RecentChanges {
     sweptNanos = nowNanos;
     traces.values().removeIf(it -> it.inFlight == 0 && nowNanos - it.changedNanos >= restNanos);
     if (traces.size() > MAX_INODES - MAX_INODES / 4) {
-      forget(nowNanos); // else the next sweep would come at once
+      forget(nowNanos); // avoids an immediate further sweep
     }
   }
 
-  /// Whether rows that were read at a moment are still what they were, and have been at rest for a
-  /// while, so that they are not asked back at once.
+  /// Returns whether the keys are unchanged since `readNanos` and past their cooldown, which makes
+  /// an immediate recall unlikely.
   boolean atRest(Set<DelegationKey> subjects, long readNanos, long nowNanos) {
     if (readNanos - knownSinceNanos <= 0 || nowNanos - readNanos >= restNanos) {
       return false;
@@ -100,7 +102,7 @@ final class RecentChanges {
     if (trace == null || trace.inFlight > 0) {
       return trace != null;
     }
-    // Who asks for all names is mostly the one who adds to them, and asks seldom.
+    // Siblings keys are requested rarely, and mostly by the client that is adding the names.
     long rest = subject.siblings() ? 0 : subject.partial() ? PARTIAL_REST_NANOS : restNanos;
     return nowNanos - trace.changedNanos < rest || trace.changedNanos - readNanos >= 0;
   }

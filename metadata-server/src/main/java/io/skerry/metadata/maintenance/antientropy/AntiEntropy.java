@@ -22,25 +22,28 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The leader of one group compares storage nodes with its rows, and proposes what is to be done
-/// where they differ. In memory only but for what `divergence` rows say: a new leader counts and
-/// compares anew.
+/// Compares the chunks on storage nodes with one metadata group's rows and proposes repairs for the
+/// differences. Runs on the group leader.
+///
+/// Only `Inconsistency` rows are persisted. A new leader rebuilds the digest index and repeats the
+/// comparison.
 public final class AntiEntropy implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AntiEntropy.class);
 
-  /// Rows counted at once, and how often in one step; others may come in between.
+  /// Rows indexed per batch, and (below) batches per step. The lock is released between batches.
   private static final int ROWS = 8_192;
 
   private static final int TURNS = 8;
 
-  /// A heartbeat brings the book up to date itself while there is no more to do.
+  /// A heartbeat updates the index inline if at most this many changes are pending.
   private static final int CHANGES_IN_HEARTBEAT = 4_096;
 
   private static final int MAX_FINDINGS = 64;
   private static final int MAX_ROWS_NOTED = 10_000;
   private static final long REST_NANOS = 30_000_000_000L;
 
-  /// Time for every pair to be compared twice, when a pause is over and the rows are counted.
+  /// Time to compare every (placement group, node) pair twice, once the index is rebuilt after a
+  /// pause.
   private static final long CATCH_UP_NANOS = 30_000_000_000L;
 
   private final GroupReplica replica;
@@ -53,7 +56,7 @@ public final class AntiEntropy implements AutoCloseable {
   private Optional<View> view = Optional.empty();
   private Optional<DigestSnapshot> picture = Optional.empty();
 
-  /// What the book has left out when it had no room at all; not yet written down.
+  /// Pairs left unverified by an index overflow and not yet persisted.
   private List<Inconsistency> unverified = List.of();
 
   private long term;
@@ -62,7 +65,7 @@ public final class AntiEntropy implements AutoCloseable {
   private long restUntilNanos = System.nanoTime();
   private boolean closed;
 
-  /// Whether the rows have not been counted since a pause; so it stays on a follower.
+  /// Whether the index has not been rebuilt since the last pause. Remains set on a follower.
   private boolean interrupted;
 
   private volatile long caughtUpAtNanos = System.nanoTime();
@@ -84,10 +87,10 @@ public final class AntiEntropy implements AutoCloseable {
     changes.add(index, changed);
   }
 
-  /// Takes what a node says of its chunks.
+  /// Processes the digests in a storage node's heartbeat.
   ///
-  /// @param holds placement groups of which it has chunks
-  /// @return what it shall say next
+  /// @param storedGroups the placement groups for which the node stores chunks
+  /// @return the probes to send to the node next
   public synchronized List<DigestProbe> heartbeat(
       int node, List<Integer> holds, List<DigestResult> responses) {
     long index = replica.appliedIndex();
@@ -104,7 +107,7 @@ public final class AntiEntropy implements AutoCloseable {
     return watch.ask(now, System.nanoTime());
   }
 
-  /// A node has sent more than any node has to say.
+  /// Records that a node's response exceeded the protocol limits.
   public synchronized void malformed(int node, String what) {
     NodeVerifier watch = watches.get(node);
     if (watch != null) {
@@ -128,11 +131,11 @@ public final class AntiEntropy implements AutoCloseable {
                 LOG.atError()
                     .addKeyValue("group", group())
                     .addKeyValue("node", node)
-                    .addKeyValue("what", what)
-                    .log("digests make no sense"));
+                    .addKeyValue("reason", what)
+                    .log("invalid digest response"));
   }
 
-  /// Brings the book up to date, counts further, and proposes what was found.
+  /// Updates the index, continues building it, and proposes repairs for the differences found.
   public void step() throws InterruptedException, ExecutionException, TimeoutException {
     for (int turn = 0; turn < TURNS; turn++) {
       if (!turn()) {
@@ -148,7 +151,7 @@ public final class AntiEntropy implements AutoCloseable {
     }
   }
 
-  /// Whether there is more to count.
+  /// Returns whether more rows remain to be indexed.
   private synchronized boolean turn() {
     advance(ROWS);
     interrupted = !closed && (paused() || (interrupted && !book.counted()));
@@ -172,18 +175,18 @@ public final class AntiEntropy implements AutoCloseable {
     }
     long known = view.map(View::index).orElse(-1L);
     if (book.counted() && known == replica.appliedIndex()) {
-      return; // the picture is that of now
+      return; // the snapshot is current
     }
     View now = replica.appliedView();
     if (now.index() < changes.since()) {
-      now.close(); // changes of then were told to nobody
+      now.close(); // the view predates change tracking
       return;
     }
     View before = view.orElse(now);
     List<RowKey<?>> changed = changes.until(now.index());
     if (!changes.complete()) {
       now.close();
-      rest(); // some were left out
+      rest(); // the change buffer overflowed
       return;
     }
     boolean room = book.step(before, now, changed, rows);
@@ -194,7 +197,7 @@ public final class AntiEntropy implements AutoCloseable {
       unverified =
           picture.map(it -> it.unverified(clock.millis(), MAX_ROWS_NOTED)).orElse(List.of());
       restUntilNanos = System.nanoTime() + REST_NANOS;
-      LOG.atWarn().addKeyValue("group", group()).log("too much is unsettled to be compared");
+      LOG.atWarn().addKeyValue("group", group()).log("anti-entropy suspended: too many unsettled chunks");
       rest();
     }
   }
@@ -203,13 +206,13 @@ public final class AntiEntropy implements AutoCloseable {
     return directory.paused(Job.COMPARE);
   }
 
-  /// Whether a loss may have gone unnoticed because of a pause. Then no copy of a living chunk is
-  /// to be given up on the word of others (P6).
+  /// Returns whether a pause may have hidden a replica loss. While true, no replica of a live chunk
+  /// may be deleted on the assumption that the other replicas exist (P6).
   public boolean behind() {
     return paused() || System.nanoTime() - caughtUpAtNanos < 0;
   }
 
-  /// Forgets everything.
+  /// Discards the index and all comparison state.
   private void rest() {
     if (view.isEmpty() && term == 0) {
       return;
@@ -246,7 +249,7 @@ public final class AntiEntropy implements AutoCloseable {
         .addKeyValue("pg", found.pg())
         .addKeyValue("toFetch", made.get(0))
         .addKeyValue("toDelete", made.get(1))
-        .log("a node differs from the metadata");
+        .log("storage node is inconsistent with metadata");
     decided(decision);
   }
 
@@ -280,19 +283,19 @@ public final class AntiEntropy implements AutoCloseable {
         : Optional.of(new RecordInconsistencies(found, gone));
   }
 
-  /// Pairs of a placement group and a node that differ, as far as this leader has compared; 0
-  /// elsewhere.
+  /// Returns the number of (placement group, node) pairs found inconsistent so far, or 0 on a
+  /// follower.
   public synchronized long inconsistent() {
     return watches.values().stream().mapToLong(NodeVerifier::inconsistent).sum();
   }
 
-  /// Pairs of a placement group and a node that is up which are noted as not compared; 0 unless
-  /// this server leads.
+  /// Returns the number of (placement group, live node) pairs recorded as unverified, or 0 on a
+  /// follower.
   public synchronized long unverified() {
     return picture.map(now -> now.notedUnverified(MAX_ROWS_NOTED)).orElse(0L);
   }
 
-  /// Answers of nodes that were compared since the server started.
+  /// Returns the number of digest responses compared since the server started.
   public synchronized long compared() {
     return compared;
   }

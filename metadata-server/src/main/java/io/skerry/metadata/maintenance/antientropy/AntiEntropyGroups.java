@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// The {@link Convergence} of each data group of this server.
+/// Holds the {@link AntiEntropy} instance of each local data group.
 public final class AntiEntropyGroups implements AutoCloseable {
 
   private final Map<Integer, AntiEntropy> groups = new ConcurrentHashMap<>();
@@ -17,7 +17,7 @@ public final class AntiEntropyGroups implements AutoCloseable {
         replica -> groups.put(replica.group(), new AntiEntropy(replica, directory, clock)));
   }
 
-  /// Group 0 has no chunks.
+  /// Returns empty for the root group, which has no chunks.
   public Optional<AntiEntropy> group(int number) {
     return Optional.ofNullable(groups.get(number));
   }

@@ -3,10 +3,10 @@ package io.skerry.metadata.maintenance.antientropy;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 
-/// Chunks in which a node differs from the rows of a placement group.
+/// The differences between a node's chunks and the metadata of one placement group.
 ///
-/// @param lacking of which it has no copy, or another one
-/// @param unknown that nothing refers to, or that it should have given up
+/// @param missing chunks that the node lacks or stores with a different digest
+/// @param unexpected chunks that are unreferenced or that the node should have deleted
 public record ChunkDifference(int pg, List<ChunkId> lacking, List<ChunkId> unknown) {
   public ChunkDifference {
     lacking = List.copyOf(lacking);

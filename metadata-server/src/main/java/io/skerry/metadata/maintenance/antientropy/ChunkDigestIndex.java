@@ -26,13 +26,15 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
-/// The chunks of one group by placement group: a digest of those that are committed, and the ids
-/// that a node may or may not have: allocated, or garbage. Kept up with the keys of changed rows
-/// and the state before and after them; counted from the rows in bounded steps first, while they
-/// change. One thread at a time.
+/// In-memory index of one metadata group's chunks. For each placement group, it holds the digest of
+/// the committed chunks and the IDs of the *unsettled* ones: allocated or garbage chunks, which a
+/// node may or may not store.
+///
+/// The index is built in bounded steps while the rows change, and is updated from the old and new
+/// values of changed rows. Not thread-safe.
 public final class ChunkDigestIndex {
-  /// Ids that are neither here nor there, garbage once for each node that has it. With more, the
-  /// node with most garbage is left out until they are fewer.
+  /// Maximum number of unsettled IDs; garbage counts once per node. Above this limit, the node with
+  /// the most garbage is excluded until its backlog shrinks.
   private static final int MAX_UNSETTLED = 786_432;
 
   private static final int KEYS_AT_ONCE = 1_024;
@@ -46,15 +48,15 @@ public final class ChunkDigestIndex {
   private final int maxUnsettled;
   private int unsettled;
 
-  /// Rows of garbage for each node, also for those that are left out.
+  /// Number of garbage rows per node, including excluded nodes.
   private final Map<Integer, Long> toDelete = new TreeMap<>();
 
   private final Set<Integer> leftOut = new TreeSet<>();
 
-  /// Chunks that have gone in this step.
+  /// Chunks removed during the current step.
   private final List<Chunk> gone = new ArrayList<>();
 
-  /// A node that is to delete chunks of a placement group.
+  /// Identifies one node's pending deletions in one placement group.
   private record Deleting(int pg, int node) {}
 
   public ChunkDigestIndex() {
@@ -66,7 +68,7 @@ public final class ChunkDigestIndex {
     forget();
   }
 
-  /// Begins anew.
+  /// Clears the index and restarts the initial scan.
   public void forget() {
     totals.clear();
     garbage.clear();
@@ -80,14 +82,15 @@ public final class ChunkDigestIndex {
     folds.add(new Fold<>(Allocation.all(), this::add, this::remove));
   }
 
-  /// Goes from one state to a later one, and counts further.
+  /// Advances the index to a later state and continues the initial scan.
   ///
-  /// @param changed keys of all rows that differ, maybe several times; others do no harm
-  /// @param maxRows rows to count, at most
-  /// @return whether it has room for what it must remember
+  /// @param changed keys of all rows that differ between the states; duplicates and extra keys are
+  ///   harmless
+  /// @param maxRows maximum number of rows to scan
+  /// @return false if the unsettled IDs exceed the limit
   public boolean step(
       StateReader before, StateReader now, Collection<RowKey<?>> changed, int maxRows) {
-    Set<RowKey<?>> once = new LinkedHashSet<>(changed); // else a row would count twice
+    Set<RowKey<?>> once = new LinkedHashSet<>(changed); // apply each row only once
     folds.forEach(fold -> fold.change(before, now, once));
     gone.forEach(chunk -> removals.add(chunk.pg(), now.get(Garbage.key(chunk.id()))));
     gone.clear();
@@ -121,7 +124,7 @@ public final class ChunkDigestIndex {
     return toDelete(node) == 0 || unsettled + toDelete(node) <= maxUnsettled / 2;
   }
 
-  /// Which chunks a node has to delete was not kept, so all garbage is counted anew.
+  /// The garbage IDs of an excluded node were discarded, so the garbage table must be rescanned.
   private void takeBack(int node) {
     leftOut.remove(node);
     drop(any -> true);
@@ -136,22 +139,22 @@ public final class ChunkDigestIndex {
     }
   }
 
-  /// Whether it is not known what a node may or may not have, so that it must not be asked.
+  /// Returns whether the node's unsettled IDs are unknown, in which case it must not be probed.
   public boolean leftOut(int node) {
     return leftOut.contains(node) || unsettled > maxUnsettled;
   }
 
-  /// Says what time it is for those who tell nodes to delete; before answers are judged.
+  /// Advances the clock by which deletions become due. Call before evaluating responses.
   public void passTime(long nowMillis) {
     removals.passTime(nowMillis);
   }
 
-  /// Whether every row has been counted.
+  /// Returns whether the initial scan has finished.
   public boolean counted() {
     return folds.stream().allMatch(fold -> fold.done);
   }
 
-  /// Of the committed chunks of a placement group.
+  /// Returns the digest of a placement group's committed chunks.
   public ChunkDigest total(int pg) {
     return totals.getOrDefault(pg, ChunkDigest.EMPTY);
   }
@@ -160,19 +163,20 @@ public final class ChunkDigestIndex {
     return removals;
   }
 
-  /// Whether somebody may still commit the chunk.
+  /// Returns whether the chunk is allocated and may still be committed.
   public boolean open(ChunkId chunk) {
     return allocated.values().stream().anyMatch(ids -> ids.contains(chunk));
   }
 
-  /// Of how many chunks it is not said whether a node has them; there may be up to twice as many.
+  /// Returns a lower bound on the node's unsettled chunks. The true count is at most twice as
+  /// large.
   public int unsettled(int pg, int node) {
     return Math.max(ids(allocated, pg).size(), ids(garbage, new Deleting(pg, node)).size());
   }
 
-  /// Ids in a range that a node may or may not have.
+  /// Returns the node's unsettled IDs in the range from `from` (inclusive) to `to` (exclusive).
   ///
-  /// @param max of each kind, the lowest first
+  /// @param max limit for allocated and for garbage IDs, each; the lowest IDs are returned
   public List<ChunkId> unsettled(int pg, int node, ChunkId from, ChunkId to, int max) {
     List<ChunkId> ids = new ArrayList<>();
     lowest(ids(allocated, pg), from, to, max, ids);
@@ -180,7 +184,7 @@ public final class ChunkDigestIndex {
     return ids;
   }
 
-  /// Never looks at more than it takes: the size of a part of a set is counted by going through it.
+  /// Visits only the IDs it collects. Avoids `size()` on a subset view, which takes linear time.
   private static void lowest(
       NavigableSet<ChunkId> all, ChunkId from, ChunkId to, int max, List<ChunkId> ids) {
     int left = max;
@@ -252,7 +256,8 @@ public final class ChunkDigestIndex {
     }
   }
 
-  /// One table: rows up to a key are counted, and changes of these only matter.
+  /// Indexes one table incrementally. Changes are applied only to rows that the scan has already
+  /// passed.
   private static final class Fold<R extends Row> {
     private final Table table;
     private final Consumer<R> add;
@@ -297,7 +302,7 @@ public final class ChunkDigestIndex {
       }
     }
 
-    /// Whether only what no digest counts has changed, such as how much of a chunk is live.
+    /// Returns whether the change affects only fields outside the digest, such as live bytes.
     private boolean sameDigest(Optional<R> old, Optional<R> fresh) {
       return old.isPresent()
           && fresh.isPresent()
@@ -308,7 +313,7 @@ public final class ChunkDigestIndex {
           && one.checksum() == other.checksum();
     }
 
-    /// Counts up to so many rows more; answers how many there were.
+    /// Scans up to `max` more rows and returns the number read.
     int count(StateReader now, int max) {
       if (done || max <= 0) {
         return 0;

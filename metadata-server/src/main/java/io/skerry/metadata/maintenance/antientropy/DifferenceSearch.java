@@ -10,17 +10,17 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Looks for the chunks in which a node differs from the rows of a placement group: goes through
-/// the ids in windows, halves a window that differs until it is small, and has what is in it named.
-/// Nothing else is ever listed.
+/// Finds the chunks on which a node and the metadata of a placement group disagree. Walks the ID
+/// space in windows and bisects a window whose digest differs. Only windows that are small enough
+/// are listed chunk by chunk.
 final class DifferenceSearch {
-  /// Rows that are read for one window.
+  /// Maximum number of rows read per window.
   private static final int MAX_ROWS = 4_096;
 
-  /// Committed chunks of the placement group in one window.
+  /// Maximum number of the placement group's committed chunks per window.
   private static final int MAX_CHUNKS = 1_024;
 
-  /// A window with no more has its chunks named.
+  /// A window with at most this many chunks is listed.
   private static final int MAX_NAMED = 128;
 
   private final int node;
@@ -29,9 +29,9 @@ final class DifferenceSearch {
   private Optional<Window> window = Optional.empty();
   private boolean ended;
 
-  /// A part of the ids, with what the node must hold of it.
+  /// An ID range and the chunks that the node must store in it.
   ///
-  /// @param last whether no ids come behind it
+  /// @param last whether this is the final window
   private record Window(
       long number,
       ChunkId to,
@@ -49,17 +49,16 @@ final class DifferenceSearch {
     this.pg = pg;
   }
 
-  /// Whether all ids have been gone through.
+  /// Returns whether the whole ID space has been searched.
   boolean ended() {
     return ended;
   }
 
-  /// What was asked is void.
+  /// Discards the outstanding probe.
   void forget() {
     window = Optional.empty();
   }
 
-  /// The next question.
   DigestProbe ask(DigestSnapshot now, NavigableSet<ChunkId> kept, long number) {
     Window next =
         window.map(open -> renumbered(open, number)).orElseGet(() -> open(now, kept, number));
@@ -103,10 +102,10 @@ final class DifferenceSearch {
     return one.compareTo(other) < 0 ? one : other;
   }
 
-  /// Takes an answer, if it is to the last question.
+  /// Processes a response, ignoring it unless it matches the latest probe.
   ///
-  /// @return in what the node differs, once that is known of a window
-  /// @throws InvalidDigestReplyException if no honest node says so
+  /// @return the differences in the window, once they are known
+  /// @throws InvalidDigestReplyException if a correct node could not have sent the response
   Optional<ChunkDifference> take(DigestSnapshot now, DigestResult response)
       throws InvalidDigestReplyException {
     Optional<Window> asked = window.filter(open -> open.number() == response.number());
@@ -116,7 +115,7 @@ final class DifferenceSearch {
     Window open = asked.get();
     ChunkId to = response.until().orElse(open.to());
     if (to.compareTo(from) <= 0 || to.compareTo(open.to()) > 0) {
-      throw new InvalidDigestReplyException("it answered for ids that it was not asked about");
+      throw new InvalidDigestReplyException("response covers IDs outside the requested range");
     }
     NavigableMap<ChunkId, Chunk> expected = open.expected().headMap(to, false);
     ChunkDigest digest =
@@ -167,12 +166,12 @@ final class DifferenceSearch {
     for (DigestResult.Held chunk : response.chunks()) {
       boolean inside = chunk.chunk().compareTo(from) >= 0 && chunk.chunk().compareTo(to) < 0;
       if (!inside || held.put(chunk.chunk(), chunk) != null) {
-        throw new InvalidDigestReplyException("it named chunks that it was not asked about");
+        throw new InvalidDigestReplyException("response lists duplicate chunks or chunks outside the requested range");
       }
       digest = digest.plus(chunk.digest());
     }
     if (!digest.equals(response.digest())) {
-      throw new InvalidDigestReplyException("its digest is not that of the chunks that it named");
+      throw new InvalidDigestReplyException("digest does not match the listed chunks");
     }
     List<ChunkId> lacking = new ArrayList<>();
     for (Chunk chunk : expected.values()) {

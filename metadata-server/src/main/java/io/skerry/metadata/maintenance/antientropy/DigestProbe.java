@@ -3,14 +3,14 @@ package io.skerry.metadata.maintenance.antientropy;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 
-/// What a storage node is asked about the chunks of a placement group on it.
+/// Requests the digest of a storage node's chunks in one placement group.
 ///
-/// @param number comes back with the answer; never used twice, by any leader
-/// @param from the first id that counts
-/// @param to ids before this one count
-/// @param whole from the first id of all
-/// @param list whether the chunks shall be named, too
-/// @param except these do not count: nobody can say whether they are there
+/// @param id echoed in the response; never reused, even across leaders
+/// @param from start of the chunk ID range, inclusive
+/// @param to end of the range, exclusive
+/// @param whole whether the range starts at the lowest possible ID
+/// @param list whether the response must also list the chunks
+/// @param excluded IDs to omit because the node may or may not store them
 public record DigestProbe(
     long number,
     int pg,
@@ -19,13 +19,13 @@ public record DigestProbe(
     boolean whole,
     boolean list,
     List<ChunkId> except) {
-  /// Ids that one question leaves out.
+  /// Maximum number of excluded IDs in a regular probe.
   public static final int MAX_EXCEPT = 1_024;
 
-  /// The same for a large one, which costs both sides more and is rare.
+  /// Maximum number of excluded IDs in a large probe, which is expensive for both sides and rare.
   static final int MAX_LARGE_EXCEPT = 8_192;
 
-  /// No id comes before it.
+  /// The lowest possible chunk ID.
   static final ChunkId FIRST = new ChunkId(0, 0);
 
   public DigestProbe {

@@ -5,20 +5,20 @@ import io.skerry.proto.types.ChunkId;
 import java.util.List;
 import java.util.Optional;
 
-/// What a storage node says to a {@link Question}.
+/// A storage node's response to a {@link DigestProbe}.
 ///
-/// @param chunks by name, if they were asked for
-/// @param until the answer is for ids before this one only; there was more
+/// @param chunks the individual chunks, if requested
+/// @param until exclusive end of the range covered, if the response was truncated
 public record DigestResult(
     long number, ChunkDigest digest, List<Held> chunks, Optional<ChunkId> until) {
-  /// Chunks that an answer names at most.
+  /// Maximum number of chunks listed in one response.
   public static final int MAX_LISTED = 512;
 
   public DigestResult {
     chunks = List.copyOf(chunks);
   }
 
-  /// One chunk as the node has it.
+  /// A chunk as stored on the node.
   public record Held(ChunkId chunk, int length, int checksum) {
     ChunkDigest digest() {
       return ChunkDigest.of(chunk, length, checksum);

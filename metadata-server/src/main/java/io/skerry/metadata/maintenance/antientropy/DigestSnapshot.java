@@ -13,10 +13,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// One group at one moment: its rows, and the book that was brought to exactly these.
+/// A consistent view of one metadata group: its rows and the digest index at the same log index.
 ///
-/// @param index of the last entry that the rows show
-/// @param bound ids from this one on had not been given out
+/// @param index last log entry reflected in the rows
+/// @param bound lowest chunk ID that has not been allocated yet
 public record DigestSnapshot(
     StateReader rows,
     ChunkDigestIndex book,
@@ -24,7 +24,7 @@ public record DigestSnapshot(
     ChunkId bound,
     Map<Integer, PlacementGroup> placementGroups) {
 
-  /// @return nothing while the group does not belong to a cluster yet
+  /// Returns a snapshot, or empty if the group has not imported the cluster identity yet.
   public static Optional<DigestSnapshot> of(
       StateReader rows, ChunkDigestIndex book, long index, int group) {
     Optional<ClusterIdentity> cluster = rows.get(ClusterIdentity.only());
@@ -38,8 +38,8 @@ public record DigestSnapshot(
     return Optional.of(new DigestSnapshot(rows, book, index, bound, groups));
   }
 
-  /// What is to be written down of full members that the book leaves out. What is known of one
-  /// already stays.
+  /// Returns new "unverified" rows for the full members that the digest index excludes. Existing
+  /// rows are left unchanged.
   public List<Inconsistency> unverified(long nowMillis, int max) {
     return placementGroups.values().stream()
         .flatMap(
@@ -52,7 +52,7 @@ public record DigestSnapshot(
         .toList();
   }
 
-  /// How many of so many rows say that a node which is up is not compared.
+  /// Counts the rows that mark a live node as unverified, scanning at most `max` rows.
   public long notedUnverified(int max) {
     return rows.scan(Inconsistency.all(), max).stream()
         .filter(Inconsistency::isUnverified)
@@ -60,15 +60,15 @@ public record DigestSnapshot(
         .count();
   }
 
-  /// Whether chunks of older incarnations may be deleted that no row knows.
+  /// Returns whether unreferenced chunks from earlier incarnations may be deleted.
   boolean olderMayGo() {
     return rows.get(ClusterIdentity.only())
         .filter(cluster -> cluster.older() == ClusterIdentity.Older.MAY_GO)
         .isPresent();
   }
 
-  /// The placement groups that a node is a full member of: what it should hold of these is known to
-  /// the chunk.
+  /// Returns the placement groups in which the node is a full member, so that its expected chunks
+  /// are known exactly.
   List<Integer> fullOf(int node) {
     List<Integer> full = new ArrayList<>();
     for (PlacementGroup group : placementGroups.values()) {
@@ -79,13 +79,13 @@ public record DigestSnapshot(
     return full;
   }
 
-  /// What a node is to a placement group.
+  /// A node's relationship to a placement group.
   enum Role {
-    /// It holds every chunk but its debts.
+    /// Stores every chunk except those recorded as missing replicas.
     FULL,
-    /// It comes or goes: what it holds changes by itself.
+    /// Joining or leaving, so its set of chunks is in flux.
     MOVING,
-    /// It should hold nothing.
+    /// Should store no chunks.
     STRANGER
   }
 

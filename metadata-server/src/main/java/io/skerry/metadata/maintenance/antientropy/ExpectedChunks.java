@@ -12,14 +12,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What a node must hold of a placement group, for ids in a range and but for some.
+/// The chunks of a placement group that a node must store, within an ID range.
 ///
-/// @param digest of all that it must hold
-/// @param except what it may or may not hold
-/// @param removals of the placement group's chunks, as of then
-/// @param epoch of the placement group, as of then
+/// @param digest digest of the required chunks
+/// @param excluded IDs that the node may or may not store
+/// @param removals the placement group's removal count when the probe was created
+/// @param epoch the placement group's epoch when the probe was created
 record ExpectedChunks(ChunkDigest digest, List<ChunkId> except, long removals, int epoch) {
-  /// Of everything that was ever given out; nothing if too much is unsettled.
+  /// Covers all IDs allocated so far. Returns empty if too many are unsettled.
   static Optional<ExpectedChunks> whole(
       DigestSnapshot now, int node, int pg, NavigableSet<ChunkId> kept, int maxExcept) {
     if (now.book().unsettled(pg, node) > maxExcept) {
@@ -44,16 +44,16 @@ record ExpectedChunks(ChunkDigest digest, List<ChunkId> except, long removals, i
         new ExpectedChunks(digest, except, now.book().removals().count(pg), now.epoch(pg)));
   }
 
-  /// Whether what a node had to hold when it was asked then must be on it now, too.
+  /// Returns whether every chunk expected at probe time must still be on the node.
   boolean stillHolds(DigestSnapshot now, int pg) {
     return !now.book().removals().deletableAfter(pg, removals) && epoch == now.epoch(pg);
   }
 
-  /// Ids from one to before another, of which a question may leave out so many.
+  /// A half-open ID range and the number of IDs that a probe may exclude from it.
   record Range(ChunkId from, ChunkId to, int maxExcept) {}
 
-  /// Ids in a range that count neither way, in order; one more than a question takes if there are
-  /// more.
+  /// Returns the sorted IDs to exclude from the range. A result one longer than the limit signals
+  /// overflow.
   static List<ChunkId> unsettled(
       DigestSnapshot now, int node, int pg, Range range, NavigableSet<ChunkId> kept) {
     ChunkId from = range.from();
@@ -68,7 +68,7 @@ record ExpectedChunks(ChunkDigest digest, List<ChunkId> except, long removals, i
     return ids.stream().limit(max).toList();
   }
 
-  /// Committed chunks of a placement group by id.
+  /// Indexes the committed chunks of a placement group by ID.
   static NavigableMap<ChunkId, Chunk> byId(List<Chunk> chunks, int pg) {
     NavigableMap<ChunkId, Chunk> byId = new TreeMap<>();
     chunks.stream().filter(row -> row.pg() == pg).forEach(row -> byId.put(row.id(), row));

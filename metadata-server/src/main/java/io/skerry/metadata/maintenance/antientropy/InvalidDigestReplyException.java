@@ -1,10 +1,9 @@
 package io.skerry.metadata.maintenance.antientropy;
 
-/// A node has answered what no honest node answers.
+/// Signals a digest response that a correct storage node could not have sent.
 final class InvalidDigestReplyException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /// @param what it said
   InvalidDigestReplyException(String what) {
     super(what, null, false, false);
   }

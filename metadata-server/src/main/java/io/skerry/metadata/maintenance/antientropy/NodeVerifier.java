@@ -16,29 +16,30 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.LongSupplier;
 
-/// One storage node as the leader of a group compares it with the rows: what it is asked, and what
-/// its answers come to. An answer is judged once the leader knows everything that was committed
-/// when it came, so that no change in between looks like a divergence. One thread at a time.
+/// Runs anti-entropy for one storage node: chooses the probes to send and evaluates the responses.
+///
+/// A response is evaluated only once the snapshot includes everything committed when it arrived, so
+/// that concurrent changes are not mistaken for inconsistencies. Not thread-safe.
 public final class NodeVerifier {
-  /// Placement groups that one heartbeat asks about.
+  /// Maximum number of placement groups probed per heartbeat.
   private static final int MAX_QUESTIONS = 64;
 
-  /// Ids that these leave out together.
+  /// Budget of excluded IDs across the probes of one heartbeat.
   private static final int MAX_EXCEPT = 8_192;
 
-  /// A node gets one large question in so much time.
+  /// Minimum interval between large probes.
   private static final long LARGE_PAUSE_NANOS = 1_000_000_000L;
 
-  /// No more of the time between two heartbeats counts as time in which the node was there.
+  /// At most this much of a gap between heartbeats counts as uptime.
   private static final long MAX_SILENCE_NANOS = 30_000_000_000L;
 
-  /// Divergences that are searched at the same time.
+  /// Maximum number of concurrent difference searches.
   private static final int MAX_SEARCHES = 4;
 
-  /// While a node has as many copies to fetch, no more are looked for.
+  /// Searches are suspended while the node has this many replicas to fetch.
   private static final int MAX_MISSING_REPLICAS = 1_024;
 
-  /// Answers that wait to be judged.
+  /// Maximum number of responses awaiting evaluation.
   private static final int MAX_WAITING = 4 * (MAX_QUESTIONS + MAX_SEARCHES);
 
   private final int node;
@@ -56,16 +57,16 @@ public final class NodeVerifier {
 
   private record Waiting(DigestResult response, long index) {}
 
-  /// @param numbers of questions; each comes once, also after a change of leader
+  /// @param probeIds supplies IDs that are unique even across leader changes
   public NodeVerifier(int node, LongSupplier numbers) {
     this.node = node;
     this.numbers = numbers;
   }
 
-  /// Takes what a heartbeat brought.
+  /// Queues the responses from a heartbeat.
   ///
-  /// @param holds placement groups of which the node has chunks
-  /// @param index of the newest entry that is applied here
+  /// @param reportedGroups the placement groups for which the node stores chunks
+  /// @param index the current local applied index
   public void heard(List<Integer> holds, List<DigestResult> responses, long index) {
     held = new TreeSet<>(holds);
     for (DigestResult response : responses) {
@@ -75,16 +76,16 @@ public final class NodeVerifier {
     }
   }
 
-  /// It has sent what cannot be read: that is no agreement with anything it was asked.
+  /// Treats a malformed heartbeat as a mismatch for every outstanding probe.
   public void malformed(String what) {
     asked.values().forEach(ReplicaSyncState::nonsense);
     asked.clear();
     nonsense = Optional.of(what);
   }
 
-  /// Judges the answers that this picture has everything for.
+  /// Evaluates the queued responses for which the snapshot is recent enough.
   ///
-  /// @return in what the node differs; nothing has been done about it
+  /// @return the differences found; the caller must propose their repair
   public List<ChunkDifference> judge(DigestSnapshot now, long nowNanos) {
     List<ChunkDifference> findings = new ArrayList<>();
     waiting.removeIf(
@@ -109,7 +110,7 @@ public final class NodeVerifier {
       boolean possible =
           response.digest().count() >= 0 && response.chunks().size() <= DigestResult.MAX_LISTED;
       if (!possible) {
-        throw new InvalidDigestReplyException("it counted what cannot be");
+        throw new InvalidDigestReplyException("chunk count is out of range");
       }
       return pair.take(now, response, nowNanos)
           .filter(found -> !found.lacking().isEmpty() || !found.unknown().isEmpty());
@@ -120,7 +121,8 @@ public final class NodeVerifier {
     }
   }
 
-  /// What the next heartbeat's answer asks. Nothing of what waits to be judged.
+  /// Returns the probes for the next heartbeat response. Skips placement groups with a response
+  /// awaiting evaluation.
   public List<DigestProbe> ask(DigestSnapshot now, long nowNanos) {
     List<Long> open = waiting.stream().map(one -> one.response().number()).toList();
     asked.keySet().retainAll(open);
@@ -155,10 +157,11 @@ public final class NodeVerifier {
     pairs.values().forEach(pair -> pair.passTime(nanos));
   }
 
-  /// Placement groups in which much is deleted take turns, now and then.
+  /// Occasionally adds a large probe, rotating among the placement groups with many unsettled
+  /// chunks.
   ///
-  /// @param busy takes the one that is asked
-  /// @return ids that the question leaves out
+  /// @param busy receives the probed placement group
+  /// @return the number of IDs that the probe excludes
   private int askLarge(
       DigestSnapshot now, List<ReplicaSyncState> busy, List<DigestProbe> questions) {
     if (largeWaitedNanos < LARGE_PAUSE_NANOS) {
@@ -183,7 +186,7 @@ public final class NodeVerifier {
     return round;
   }
 
-  /// As many as fit, beginning where the last heartbeat ended.
+  /// Adds as many full-range probes as fit, resuming where the previous heartbeat stopped.
   private void askWhole(
       DigestSnapshot now, List<ReplicaSyncState> busy, int maxExcept, List<DigestProbe> questions) {
     int left = MAX_QUESTIONS;
@@ -213,7 +216,7 @@ public final class NodeVerifier {
         });
   }
 
-  /// A finding has been decided about.
+  /// Called after the repair of a difference has been committed.
   public void decided(ChunkDifference finding) {
     ReplicaSyncState pair = pairs.get(finding.pg());
     if (pair != null) {
@@ -221,27 +224,27 @@ public final class NodeVerifier {
     }
   }
 
-  /// Placement groups in which it differs.
+  /// Returns the number of placement groups in which the node is inconsistent.
   public long inconsistent() {
     return pairs.values().stream().filter(ReplicaSyncState::inconsistent).count();
   }
 
-  /// Answers that were compared.
+  /// Returns the number of responses evaluated.
   public long compared() {
     return compared;
   }
 
-  /// What it said last that no honest node says; told once.
+  /// Returns and clears the most recent protocol violation.
   public Optional<String> nonsense() {
     Optional<String> told = nonsense;
     nonsense = Optional.empty();
     return told;
   }
 
-  /// What is to be written down of the node: rows that are new or other than known ones.
+  /// Collects the changes to this node's `Inconsistency` rows.
   ///
-  /// @param found takes the rows
-  /// @param gone takes the keys of rows that are no longer true
+  /// @param found receives new and changed rows
+  /// @param resolved receives the keys of rows to delete
   public void note(
       DigestSnapshot now,
       long nowMillis,
@@ -267,10 +270,10 @@ public final class NodeVerifier {
     }
   }
 
-  /// Whether a row no longer concerns anything: the node is none any more, comes to or goes from
-  /// the placement group, or has left it and holds nothing of it, or is not there to be asked.
+  /// Returns whether a row is obsolete: its node was removed, is joining or leaving the placement
+  /// group, or is a non-member that is down or stores none of the group's chunks.
   ///
-  /// @param watch of the row's node, if this leader has heard of it
+  /// @param verifier the node's verifier, if this leader has received a heartbeat from it
   public static boolean over(DigestSnapshot now, Inconsistency row, Optional<NodeVerifier> watch) {
     Optional<Node> node =
         now.rows().get(Node.key(row.node())).filter(it -> it.duty() != Node.Duty.REMOVED);

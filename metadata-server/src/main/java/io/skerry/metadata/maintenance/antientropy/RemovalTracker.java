@@ -7,18 +7,18 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Numbers the committed chunks that go, in each placement group, and knows up to which of them
-/// nodes may have been told to delete: until its grace is over, a chunk is where it was.
+/// Assigns per-placement-group sequence numbers to removed chunks, and tracks the highest one that
+/// nodes may have been told to delete. A chunk stays on its nodes until its grace period ends.
 final class RemovalTracker {
   private static final long MILLIS_PER_SECOND = 1_000;
 
   private final Map<Integer, Long> counts = new HashMap<>();
   private final Map<Integer, Long> deletable = new HashMap<>();
 
-  /// By the second in which a grace ends, the last such chunk of each placement group.
+  /// Maps the second in which grace periods end to the highest sequence number per placement group.
   private final NavigableMap<Long, Map<Integer, Long>> waiting = new TreeMap<>();
 
-  /// @param garbage what has become of the chunk; empty if it is deleted already
+  /// @param garbage the chunk's garbage row; empty if the chunk has already been deleted
   void add(int pg, Optional<Garbage> garbage) {
     long second = garbage.map(Garbage::notBeforeMillis).orElse(0L) / MILLIS_PER_SECOND;
     waiting
@@ -32,12 +32,12 @@ final class RemovalTracker {
     over.clear();
   }
 
-  /// How many have gone so far.
+  /// Returns the number of removals so far.
   long count(int pg) {
     return counts.getOrDefault(pg, 0L);
   }
 
-  /// Whether one that went after so many may have been deleted.
+  /// Returns whether a chunk removed after the first `count` may already have been deleted.
   boolean deletableAfter(int pg, long count) {
     return deletable.getOrDefault(pg, 0L) > count;
   }

@@ -13,18 +13,19 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// One placement group on one node, and whether they agree. Once an answer differs it is only a
-/// suspicion, with the next one a divergence; the first that agrees ends either. But what a node is
-/// to fetch again is left out of questions, so one that lacks anew a copy that it has claimed stays
-/// divergent until it agrees with them counted.
+/// Tracks whether one node's replica of a placement group matches the metadata.
+///
+/// One mismatch makes the replica suspect, a second in a row makes it inconsistent, and a match
+/// clears both. Chunks being refetched are excluded from probes, so a node that loses the same
+/// chunk twice stays inconsistent until a probe that includes the repaired chunks matches.
 final class ReplicaSyncState {
-  /// Answers in a row that must differ.
+  /// Number of consecutive mismatches that makes the replica inconsistent.
   private static final int DIFFERING = 2;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
   private static final int MAX_PAUSE_SECONDS = 600;
 
-  /// A pair that has not been compared for so long is named.
+  /// A replica that has not been compared for this long is reported as unverified.
   private static final long OVERDUE_NANOS = 300 * NANOS_PER_SECOND;
 
   private static final int MAX_LACKED = 64;
@@ -39,7 +40,7 @@ final class ReplicaSyncState {
   private long waitedNanos;
   private int differing;
 
-  /// Some of what it has lacked since it agreed with nothing left to put right.
+  /// A sample of the chunks found missing since the last match with no repairs pending.
   private final Set<ChunkId> lacked = new HashSet<>();
 
   private boolean relapsed;
@@ -47,7 +48,7 @@ final class ReplicaSyncState {
   private int searches;
   private long searchFromNanos;
 
-  /// @param mending whether the question leaves out copies that are being put right
+  /// @param repairing whether the probe excludes replicas under repair
   private record Asked(long number, ExpectedChunks expected, boolean mending) {}
 
   ReplicaSyncState(int node, int pg) {
@@ -63,12 +64,12 @@ final class ReplicaSyncState {
     return differing >= DIFFERING || relapsed;
   }
 
-  /// Whether too much was unsettled for the last usual question.
+  /// Returns whether the last regular probe was skipped because too many chunks were unsettled.
   boolean crowded() {
     return crowded;
   }
 
-  /// Time has passed in which the node was there.
+  /// Accounts for time during which the node was up.
   void passTime(long nanos) {
     waitedNanos += nanos;
   }
@@ -77,14 +78,14 @@ final class ReplicaSyncState {
     return waitedNanos >= OVERDUE_NANOS;
   }
 
-  /// The question about everything, unless too much of it is unsettled now.
+  /// Returns a full-range probe, or empty if too many chunks are unsettled.
   Optional<DigestProbe> ask(DigestSnapshot now, long number) {
     Optional<DigestProbe> question = whole(now, number, DigestProbe.MAX_EXCEPT);
     crowded = question.isEmpty();
     return question;
   }
 
-  /// The same with room for more that is unsettled.
+  /// Like [#nextProbe], with a higher limit on unsettled chunks.
   Optional<DigestProbe> askLarge(DigestSnapshot now, long number) {
     return whole(now, number, DigestProbe.MAX_LARGE_EXCEPT);
   }
@@ -106,7 +107,7 @@ final class ReplicaSyncState {
             .anyMatch(MissingReplica::replace);
   }
 
-  /// The next question of the search for what differs, if it is time for one.
+  /// Returns the next probe of the difference search, if one is due.
   Optional<DigestProbe> narrow(DigestSnapshot now, long number, long nowNanos) {
     if (differing < DIFFERING) {
       return Optional.empty();
@@ -117,7 +118,7 @@ final class ReplicaSyncState {
     return search.map(open -> open.ask(now, kept, number));
   }
 
-  /// Takes an answer; it may be to no question that still stands.
+  /// Processes a response. Responses to superseded probes are ignored.
   Optional<ChunkDifference> take(DigestSnapshot now, DigestResult response, long nowNanos)
       throws InvalidDigestReplyException {
     if (asked.filter(it -> it.number() == response.number()).isPresent()) {
@@ -176,7 +177,7 @@ final class ReplicaSyncState {
     differing++;
   }
 
-  /// It says what cannot be; that is no agreement.
+  /// Counts an invalid response as a mismatch.
   void nonsense() {
     differ();
     asked = Optional.empty();
@@ -189,7 +190,8 @@ final class ReplicaSyncState {
     searchFromNanos = nowNanos + pause * NANOS_PER_SECOND;
   }
 
-  /// Keeps of a finding what can be decided about, and remembers what nobody may delete.
+  /// Filters a difference down to the repairable chunks, and records the chunks that must not be
+  /// deleted.
   private ChunkDifference sorted(DigestSnapshot now, ChunkDifference found) {
     List<ChunkId> unknown = new ArrayList<>();
     for (ChunkId id : found.unknown()) {
@@ -217,20 +219,20 @@ final class ReplicaSyncState {
     }
   }
 
-  /// Something was decided about its chunks: what was asked before no longer counts.
+  /// Invalidates outstanding probes, because a repair has changed the expected chunks.
   void decided() {
     asked = Optional.empty();
     search.ifPresent(DifferenceSearch::forget);
   }
 
-  /// What is to be written down of it, once it was compared.
+  /// Returns the result to persist, or empty before the first comparison.
   Optional<Verdict> verdict() {
     return compared
         ? Optional.of(new Verdict(inconsistent(), kept.size(), searches))
         : Optional.empty();
   }
 
-  /// How the pair is.
+  /// The result of comparing the replica.
   record Verdict(boolean differs, int kept, int searches) {
     boolean well() {
       return !differs && kept == 0;

@@ -12,30 +12,33 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Who of a group's workers compacts which area of a file now, in the leader's memory. It need not
-/// outlive the leader: of two workers that write the same stretch again one finds it changed. Goes
-/// round through the marked areas, so that one that cannot be compacted never hides the rest.
+/// Leases fragmented file ranges to workers for compaction. Candidates are visited round-robin, so
+/// that one that keeps failing does not starve the others. Thread-safe.
+///
+/// Leases exist only in the leader's memory. Losing them is safe: if two workers rewrite the same
+/// range, the second commit detects the conflict.
 public final class CompactionScheduler {
-  /// A worker that has not finished by then is taken for lost.
+  /// A worker that has not finished within this time is assumed to have failed.
   public static final Duration LEASE = Duration.ofSeconds(60);
 
-  /// An area where somebody writes is left alone for so long after the last change ...
+  /// A range is compacted only after this long without writes.
   private static final long REST_MILLIS = 10_000;
 
-  /// ... or until so many pieces have come.
+  /// A range with this many new extents is compacted without waiting for the quiet period.
   private static final int PIECES_BUSY = 1_024;
 
-  /// After a change that came in between.
+  /// Retry delay after a conflicting write.
   private static final long PAUSE_MILLIS = 1_000;
 
   private static final int PAGE = 512;
   private static final int MAX_PAGES = 8;
   private static final int MAX_TRIES = 5;
 
-  /// An area that no worker can do is left for longer each time, some hours in the end.
+  /// The lease doubles with each abandoned attempt, up to a few hours.
   private static final int MAX_DOUBLINGS = 8;
 
-  /// What is remembered of areas; the oldest go, which costs a try.
+  /// Number of tracked ranges at which expired leases are evicted. Eviction loses only their retry
+  /// history.
   private static final int MAX_KNOWN = 10_000;
 
   private final Map<RowKey<CompactionCandidate>, Lease> leases = new HashMap<>();
@@ -43,17 +46,16 @@ public final class CompactionScheduler {
   private Optional<RowKey<CompactionCandidate>> last = Optional.empty();
   private int turn;
 
-  /// @param untilMillis nobody else gets the area before
-  /// @param tries in which somebody has come in between, more than those that went well
-  /// @param lost workers that took it and did not finish, one after the other
+  /// @param untilMillis time before which the range is not assigned again
+  /// @param conflicts number of attempts that conflicted with a write, minus successful attempts
+  /// @param abandoned number of consecutive assignments that were not completed
   private record Lease(long untilMillis, int tries, int lost) {}
 
-  /// Whether there is something to do.
   public boolean waiting(StateReader state, long nowMillis) {
     return find(state, nowMillis).isPresent();
   }
 
-  /// The next area, which is the caller's until its lease ends.
+  /// Leases the next due candidate to the caller.
   public synchronized Optional<CompactionCandidate> take(StateReader state, long nowMillis) {
     Optional<CompactionCandidate> area = find(state, nowMillis);
     area.ifPresent(
@@ -82,7 +84,7 @@ public final class CompactionScheduler {
     Optional<CompactionCandidate> behind =
         from.flatMap(key -> find(state, CompactionCandidate.all().after(key), nowMillis));
     if (behind.isPresent() || !last.equals(from)) {
-      return behind; // or the search has stopped midway, and goes on there
+      return behind; // if empty, the scan hit its page limit and resumes there next time
     }
     return find(state, CompactionCandidate.all(), nowMillis);
   }
@@ -112,9 +114,9 @@ public final class CompactionScheduler {
     return lease == null || lease.untilMillis() <= nowMillis;
   }
 
-  /// What a worker should do at once of a stretch: the less, the more often somebody has written in
-  /// between, so that even where somebody always writes there is an end; and each time another
-  /// part, so that a place that is always written to does not keep the rest in pieces.
+  /// Selects the part of a range to compact in one attempt. The part is halved with each conflict,
+  /// so that compaction progresses under constant writes. Its position rotates, so that a hot spot
+  /// does not keep the rest fragmented.
   public synchronized CompactionRange part(CompactionCandidate area, CompactionRange whole) {
     int extents = CompactionRange.MAX_EXTENTS >> tries(area);
     int size = whole.extents().size();
@@ -125,9 +127,9 @@ public final class CompactionScheduler {
     return new CompactionRange(whole.extents().subList(from, from + extents));
   }
 
-  /// The area is free again.
+  /// Releases the lease.
   ///
-  /// @param changed whether somebody has written in between
+  /// @param changed whether a concurrent write invalidated the attempt
   public synchronized void finished(
       RowKey<CompactionCandidate> area, boolean changed, long nowMillis) {
     Lease lease = leases.remove(area);

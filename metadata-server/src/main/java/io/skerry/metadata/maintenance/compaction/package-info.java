@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// Assigns fragmented file ranges to workers for compaction.
 @NullMarked
 package io.skerry.metadata.maintenance.compaction;
 

@@ -17,18 +17,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Which chunks of a group are to be cut into fragments, and which worker does it now, in the
-/// leader's memory: of two workers with the same chunk one comes too late, and nothing is lost.
-/// Goes round through all chunks, some at each question, and rests behind the last.
+/// Finds the chunks of a metadata group that are due for erasure coding and leases them to workers.
+/// Each request scans a few pages, with a delay between full scans. Thread-safe.
+///
+/// Leases exist only in the leader's memory. If two workers encode the same chunk, the second
+/// commit is rejected without harm.
 public final class ErasureCodingScheduler {
-  /// A worker that has not finished by then is taken for lost.
+  /// A worker that has not finished within this time is assumed to have failed.
   public static final Duration LEASE = Duration.ofMinutes(2);
 
   private static final int PAGE = 1_024;
   private static final int MAX_PAGES = 8;
 
-  /// Between two rounds. Where no namespace wants fragments a round only finds copies that backups
-  /// have let go of.
+  /// Delays between full scans. The idle delay applies if no namespace uses erasure coding; a scan
+  /// then only finds replicas that backups no longer retain.
   private static final long MAX_REST_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
   private static final long MIN_REST_MILLIS = TimeUnit.SECONDS.toMillis(1);
@@ -38,21 +40,21 @@ public final class ErasureCodingScheduler {
 
   private final Map<ChunkId, Long> leases = new HashMap<>();
 
-  /// Until when.
+  /// Stripe kinds that lack capacity, mapped to the time at which to retry.
   private final Map<Stripes.Kind, Long> noRoom = new HashMap<>();
 
   private final List<ChunkId> droppable = new ArrayList<>();
   private RowRange<Chunk> rest = Chunk.all();
   private long roundEndedMillis;
 
-  /// A chunk and how it is to be cut.
+  /// A chunk to encode and the rule that applies to it.
   public record Due(Chunk chunk, Namespace namespace, Namespace.CodingRule rule) {
     private Stripes.Kind stripes() {
       return Stripes.Kind.of(rule.coding(), namespace.policy().sites());
     }
   }
 
-  /// Whether there is something to do. What was found is found again.
+  /// Returns whether a chunk is due, without consuming it.
   public synchronized boolean waiting(StateReader state, long nowMillis) {
     RowRange<Chunk> before = rest;
     Optional<Due> due = find(state, nowMillis);
@@ -60,29 +62,29 @@ public final class ErasureCodingScheduler {
     return due.isPresent();
   }
 
-  /// The next chunk, which is the caller's until its lease ends.
+  /// Leases the next due chunk to the caller.
   public synchronized Optional<Due> take(StateReader state, long nowMillis) {
     Optional<Due> due = find(state, nowMillis);
     due.ifPresent(it -> leases.put(it.chunk().id(), nowMillis + LEASE.toMillis()));
     return due;
   }
 
-  /// There are too few nodes with room for it, and so for all chunks that are to be cut that way at
-  /// those sites: these are passed over for a while.
+  /// Releases a chunk for which too few nodes have free space. All chunks with the same scheme and
+  /// sites are skipped for a while.
   public synchronized void giveBack(Due due, long nowMillis) {
     leases.remove(due.chunk().id());
     noRoom.put(due.stripes(), nowMillis + NO_ROOM_MILLIS);
   }
 
-  /// Chunks of which copies were kept for backups that have ended, each told once.
+  /// Returns and clears the encoded chunks whose replicas are no longer retained for a backup.
   public synchronized List<ChunkId> droppable() {
     List<ChunkId> found = List.copyOf(droppable);
     droppable.clear();
     return found;
   }
 
-  /// Whether only one member has a chunk that several should have. A worker believes the only
-  /// member that it is sent to, so it gets the chunk when a second can say the same.
+  /// Returns whether a replicated chunk exists on only one member. A worker cannot cross-check a
+  /// single source, so the chunk is not assigned until a second member has it.
   public static boolean awaitsWitness(StateReader state, Chunk chunk) {
     return state
         .get(PlacementGroup.key(chunk.pg()))
@@ -139,7 +141,8 @@ public final class ErasureCodingScheduler {
         : Optional.empty();
   }
 
-  /// A quarter of the shortest age, so that a chunk does not wait for much longer than it should.
+  /// Uses a quarter of the shortest age threshold, so that chunks are encoded soon after they
+  /// become due.
   private static long restMillis(Map<Integer, Namespace> coding) {
     return coding.values().stream()
         .mapToLong(row -> row.policy().coding().orElseThrow().afterSeconds())

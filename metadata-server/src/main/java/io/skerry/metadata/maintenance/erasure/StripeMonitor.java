@@ -21,12 +21,13 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the leader of group 0 does with stripes whose coding no namespace has any more: it closes
-/// them, and dissolves those that are empty then (ADR 0144).
+/// Closes stripes whose erasure scheme no namespace uses any more, and removes them once they are
+/// empty (ADR 0144). Runs on the root group leader.
 public final class StripeMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(StripeMonitor.class);
 
-  /// Between two counts: this long, or twenty times as long as the last one took.
+  /// Minimum delay between scans. The delay is also at least 20 times the duration of the last
+  /// scan.
   private static final long REST_NANOS = Duration.ofSeconds(3).toNanos();
 
   private static final int REST_TIMES = 20;
@@ -35,10 +36,10 @@ public final class StripeMonitor {
   private final RootGroupCache directory;
   private final PlacementGroupSizes sizes;
 
-  /// Index of the newest rows of group 0 in which all stripes were open and wanted.
+  /// Latest root group index at which all stripes were open and in use.
   private long idleAtIndex = -1;
 
-  /// Stripes that every data group had closed before the count began: they only get emptier.
+  /// Stripes that were closed in every data group before the scan began, so they can only shrink.
   private List<List<PlacementGroup>> counting = List.of();
 
   private long beganNanos;
@@ -87,7 +88,7 @@ public final class StripeMonitor {
     nextNanos = now + Math.max(REST_NANOS, REST_TIMES * (now - beganNanos));
     if (!empty.isEmpty()) {
       List<Long> done = ServiceCommands.submit(groups.root(), new RemoveStripes(empty)).ids();
-      LOG.atInfo().addKeyValue("stripes", done.size()).log("empty stripes dissolved");
+      LOG.atInfo().addKeyValue("stripes", done.size()).log("empty stripes removed");
     }
   }
 
@@ -97,8 +98,8 @@ public final class StripeMonitor {
         .toList();
   }
 
-  /// @param facts of after the count, so that a chunk which became garbage meanwhile is seen as one
-  ///   of the two
+  /// @param repairState must be read after the scan, so that a chunk that became garbage during the
+  ///   scan is seen either as a chunk or as garbage
   static List<List<PlacementGroup>> empty(
       List<List<PlacementGroup>> stripes, Set<Integer> withChunks, RepairState facts) {
     List<List<PlacementGroup>> chunkless = without(stripes, withChunks);

@@ -9,12 +9,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/// Adds up what is left to recode in a data group, in bounded steps, again and again. It counts
-/// chunks and not extents, which clones could bring behind its back. One thread.
+/// Repeatedly sums the bytes left to transcode in a data group, in bounded steps. Scans chunks
+/// rather than extents, because a clone can add extents behind the cursor. Not thread-safe.
 public final class TranscodeBacklog {
   private static final int PAGE = 16_384;
 
-  /// Between two counts, for each step that the last one took.
+  /// Number of steps to skip after a scan, per step that the scan took.
   private static final int REST_STEPS = 2;
 
   private Map<Transcode, Long> bytes = new LinkedHashMap<>();
@@ -22,7 +22,7 @@ public final class TranscodeBacklog {
   private int steps;
   private int resting;
 
-  /// Forgets what was counted, as must be done when steps were left out.
+  /// Discards the partial sums. Must be called whenever the caller skips a step.
   public void forget() {
     begin(List.of());
   }
@@ -35,9 +35,9 @@ public final class TranscodeBacklog {
     resting = 0;
   }
 
-  /// Counts further.
+  /// Scans the next page.
   ///
-  /// @return at the end of a count, what has changed
+  /// @return the totals that changed if this step completed a scan, otherwise an empty list
   public List<RecordTranscodeProgress> step(StateReader state) {
     List<Transcode> recodings = Transcode.all(state);
     if (!recodings.equals(List.copyOf(bytes.keySet()))) {
@@ -61,7 +61,7 @@ public final class TranscodeBacklog {
     return news;
   }
 
-  /// @return whether it was the last
+  /// Returns whether this was the last page.
   private boolean countPage(StateReader state, List<Transcode> recodings) {
     steps++;
     List<Chunk> page = state.scan(rest, PAGE);

@@ -17,29 +17,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Which stretch of a file a worker is to write anew for a [Transcode], in the leader's memory.
-/// Goes round through the extents of each such namespace, some at each question. There are no
-/// leases: what a worker has not done the next round finds, and of two with one stretch one comes
-/// too late.
+/// Selects the file ranges that workers rewrite for a [Transcode]. Each request scans a few pages
+/// of the affected namespaces' extents. State exists only in the leader's memory. Thread-safe.
+///
+/// There are no leases: the next round finds unfinished work, and if two workers rewrite the same
+/// range, the second commit is rejected.
 public final class TranscodeScheduler {
-  /// Of a stretch: the usual chunk, which every worker has the memory for.
+  /// Maximum range size. Equals the default chunk size, which fits in every worker's memory.
   public static final int MAX_BYTES = 16 << 20;
 
-  /// Between two rounds, so that workers have mostly finished.
+  /// Delay between rounds, long enough for most workers to finish.
   static final long REST_MILLIS = 10_000;
 
   private static final int PAGE = 256;
 
-  /// Of extents that are looked at for one question, of all namespaces together.
+  /// Maximum number of extent pages scanned per request, across all namespaces.
   private static final int MAX_PAGES = 32;
 
   private final Map<Transcode, Round> rounds = new HashMap<>();
 
-  /// Which namespace is looked at next.
+  /// Round-robin counter that selects the next namespace.
   private int turn;
 
-  /// @param rest extents that are still to be looked at
-  /// @param endedMillis when the one before did
+  /// @param unscanned the extents left in this round
+  /// @param endedMillis when the previous round ended
   private record Round(RowRange<Extent> rest, long endedMillis) {
     static Round of(Transcode transcode, long endedMillis) {
       return new Round(Extent.of(transcode.namespace()), endedMillis);
@@ -52,13 +53,13 @@ public final class TranscodeScheduler {
 
   private record Found(Transcode transcode, CompactionRange stretch) {}
 
-  /// Whether there is something to do. What was found is found again.
+  /// Returns whether a range is due, without consuming it.
   public synchronized boolean waiting(StateReader state, long nowMillis) {
     return find(state, nowMillis).isPresent();
   }
 
-  /// The next stretch. One that is longer than [#BYTES_MAX] is a single extent, and comes again
-  /// until the caller has split it.
+  /// Returns the next range. A range larger than [#MAX_BYTES] is a single extent and is returned
+  /// again until the caller splits it.
   public synchronized Optional<CompactionRange> take(StateReader state, long nowMillis) {
     Optional<Found> found = find(state, nowMillis);
     if (found.isPresent() && found.get().stretch().bytes() <= MAX_BYTES) {
@@ -96,7 +97,7 @@ public final class TranscodeScheduler {
   private List<Transcode> due(StateReader state, long nowMillis) {
     List<Transcode> due = new ArrayList<>(Transcode.all(state));
     rounds.keySet().retainAll(due);
-    // Clocks may go back.
+    // The clock may move backwards.
     due.removeIf(it -> Math.abs(nowMillis - round(it).endedMillis()) < REST_MILLIS);
     if (!due.isEmpty()) {
       ClusterMap map = ClusterMap.of(state);
@@ -120,8 +121,8 @@ public final class TranscodeScheduler {
         .isPresent();
   }
 
-  /// Only extents that are to go: then whoever writes in between has done a part of the work, and
-  /// cannot keep it from ending.
+  /// Includes only extents that need transcoding. A conflicting write then does part of the work
+  /// itself and cannot prevent completion.
   private static CompactionRange stretch(StateReader state, Transcode transcode, Extent first) {
     int maxBytes = Math.min(MAX_BYTES, policy(state, transcode).chunkBytes());
     List<Extent> run = new ArrayList<>(List.of(first));

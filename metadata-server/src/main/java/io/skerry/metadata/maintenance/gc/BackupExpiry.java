@@ -24,12 +24,12 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What leaders do about backups by themselves: end those whose time is over, and let go of chunks
-/// that were held for them. One thread.
+/// Expires backups and releases the chunks retained for them. Runs on group leaders. Not
+/// thread-safe.
 public final class BackupExpiry {
   private static final Logger LOG = LoggerFactory.getLogger(BackupExpiry.class);
 
-  /// Rows looked at for one command, and commands of one run.
+  /// Rows scanned per command, and (below) commands per run.
   private static final int PAGE = ReleaseRetainedChunks.MAX_CHUNKS;
 
   private static final int MAX_STEPS = 32;
@@ -39,7 +39,7 @@ public final class BackupExpiry {
   private final InstantSource clock;
   private final TrustedClock proven;
 
-  /// What the held chunks were gone through for, and how far; a change of either begins anew.
+  /// State of the retained-chunk scan, which restarts when the pins or the term change.
   private BackupPins holds = BackupPins.NONE;
 
   private long term = -1;
@@ -53,7 +53,7 @@ public final class BackupExpiry {
     this.proven = new TrustedClock(clock, System::nanoTime);
   }
 
-  /// Group 0: ends backups.
+  /// Releases expired backups. Root group only.
   public void expire() throws InterruptedException, ExecutionException, TimeoutException {
     if (!replica.leading()) {
       return;
@@ -70,9 +70,10 @@ public final class BackupExpiry {
     }
   }
 
-  /// A data group: copies what is new of group 0's backups.
+  /// Imports changes to the root group's backup list. Data groups only.
   ///
-  /// @param rows whose map the group has adopted, or a leader that knows less could take holds back
+  /// @param snapshot a snapshot whose cluster map this group has imported; otherwise a leader with
+  ///   a stale view could drop pins
   public void adopt(RootGroupSnapshot rows)
       throws InterruptedException, ExecutionException, TimeoutException {
     boolean due;
@@ -85,7 +86,7 @@ public final class BackupExpiry {
     }
   }
 
-  /// A data group: what no backup needs any more becomes garbage.
+  /// Turns the chunks that no backup needs into garbage. Data groups only.
   public void release() throws InterruptedException, ExecutionException, TimeoutException {
     for (int step = 0; step < MAX_STEPS && replica.leading(); step++) {
       List<RetainedChunk> free = next();
@@ -106,12 +107,13 @@ public final class BackupExpiry {
       released = true;
     } finally {
       if (!released) {
-        term = -1; // begins anew, lest these be passed over
+        term = -1; // restart the scan so that these chunks are not skipped
       }
     }
   }
 
-  /// The free ones among the next chunks. Whatever dies later is needed by a backup of then.
+  /// Returns the releasable chunks of the next page. Chunks retained later are needed by a current
+  /// backup, so they require no rescan.
   private List<RetainedChunk> next() {
     try (View view = replica.appliedView()) {
       BackupPins now = view.get(BackupPins.only()).orElse(BackupPins.NONE);

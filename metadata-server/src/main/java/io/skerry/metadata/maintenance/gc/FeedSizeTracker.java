@@ -7,16 +7,17 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/// Weighs the rows of one namespace's change feed, each once and apart from the commit loop, and
-/// says which are too many bytes. Nothing of it is stored: another leader weighs again. One thread.
+/// Measures one namespace's change feed and determines how far it must be trimmed to fit its size
+/// limit. Reads each row once, outside the commit loop. Nothing is persisted; a new leader measures
+/// again. Not thread-safe.
 final class FeedSizeTracker {
-  /// Rows are remembered, and go, in so many parts of what may stay.
+  /// Rows are tracked and trimmed in slices of this fraction of the limit.
   private static final int SLICES = 64;
 
-  /// Few, since a row may have megabytes.
+  /// Small, because a row can be several megabytes.
   private static final int PAGE = 32;
 
-  /// Rows up to the one that ends with this event.
+  /// Consecutive rows ending with event number `last`.
   private record Slice(long last, long bytes) {}
 
   private final int namespace;
@@ -31,7 +32,7 @@ final class FeedSizeTracker {
     this.maxBytes = maxBytes;
   }
 
-  /// Goes on with rows that are new, about so many at most; answers how many these were.
+  /// Measures up to about `maxRows` new rows and returns the number read.
   int weigh(StateReader state, int maxRows) {
     FeedRetention.Extent extent = FeedRetention.Extent.of(state, namespace);
     while (!slices.isEmpty() && slices.getFirst().last() <= extent.trimmed()) {
@@ -50,7 +51,7 @@ final class FeedSizeTracker {
     return rows;
   }
 
-  /// Number of the last event that has to go for those weighed behind it to fit.
+  /// Returns the last event that must be trimmed for the remaining measured rows to fit.
   long through() {
     return through;
   }

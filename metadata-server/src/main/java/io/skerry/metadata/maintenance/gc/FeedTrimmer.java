@@ -15,11 +15,11 @@ import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/// Drops what the change feeds of a group keep no longer, while this server leads it. One thread.
+/// Trims a group's change feeds to their retention limits. Runs on the leader. Not thread-safe.
 public final class FeedTrimmer {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-  /// Rows that one run weighs: more than a group commits meanwhile, and under a second of work for
+  /// Rows measured per run: more than a group commits between runs, but under a second of work for
   /// a new leader.
   private static final int MAX_ROWS = 100_000;
 

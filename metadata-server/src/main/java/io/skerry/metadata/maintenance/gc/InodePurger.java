@@ -24,26 +24,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/// Purges detached trees and files that nobody has open, in steps that others hardly notice. Looks
-/// for what comes next outside the commit loop and remembers where it was: a database walks over
-/// everything that was deleted in front of what is asked for. One thread.
+/// Purges detached trees and unlinked files that are no longer open, in steps small enough not to
+/// affect client latency. Finds the next inode outside the commit loop and keeps a cursor, because
+/// a scan from the start would have to skip the tombstones of everything already purged. Not
+/// thread-safe.
 public final class InodePurger {
-  /// A step of so many rows keeps the commit loop busy for some milliseconds.
+  /// A step of this size occupies the commit loop for a few milliseconds.
   private static final int ROWS = 500;
 
-  /// The same while clients change or read.
+  /// Step size while clients are active.
   private static final int ROWS_BESIDE = 100;
 
-  /// Then there is so much time between two steps for each that a step takes.
+  /// Delay between steps while clients are active, as a multiple of the step duration.
   private static final int PAUSE = 9;
 
-  /// The same once it has been behind for so long: who removes trees all the time must not outrun
-  /// it.
+  /// Shorter delay used once a backlog has lasted a minute, so that continuous deletes cannot
+  /// outpace the purge.
   private static final int PAUSE_BEHIND = 2;
 
   private static final long BEHIND_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-  /// Of one run, so that other duties get their turn however slow the steps are.
+  /// Time limit per run, so that slow steps do not starve other tasks.
   private static final long RUN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final int PAGE = 256;
@@ -60,7 +61,7 @@ public final class InodePurger {
     this.clock = clock;
   }
 
-  /// Purges until nothing is left, or for long enough.
+  /// Purges until nothing is left or the time limit is reached.
   public void run() throws InterruptedException, ExecutionException, TimeoutException {
     company.begin(calls());
     long started = System.nanoTime();
@@ -104,20 +105,20 @@ public final class InodePurger {
     return now.getEpochSecond() * NANOS_PER_SECOND + now.getNano();
   }
 
-  /// Whether others are served beside the purge: a call for every second step at least.
+  /// Slows the purge down under client load, defined as at least one request per two steps.
   static final class Company {
     private long first;
     private int steps;
     private boolean present;
     private OptionalLong busySinceNanos = OptionalLong.empty();
 
-    /// @param calls commands and reads that the group has answered so far
+    /// @param calls total number of commands and reads that the group has served
     void begin(long calls) {
       first = calls;
       steps = 0;
     }
 
-    /// One more step is done. It may be counted a moment later.
+    /// Records a completed step, which may not be included in `calls` yet.
     void step(long calls) {
       steps++;
       present = 2 * (calls - first - steps) >= steps;
@@ -127,7 +128,7 @@ public final class InodePurger {
       return present;
     }
 
-    /// How long to leave to others after a step that has taken so long.
+    /// Returns the delay to apply after a step of the given duration.
     long pauseNanos(long takenNanos, long nowNanos) {
       long since = busySinceNanos.orElse(nowNanos);
       busySinceNanos = OptionalLong.of(since);
@@ -135,25 +136,25 @@ public final class InodePurger {
       return present ? Math.min(RUN_NANOS, factor * takenNanos) : 0;
     }
 
-    /// Nothing is left to purge.
+    /// Called when nothing is left to purge.
     void done() {
       busySinceNanos = OptionalLong.empty();
     }
   }
 
-  /// Where the purge goes on. What is detached later gets a higher number, so nothing appears
-  /// behind it; what somebody has open is passed over and looked at again in the next round.
+  /// Position of the purge. Detached inodes get increasing sequence numbers, so none appear behind
+  /// the cursor. Open inodes are skipped and rechecked in the next round.
   static final class Search {
-    /// Rounds are so far apart for each row that was passed over, which takes a microsecond.
+    /// Delay between rounds, per skipped row. Rechecking a row takes about a microsecond.
     private static final long NANOS_PER_ROW = 500_000;
 
     private static final long MAX_ROUND_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /// Numbers of the rows in front of `next`. They are looked up one by one: between them lie the
-    /// traces of all that was purged while they were open.
+    /// Sequence numbers of the skipped rows before `next`. They are read with point lookups to
+    /// avoid the tombstones between them.
     private final NavigableSet<Long> passed = new TreeSet<>();
 
-    /// Where this round goes on among them.
+    /// Position of the current round within `skipped`.
     private long again;
 
     private long next;
@@ -167,7 +168,7 @@ public final class InodePurger {
       last = PurgeStep.Start.BEGINNING;
     }
 
-    /// Begins a round unless the last one was a moment ago and had much to pass over.
+    /// Starts a new round over the skipped rows, unless the last round was too recent.
     void begin(long nowNanos) {
       if (nowNanos - roundNanos >= Math.min(passed.size() * NANOS_PER_ROW, MAX_ROUND_NANOS)) {
         roundNanos = nowNanos;
@@ -175,7 +176,7 @@ public final class InodePurger {
       }
     }
 
-    /// The first inode that nobody has open; empty if there is none left in this round.
+    /// Returns the first inode that is not open, or empty if this round has none left.
     Optional<PurgeStep.Start> next(StateReader state, Predicate<DetachedInode> held) {
       Optional<PurgeStep.Start> start =
           closed(state, held)
@@ -185,7 +186,7 @@ public final class InodePurger {
       return start;
     }
 
-    /// The next of those that were passed over which is open no more.
+    /// Returns the next skipped inode that has since been closed.
     private Optional<DetachedInode> closed(StateReader state, Predicate<DetachedInode> held) {
       for (Iterator<Long> rest = passed.tailSet(again).iterator(); rest.hasNext(); ) {
         again = rest.next();
@@ -216,7 +217,7 @@ public final class InodePurger {
       }
     }
 
-    /// The first name left in a directory that the last step began with.
+    /// Returns the directory's first remaining name, resuming from the previous step if possible.
     private Optional<Name> entry(StateReader state, DetachedInode row) {
       return last.entry()
           .filter(name -> last.sequence() == row.sequence())

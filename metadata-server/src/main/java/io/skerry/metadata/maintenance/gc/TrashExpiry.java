@@ -19,16 +19,16 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
-/// Lets go of what has been in the trash of a group's namespaces for long enough, while this server
-/// leads it; and of the oldest things before that where a quota is nearly used up or has refused
-/// somebody, so that who deletes gets room. One thread.
+/// Expires the trash entries of a group's namespaces. Also evicts the oldest entries early when a
+/// quota is nearly exhausted or has rejected a request, so that deleting files frees quota. Runs on
+/// the leader. Not thread-safe.
 public final class TrashExpiry {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-  /// Steps of one run and namespace, so that others get their turn.
+  /// Maximum number of steps per run and namespace, so that other work is not starved.
   private static final int MAX_STEPS = 64;
 
-  /// Things that go to make room: it shows soon whether they were enough.
+  /// Size of the first eviction round. It can be small because its effect shows quickly.
   private static final int THINGS_AT_FIRST = 64;
 
   private static final int MAX_THINGS = 32_000;
@@ -38,13 +38,13 @@ public final class TrashExpiry {
   private final InstantSource clock;
   private final TrustedClock proven;
 
-  /// What namespaces that lack room were like when they were last looked at.
+  /// Last observed usage of each namespace that is low on quota.
   private final Map<Integer, Held> held = new HashMap<>();
 
-  /// @param things that went last time
+  /// @param entries size of the last eviction round
   private record Held(long bytes, long inodes, int things) {}
 
-  /// What went last of each namespace, by the numbers that the purge knows it by.
+  /// Each namespace's last eviction round, as a range of detached-inode sequence numbers.
   private final Map<Integer, Round> rounds = new HashMap<>();
 
   private record Round(long after, long through) {}
@@ -85,12 +85,12 @@ public final class TrashExpiry {
     }
   }
 
-  /// Lets the oldest things go if room is wanted and what went before makes none at the moment:
-  /// twice as many each time, since nobody knows how large they are.
+  /// Evicts the oldest entries if quota is short and the previous round is no longer freeing any.
+  /// Entry sizes are unknown, so each round evicts twice as many.
   private void makeRoom(Namespace namespace)
       throws InterruptedException, ExecutionException, TimeoutException {
     if (replica.holds().unheard()) {
-      return; // nothing is purged until everybody has said what is open
+      return; // nothing is purged until all clients have reported their open files
     }
     int left = 0;
     long before = Long.MAX_VALUE;
@@ -102,7 +102,7 @@ public final class TrashExpiry {
       } else {
         held.remove(namespace.id());
         if (TrashEviction.noted(view, namespace.id())) {
-          left = 1; // nothing goes, but that is forgotten
+          left = 1; // evicts nothing, but clears the recorded shortfall
           before = 0;
         }
       }
@@ -127,8 +127,7 @@ public final class TrashExpiry {
     }
   }
 
-  /// Whether the purge, which may be paused or busy, has yet to show what room the last round
-  /// makes.
+  /// Returns whether the purge, which may be paused or busy, has yet to process the last round.
   private boolean unpurged(StateReader view, int namespace) {
     Round round = rounds.get(namespace);
     return round != null

@@ -15,22 +15,22 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Puts the file keys of a data group under the present keys of its namespaces, in small steps that
-/// others hardly notice. How far it has come is a row: another leader goes on there. One thread.
+/// Rewraps a data group's file keys with the current namespace keys, in small steps. Progress is
+/// persisted, so a new leader resumes the work. Not thread-safe.
 public final class FileKeyRewrapper {
   private static final Logger LOG = LoggerFactory.getLogger(FileKeyRewrapper.class);
 
-  /// A step of so many keys takes some milliseconds of the commit loop and of this thread each.
+  /// A step of this size takes a few milliseconds on this thread and again in the commit loop.
   private static final int KEYS = 500;
 
-  /// Steps of one run, of which there are two a second: 8,000 keys a second.
+  /// Steps per run. At two runs per second, this allows 8,000 keys per second.
   private static final int MAX_STEPS = 8;
 
   private final GroupReplica replica;
   private final RootGroupCache directory;
   private final KeyRing keys;
 
-  /// Versions, by namespace, that are known to wrap all file keys.
+  /// For each namespace, the key version known to wrap all its file keys.
   private final Map<Integer, Integer> done = new HashMap<>();
 
   public FileKeyRewrapper(GroupReplica replica, RootGroupCache directory, KeyRing keys) {
@@ -51,7 +51,7 @@ public final class FileKeyRewrapper {
         LOG.atInfo()
             .addKeyValue("namespace", command.namespace())
             .addKeyValue("version", command.version())
-            .log("all file keys are under the present key");
+            .log("file key rewrap completed");
       }
     }
   }

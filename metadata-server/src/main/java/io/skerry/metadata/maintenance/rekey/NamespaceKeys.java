@@ -18,8 +18,8 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The keys of namespaces as this server has them in memory, and, on group 0's leader, the end of
-/// former ones: they go when nothing is wrapped by them any more.
+/// Keeps this server's in-memory namespace keys up to date. On the root group leader, also drops
+/// retired keys that no longer wrap any file key.
 public final class NamespaceKeys {
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceKeys.class);
 
@@ -34,8 +34,8 @@ public final class NamespaceKeys {
     this.keys = keys;
   }
 
-  /// Takes over what has changed in group 0 and in the key store; what was destroyed there is gone
-  /// here, too.
+  /// Applies changes in the root group and the key store, including key destruction, to the key
+  /// ring.
   public void follow() throws IOException, GeneralSecurityException {
     keys.refresh();
     RootGroupSnapshot rows = directory.current();
@@ -43,18 +43,19 @@ public final class NamespaceKeys {
       return;
     }
     if (rows.masterVersion() > keys.held().version()) {
-      // From now on the former master key may be taken away: a restart must not ask for it.
+      // The old master key may now be removed, so flush to ensure that a restart does not need it.
       groups.root().flush();
     }
     keys.follow(rows.namespaces(), rows.formerKeys(), rows.macSecrets(), rows.masterVersion());
     if (keys.newestMaster().renewable() && rows.authorityKey().isPresent()) {
-      // The key service may be away when somebody joins.
+      // Unwrap the CA key now, in case the KMS is unavailable when a node joins.
       var _ = keys.authority(rows.authorityKey().get(), rows.authorityCertificate().orElseThrow());
     }
     followed = rows.index();
   }
 
-  /// On group 0's leader.
+  /// Drops retired keys whose rewrap is complete. Does nothing unless this server leads the root
+  /// group.
   public void drop() throws InterruptedException, ExecutionException, TimeoutException {
     GroupReplica root = groups.root();
     if (!root.leading()) {
@@ -67,12 +68,12 @@ public final class NamespaceKeys {
         LOG.atInfo()
             .addKeyValue("namespace", namespace.name())
             .addKeyValue("version", namespace.keyVersion())
-            .log("former keys dropped");
+            .log("retired keys dropped");
       }
     }
   }
 
-  /// Namespaces that still have a former key.
+  /// Returns the namespaces that still have a retired key.
   static List<Namespace> rotating(RootGroupSnapshot rows) {
     List<Namespace> rotating = new ArrayList<>();
     for (Namespace namespace : rows.namespaces()) {
@@ -86,12 +87,12 @@ public final class NamespaceKeys {
     return rotating;
   }
 
-  /// What is going on, a line each.
+  /// Returns one health line per key rotation in progress and per erased namespace.
   public static List<String> activities(RootGroupSnapshot rows, LocalGroups groups) {
     List<String> lines = new ArrayList<>();
     for (Namespace namespace : rotating(rows)) {
       lines.add(
-          "/%s has a new key: %d %% of its file keys are wrapped anew"
+          "/%s is rotating its key: %d%% of file keys rewrapped"
               .formatted(namespace.name(), RewrapProgress.of(namespace, groups).percent()));
     }
     for (Namespace namespace : rows.namespaces()) {

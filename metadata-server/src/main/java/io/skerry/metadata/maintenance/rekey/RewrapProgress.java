@@ -8,15 +8,15 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.raft.View;
 import java.util.Optional;
 
-/// How far the file keys of a namespace are under its present key.
+/// Progress of rewrapping a namespace's file keys with its current key.
 ///
-/// @param through numbers up to this one have been looked at
-/// @param last the highest number
-/// @param done whether nothing is left under a former key
+/// @param through highest file key ID processed
+/// @param last highest file key ID allocated
+/// @param done whether no file key is wrapped by a retired key
 public record RewrapProgress(long through, long last, boolean done) {
   private static final int WHOLE = 100;
 
-  /// As this server's replica of the namespace's group has it.
+  /// Reads the progress from the local replica of the namespace's group.
   public static RewrapProgress of(Namespace namespace, LocalGroups groups) {
     Optional<GroupReplica> replica = groups.group(namespace.group());
     if (replica.isEmpty()) {

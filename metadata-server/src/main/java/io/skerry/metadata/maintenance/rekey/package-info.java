@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// Completes namespace key rotations: rewraps file keys, then drops the retired keys.
 @NullMarked
 package io.skerry.metadata.maintenance.rekey;
 

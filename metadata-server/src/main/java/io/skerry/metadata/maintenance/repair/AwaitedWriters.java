@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Who has stored chunks that cannot be committed without members that leave (ADR 0104). Reads all
-/// sessions, once, when it is first asked about a group that has such members. For one thread.
+/// Finds the writers whose uncommitted chunks depend on leaving placement group members (ADR 0104).
+/// Scans all sessions once, on the first query for a group with such members. Not thread-safe.
 public final class AwaitedWriters {
   private static final int PAGE = 4_096;
 
@@ -24,7 +24,7 @@ public final class AwaitedWriters {
     this.facts = facts;
   }
 
-  /// Their principals.
+  /// Returns the principals of the writers that depend on the group's leaving members.
   public Set<String> in(PlacementGroup group) {
     if (group.holders().equals(group.writers())) {
       return Set.of();
@@ -40,13 +40,13 @@ public final class AwaitedWriters {
     return byGroup.getOrDefault(group.id(), Set.of());
   }
 
-  /// Whether the members that leave are needed for a commit, or for what one has just brought:
-  /// readers are sent to no surplus member, so a full one must have fetched it first.
+  /// Returns whether the leaving members are needed for a pending commit or a just-committed chunk.
+  /// Reads never go to surplus members, so a full member must fetch the chunk first.
   public boolean need(PlacementGroup group) {
     return !in(group).isEmpty() || facts.owedByAllFull(group);
   }
 
-  /// The word of a session counts only where it has a chunk to commit.
+  /// Accepts a session's claim only for placement groups in which it has an allocation.
   private void note(StateReader state, Session session) {
     Set<Integer> left = new TreeSet<>(session.awaitedIn());
     RowRange<Allocation> range = Allocation.of(session.id());

@@ -25,30 +25,31 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
-/// What one group wants of a storage node now: chunks to delete, copies to fetch. Goes round
-/// through the rows, some at each heartbeat, so that what cannot be done yet never hides the rest.
+/// Selects the delete and fetch tasks that a metadata group sends to a storage node. Each heartbeat
+/// advances a round-robin cursor, so that blocked tasks do not starve the others.
 public final class NodeTasks {
-  /// Instructions of one answer.
+  /// Task limits per heartbeat response.
   private static final int MAX_DELETES = 256;
 
   private static final int FETCHES = 32;
 
-  /// More fetches fit while they have fewer bytes together.
+  /// Higher fetch limit, which applies while the total size is below `SMALL_FETCHES_BYTES`.
   private static final int MAX_SMALL_FETCHES = 128;
 
   private static final long SMALL_FETCHES_BYTES = 32 << 20;
 
-  /// One of so many answers prefers no placement group: what is at risk may fail again and again.
+  /// One in this many responses ignores priority, because fetches for at-risk groups may fail
+  /// repeatedly.
   private static final int TURNS = 4;
 
   private static final ChunkId LAST = new ChunkId(-1, -1);
 
-  /// No reader keeps a chunk longer that nothing refers to.
+  /// Maximum time for which a reader can delay the deletion of an unreferenced chunk.
   private static final long MAX_READ_MILLIS = TimeUnit.DAYS.toMillis(1);
 
   private static final int NOBODY = 0;
 
-  /// Rows looked at for one answer.
+  /// Maximum number of rows scanned per response.
   private static final int MAX_ROWS = 4_096;
 
   private final Map<Integer, RowKey<Garbage>> garbageSeen = new ConcurrentHashMap<>();
@@ -58,11 +59,11 @@ public final class NodeTasks {
   private final Map<Integer, RowKey<MissingReplica>> atRiskSeen = new ConcurrentHashMap<>();
   private final Map<Integer, Integer> turns = new ConcurrentHashMap<>();
 
-  /// A copy to fetch from one of the sources.
+  /// A task to fetch one replica.
   ///
-  /// @param replace whether what the node may have of it may not be good, and must be read
-  /// @param sources members of the placement group that may hold the chunk, the best first
-  /// @param rebuild what it can be made of if no source has it, if it is a fragment
+  /// @param replace whether an existing local replica is suspect and must be verified
+  /// @param sources members that may store the chunk, best first
+  /// @param rebuild for a shard, how to reconstruct it if no source has it
   public record Fetch(
       Chunk chunk,
       PlacementGroup placementGroup,
@@ -70,22 +71,22 @@ public final class NodeTasks {
       List<Integer> sources,
       Optional<Rebuild> rebuild) {}
 
-  /// The other fragments of a chunk that are to be had now; enough to make the one that is missing.
+  /// The available sibling shards, enough to reconstruct a missing shard.
   public record Rebuild(Chunk.Coded coded, List<Fragment> shards) {}
 
-  /// A fragment and who has it.
+  /// A shard and the nodes that store it.
   public record Fragment(Chunk chunk, PlacementGroup placementGroup, List<Integer> holders) {}
 
-  /// Chunks that the node may delete at this moment: those that nobody reads any more, and after a
-  /// day the others, too.
+  /// Returns the chunks that the node may delete now. Chunks that are still being read are deferred
+  /// for up to one day.
   ///
-  /// @param read whether somebody may still read a chunk
+  /// @param inUse whether a client may still be reading a chunk
   public List<Garbage> deletes(
       StateReader state, int node, long nowMillis, Predicate<ChunkId> read) {
     return due(state, node, row -> free(row, nowMillis, read) && mayGo(state, row, node));
   }
 
-  /// Those of them that do not rely on what other nodes hold.
+  /// Like [#deletes], but omits deletions that rely on replicas on other nodes.
   public List<Garbage> deletesOfDeadChunks(
       StateReader state, int node, long nowMillis, Predicate<ChunkId> read) {
     return due(state, node, row -> free(row, nowMillis, read) && living(state, row).isEmpty());
@@ -117,7 +118,8 @@ public final class NodeTasks {
     return due;
   }
 
-  /// A short page ends the round. An empty one may never come: new rows appear at the end.
+  /// A short page ends the round. An empty page may never occur, because new rows keep being
+  /// appended.
   private static boolean passed(List<?> page, Map<Integer, ?> seen, int node) {
     boolean last = page.size() < MAX_ROWS;
     if (last) {
@@ -130,8 +132,8 @@ public final class NodeTasks {
     return state.get(Chunk.key(row.chunk())).filter(chunk -> !chunk.inline());
   }
 
-  /// Whether a copy may go now (P6). Nobody needs those of a dead chunk. That enough others have a
-  /// living one was seen long ago, if at all.
+  /// Returns whether the replica may be deleted now (P6). A dead chunk always qualifies. For a live
+  /// chunk, redundancy is checked here, because any earlier check may be stale.
   private static boolean mayGo(StateReader state, Garbage row, int node) {
     Optional<Chunk> living = living(state, row);
     if (living.isEmpty()) {
@@ -146,13 +148,13 @@ public final class NodeTasks {
         && SweepStep.enoughOthers(state, group.get(), row.chunk());
   }
 
-  /// Whether the node should soon ask for more. Not for copies if it is full: it can only confirm
-  /// or replace what it has.
+  /// Returns whether the node should request more tasks soon. Fetches do not count for a full node,
+  /// which can only confirm or replace existing replicas.
   public static boolean busy(Node node, List<Garbage> deletes, List<Fetch> fetches) {
     return deletes.size() == MAX_DELETES || (fetches.size() >= FETCHES && !node.space().full());
   }
 
-  /// Copies that the node owes and that some other member holds, those of groups at risk first.
+  /// Returns fetch tasks for the node's missing replicas, at-risk placement groups first.
   public List<Fetch> fetches(StateReader state, int node) {
     Orders orders = new Orders(state);
     if (turns.merge(node, 1, Integer::sum) % TURNS != 0) {
@@ -167,7 +169,8 @@ public final class NodeTasks {
     return List.copyOf(orders.fetches.values());
   }
 
-  /// The next debts in a group at risk; when there are no more, it begins anew the next time.
+  /// Returns the next missing replicas of an at-risk group. If there are none left, the next call
+  /// starts over.
   private List<MissingReplica> atRisk(StateReader state, int node) {
     RowRange<MissingReplica> all = MissingReplica.of(node);
     List<MissingReplica> next =
@@ -185,7 +188,7 @@ public final class NodeTasks {
     return List.of();
   }
 
-  /// The fetches of one answer.
+  /// The fetch tasks of one response.
   private static final class Orders {
     private final StateReader state;
     private final Map<ChunkId, Fetch> fetches = new LinkedHashMap<>();
@@ -199,9 +202,9 @@ public final class NodeTasks {
       return fetches.size() >= (bytes < SMALL_FETCHES_BYTES ? MAX_SMALL_FETCHES : FETCHES);
     }
 
-    /// As many as fit.
+    /// Adds fetches until the batch is full.
     ///
-    /// @param seen takes the last one that was looked at
+    /// @param cursors updated with the last row examined
     void add(List<MissingReplica> missingReplicas, Map<Integer, RowKey<MissingReplica>> seen) {
       for (MissingReplica missingReplica : missingReplicas) {
         if (full()) {
@@ -232,10 +235,11 @@ public final class NodeTasks {
     if (rebuild.isPresent()) {
       sources = sources.stream().filter(source -> up(state, source)).toList();
     }
-    // What a node has kept of a fragment will be the only copy: another is given up for it.
+    // Always verify an existing shard: it becomes the only replica once the old one is deleted.
     boolean replace = missingReplica.replace() || group.get().striped();
-    // Who owes may yet hold what nobody else has, since a receipt was lost: unless a node is up
-    // that surely has it, it is asked in any case, though new copies are not for who leaves.
+    // If a receipt was lost, the node may hold the only replica even though it is recorded as
+    // missing. So a leaving member, which normally gets no new replicas, still gets the task unless
+    // a confirmed holder is up.
     return owing.get().writes()
             || ErasureCodedChunks.holders(state, chunk.get()).stream()
                 .noneMatch(node -> up(state, node))
@@ -259,7 +263,7 @@ public final class NodeTasks {
         : Optional.of(new Rebuild(coded, others));
   }
 
-  /// Who is up and may have a fragment, who surely has it first.
+  /// Returns the live nodes that may store the shard, best first, or empty if there are none.
   private static Optional<Fragment> readable(StateReader state, Chunk shard) {
     PlacementGroup group = state.get(PlacementGroup.key(shard.pg())).orElseThrow();
     List<Integer> holders =
@@ -269,9 +273,8 @@ public final class NodeTasks {
     return holders.isEmpty() ? Optional.empty() : Optional.of(new Fragment(shard, group, holders));
   }
 
-  /// Members that may hold a chunk: those that are up before the others, and those at the site of
-  /// who owes it first, where asking in vain costs little; of these, those that surely have it.
-  /// Equal ones take turns from chunk to chunk.
+  /// Returns the members that may store the chunk. Prefers live nodes, then nodes at the target's
+  /// site (where a miss is cheap), then confirmed holders. Ties rotate by chunk ID.
   private static List<Integer> sources(
       StateReader state, MissingReplica missingReplica, PlacementGroup group) {
     List<Integer> deleting =
@@ -311,7 +314,7 @@ public final class NodeTasks {
     return state.get(Node.key(node)).filter(Node::up).isPresent();
   }
 
-  /// Rows behind the one seen last; from the beginning when there are none.
+  /// Returns the page after the cursor, wrapping around at the end.
   private static <R extends Row> List<R> round(
       StateReader state, RowRange<R> range, Optional<RowKey<R>> seen) {
     if (seen.isPresent()) {

@@ -11,13 +11,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// How many bytes each placement group has, about: added up from the chunk rows of all data groups
-/// here, in bounded steps and only when somebody asks.
+/// Estimates the size of each placement group in bytes by summing the chunk rows of all local data
+/// groups, on demand and in bounded steps.
 public final class PlacementGroupSizes {
   private static final int PAGE = 8_192;
   private static final int PAGES = 4;
 
-  /// Sums are good for this long, or for ten times as long as it took to make them.
+  /// Minimum time for which a result is cached. The TTL is also at least ten times the scan
+  /// duration.
   private static final long GOOD_NANOS = Duration.ofSeconds(10).toNanos();
 
   private static final int GOOD_TIMES = 10;
@@ -34,7 +35,7 @@ public final class PlacementGroupSizes {
     this.groups = groups;
   }
 
-  /// Forgets everything; the next step begins anew.
+  /// Discards the result and any partial scan.
   public void forget() {
     counted = Optional.empty();
     begin();
@@ -47,7 +48,8 @@ public final class PlacementGroupSizes {
     beganNanos = System.nanoTime();
   }
 
-  /// The sums, if they are new enough; otherwise counts further.
+  /// Returns the cached sizes if they are fresh. Otherwise continues the scan and returns empty
+  /// until it completes.
   public Optional<Map<Integer, Long>> step() {
     if (counted.isPresent()) {
       long good = Math.max(GOOD_NANOS, GOOD_TIMES * (endedNanos - beganNanos));

@@ -14,12 +14,13 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the leader of group 0 does about nodes that are fuller than others, while there is nothing
-/// to repair: it lets members of placement groups move, a few at a time.
+/// Plans a few placement group moves at a time to even out node utilization. Runs on the root group
+/// leader while no repair is pending.
 public final class RebalanceMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(RebalanceMonitor.class);
 
-  /// Between two plans, or a hundred times as long as the last one took.
+  /// Minimum delay between plans. The delay is also at least 100 times the duration of the last
+  /// plan.
   private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
 
   private static final int PAUSE_TIMES = 100;
@@ -38,7 +39,7 @@ public final class RebalanceMonitor {
     this.sizes = new PlacementGroupSizes(groups);
   }
 
-  /// The next moves; none while nodes are even, and while there is something to repair.
+  /// Returns the next moves; empty if the nodes are balanced or a repair is pending.
   List<PlacementGroup> plan(RootGroupSnapshot rows) {
     List<Node> nodes = rows.nodes().stream().map(this::asHeard).toList();
     if (!RebalancePlanner.due(nodes, rows.placementGroups(), rule)
@@ -64,7 +65,8 @@ public final class RebalanceMonitor {
     return moves;
   }
 
-  /// Rows say only roughly how full a node is; heartbeats do so exactly.
+  /// Substitutes the exact usage from the last heartbeat for the approximate usage in the node's
+  /// row.
   private Node asHeard(Node node) {
     return node.withState(node.up(), node.address(), ledger.space(node.id()).orElse(node.space()));
   }
@@ -81,7 +83,7 @@ public final class RebalanceMonitor {
         .addKeyValue("pg", group.id())
         .addKeyValue("from", names(rows, group, State.MOVING))
         .addKeyValue("to", names(rows, group, State.FILLING))
-        .log("a placement group moves to an emptier node, or to another site or rack");
+        .log("rebalancing placement group");
   }
 
   private static List<String> names(RootGroupSnapshot rows, PlacementGroup group, State state) {

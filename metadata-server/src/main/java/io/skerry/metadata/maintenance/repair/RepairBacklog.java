@@ -15,24 +15,25 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.IntPredicate;
 
-/// About how many copies it takes until placement groups have all their members again. Debts tell
-/// only of those that sweeps have listed; the others are reckoned from samples of the chunks.
+/// Estimates the number of replicas needed to restore all placement groups to full size.
+/// Missing-replica rows cover only the chunks that sweeps have reached; the rest is extrapolated
+/// from samples.
 public final class RepairBacklog {
-  /// The ids are cut into so many parts, and so many rows of each are read.
+  /// Number of partitions of the ID space, and (below) rows sampled from each.
   private static final int PARTS = 128;
 
   private static final int ROWS = 64;
 
-  /// Each incarnation has parts of its own.
+  /// Each incarnation has its own partitions.
   private static final int MAX_PARTS = 4 * PARTS;
 
-  /// More than are ever listed for one member.
+  /// Exceeds the number of rows that sweeps ever create for one member.
   private static final int MAX_MISSING_REPLICAS = 100_000;
 
   private final Map<Integer, PlacementGroup> lacking = new TreeMap<>();
   private final IntPredicate sound;
 
-  /// @param sound whether a node is neither lost nor drained
+  /// @param inService whether a node is neither out nor draining
   public RepairBacklog(List<PlacementGroup> groups, IntPredicate sound) {
     this.sound = sound;
     groups.stream()
@@ -40,7 +41,7 @@ public final class RepairBacklog {
         .forEach(group -> lacking.put(group.id(), group));
   }
 
-  /// Whether any of these copies are being made.
+  /// Returns whether any degraded placement group is backfilling.
   public boolean filling() {
     return lacking.values().stream().anyMatch(group -> !group.in(State.FILLING).isEmpty());
   }
@@ -76,7 +77,8 @@ public final class RepairBacklog {
     return replicas;
   }
 
-  /// Copies of one chunk: for members that are still to come, and those that fill.
+  /// Counts the chunk's replicas that have no missing-replica row yet, for both backfilling and
+  /// unassigned members.
   private int unlisted(StateReader state, Chunk chunk) {
     PlacementGroup group = lacking.get(chunk.pg());
     if (group == null) {

@@ -20,19 +20,18 @@ import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What the leader of group 0 does about nodes that are lost or drained, and, when there is nothing
-/// of that, about nodes that are fuller than others: it changes the members of their placement
-/// groups, some at a time.
+/// Changes placement group membership, a few groups at a time, to replace nodes that are out or
+/// draining. Rebalances when there is nothing to repair. Runs on the root group leader.
 public final class RepairMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(RepairMonitor.class);
 
-  /// A writer that began before a member left has this long to commit, at least.
+  /// Minimum time that a write started before a membership change has to commit.
   private static final Duration MIN_SETTLE = Duration.ofSeconds(60);
 
-  /// And at most, if it says that it needs the member: nobody keeps a node for ever.
+  /// Maximum time for which a writer can block a leaving member.
   private static final Duration MAX_AWAITED = Duration.ofDays(1);
 
-  /// For so long a node that was away counts as just back.
+  /// How long a node counts as recently returned after an outage.
   private static final Duration BACK = Duration.ofMinutes(10);
 
   private final LocalGroups groups;
@@ -41,10 +40,10 @@ public final class RepairMonitor {
   private final RebalanceMonitor balance;
   private final Map<Integer, Seen> seen = new HashMap<>();
 
-  /// When nodes were last seen to be down.
+  /// When each node was last observed down.
   private final Map<Integer, Long> downAtNanos = new HashMap<>();
 
-  /// The epoch of a group and when this leader saw it first.
+  /// A placement group's epoch and the time at which this leader first observed it.
   private record Seen(int epoch, long atNanos) {}
 
   public RepairMonitor(
@@ -58,7 +57,7 @@ public final class RepairMonitor {
     this.balance = balance;
   }
 
-  /// Proposes the next changes, if there are any.
+  /// Proposes the next membership changes, if any.
   public void repair() throws InterruptedException, ExecutionException, TimeoutException {
     if (!groups.root().leading() || ledger.term() != groups.root().term()) {
       seen.clear();
@@ -85,7 +84,7 @@ public final class RepairMonitor {
   }
 
   private List<PlacementGroup> moves(RootGroupSnapshot rows) {
-    // What moves is copied as what is missing: it would only begin.
+    // Moves are copied by the repair job, so they would stall while it is paused.
     boolean paused = directory.paused(Job.BALANCE) || directory.paused(Job.REPAIR);
     return paused ? List.of() : balance.plan(rows);
   }
@@ -115,7 +114,7 @@ public final class RepairMonitor {
         group -> awaited(group, unchangedFor(group), writers));
   }
 
-  /// Whether the members that leave a group still wait for writers.
+  /// Returns whether the group's leaving members must still wait for writers.
   public static boolean awaited(PlacementGroup group, Duration unchanged, AwaitedWriters writers) {
     return unchanged.compareTo(MAX_AWAITED) < 0 && writers.need(group);
   }
@@ -135,8 +134,8 @@ public final class RepairMonitor {
     }
   }
 
-  /// Whether writers of the time before the last change are through: nobody has a chunk left from
-  /// then, or they had as long as a lost node has.
+  /// Returns whether writes from before the last membership change are finished: no allocation from
+  /// an earlier epoch remains, or the node-out timeout has elapsed.
   private boolean settled(PlacementGroup group, RepairState facts) {
     Duration same = unchangedFor(group);
     Duration out = ledger.nodeOut();

@@ -3,12 +3,12 @@ package io.skerry.metadata.maintenance.repair;
 import java.time.Duration;
 import java.util.Optional;
 
-/// How far repair is and how long it will take, by how its {@link RepairBacklog} has shrunk since
-/// it was largest. In memory only: a new leader begins at 0 %.
+/// Estimates repair progress and remaining time from how far the {@link RepairBacklog} has shrunk
+/// since its peak. Not persisted: a new leader starts at 0%.
 public final class RepairProgress {
   private static final long MAX_MINUTES = 120;
 
-  /// The backlog is reckoned from samples: less progress than this may be none, and gives no time.
+  /// The backlog is sampled, so smaller progress may be noise and yields no time estimate.
   private static final long NOISE_PERCENT = 5;
 
   private long left;
@@ -27,20 +27,21 @@ public final class RepairProgress {
     resting = false;
   }
 
-  /// No member is being filled. Once, that may be the moment before the next ones are.
+  /// Records that no member is backfilling. Progress resets only on the second consecutive call,
+  /// because the first may fall between two batches.
   public synchronized void rest() {
     left = resting ? 0 : left;
     resting = true;
   }
 
-  /// One line; empty while nothing is left.
+  /// Returns a progress line, or empty if no repair is running.
   public synchronized Optional<String> words() {
     if (resting || left == 0) {
       return Optional.empty();
     }
     long made = peak - left;
     long percent = 100 * made / peak;
-    String line = "repair: %d %% done, about %d copies to go in all".formatted(percent, left);
+    String line = "repair: %d%% done, about %d replicas remaining".formatted(percent, left);
     if (percent < NOISE_PERCENT) {
       return Optional.of(line);
     }
@@ -48,8 +49,8 @@ public final class RepairProgress {
         Duration.ofNanos(notedNanos - peakNanos).multipliedBy(left).dividedBy(made).toMinutes() + 1;
     return Optional.of(
         line
-            + ", about "
+            + ", ETA about "
             + (minutes < MAX_MINUTES ? minutes + " min" : minutes / 60 + " h")
-            + " more");
+            );
   }
 }

@@ -26,28 +26,30 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// What the data groups, as applied here, say of members that come or go. What is true here of a
-/// sweep stays true for the member as it is, so a replica that is behind only decides later.
+/// Queries the local data group replicas about joining and leaving placement group members. A sweep
+/// result stays valid as long as the member is unchanged, so a lagging replica can only delay a
+/// decision.
 public final class RepairState {
   private static final int PAGE = 4_096;
 
-  /// New chunks of a data group that a member may have missed, and yet become full.
+  /// Number of new chunks, per data group, that a member may be missing and still become a full
+  /// member.
   private static final int MAX_MISSED = 256;
 
   private final List<StateReader> groups;
 
-  /// @param groups one reader of each data group
+  /// @param groups one reader per data group
   public RepairState(List<? extends StateReader> groups) {
     this.groups = List.copyOf(groups);
   }
 
-  /// A question about all data groups.
+  /// A query across all data groups.
   @FunctionalInterface
   public interface Question<R> {
     R answer(RepairState facts);
   }
 
-  /// Asks the replicas here.
+  /// Runs a query against the applied state of the replicas.
   public static <R> R of(List<GroupReplica> replicas, Question<R> question) {
     List<View> views = new ArrayList<>();
     try {
@@ -62,7 +64,7 @@ public final class RepairState {
     return groups;
   }
 
-  /// Whether every chunk of the group has been looked at for this member, in every data group.
+  /// Returns whether every data group has completed the sweep for this member.
   public boolean swept(PlacementGroup group, Member member) {
     return groups.stream()
         .allMatch(
@@ -73,8 +75,8 @@ public final class RepairState {
                     .isPresent());
   }
 
-  /// Whether nothing remains to be done for a filling or surplus member: it has caught up, or has
-  /// nothing left to delete.
+  /// Returns whether a backfilling member has caught up, or a surplus member has nothing left to
+  /// delete.
   public boolean finished(PlacementGroup group, Member member) {
     if (!swept(group, member)) {
       return false;
@@ -84,12 +86,12 @@ public final class RepairState {
         : groups.stream().noneMatch(state -> deleting(state, member.node(), group.id()));
   }
 
-  /// Whether a member owes no more than a few chunks that were committed while it took part. One
-  /// that writers keep leaving behind always does, full or not (ADR 0128).
+  /// Returns whether the member is missing at most a few chunks, all committed after it joined. A
+  /// slow member that writers do not wait for always misses some, even as a full member (ADR 0128).
   private static boolean caughtUp(StateReader state, PlacementGroup group, Member member) {
     List<MissingReplica> missingReplicas =
         state.scan(MissingReplica.of(member.node(), group.id()), MAX_MISSED + 1);
-    // Beside no full member, the one that leaves may be the only one that readers get them from.
+    // Without a full member, the leaving member may be the only source of those chunks for readers.
     boolean excused =
         !group.full().isEmpty()
             && state
@@ -109,18 +111,18 @@ public final class RepairState {
             .isPresent();
   }
 
-  /// Whether a node has been told to delete a chunk of a group, and has not yet.
+  /// Returns whether the node has pending deletions in the placement group.
   private static boolean deleting(StateReader state, int node, int pg) {
     return rows(state, Garbage.all(), Garbage::key)
         .anyMatch(row -> row.pg() == pg && row.nodes().contains(node));
   }
 
-  /// Whether every data group has a placement group as it is.
+  /// Returns whether every data group has imported this exact version of the placement group.
   public boolean adopted(PlacementGroup group) {
     return groups.stream().allMatch(state -> state.get(group.key()).equals(Optional.of(group)));
   }
 
-  /// Placement groups with chunks that are gone and not yet deleted: somebody may still read them.
+  /// Returns the placement groups with garbage chunks, which clients may still be reading.
   public Set<Integer> withGarbage() {
     return groups.stream()
         .flatMap(state -> rows(state, Garbage.all(), Garbage::key))
@@ -128,7 +130,7 @@ public final class RepairState {
         .collect(Collectors.toSet());
   }
 
-  /// Whether somebody may still commit what was written to a group before it was as it is now.
+  /// Returns whether a chunk allocated in an earlier epoch of the group may still be committed.
   public boolean writtenBefore(PlacementGroup group) {
     return groups.stream().anyMatch(state -> writtenBefore(state, group));
   }
@@ -138,14 +140,14 @@ public final class RepairState {
         .anyMatch(row -> row.pg() == group.id() && row.epoch() < group.epoch());
   }
 
-  /// Copies that a node still has to fetch for a placement group, counted up to a limit.
+  /// Counts the node's missing replicas in a placement group, up to `limit` per data group.
   public long owed(int node, int pg, int limit) {
     return groups.stream()
         .mapToLong(state -> state.scan(MissingReplica.of(node, pg), limit).size())
         .sum();
   }
 
-  /// Whether a group has full members, and a chunk that none of them holds.
+  /// Returns whether the group has full members and some chunk is missing on all of them.
   boolean owedByAllFull(PlacementGroup group) {
     List<Integer> full = group.full();
     return !full.isEmpty()
@@ -154,7 +156,8 @@ public final class RepairState {
             .anyMatch(state -> owedByAll(state, group.id(), full).findAny().isPresent());
   }
 
-  /// Whether another full member of these groups is known not to hold what it should.
+  /// Returns whether a full member other than `node` may be missing chunks, according to
+  /// anti-entropy.
   public boolean differingBeside(int node, List<PlacementGroup> of) {
     return of.stream()
         .anyMatch(
@@ -165,7 +168,7 @@ public final class RepairState {
     return groups.stream().anyMatch(state -> ErasureCodedChunks.mayLackChunks(state, pg, node));
   }
 
-  /// Copies that others who should have all of these groups still have to fetch.
+  /// Returns the missing replicas of the other members that should hold all chunks of these groups.
   public List<MissingReplica> owedBeside(int node, List<PlacementGroup> of, int limit) {
     List<MissingReplica> owed = new ArrayList<>();
     for (PlacementGroup group : of) {
@@ -181,7 +184,7 @@ public final class RepairState {
     return owed;
   }
 
-  /// Those of them that are still to be fetched.
+  /// Filters the list down to the replicas that are still missing.
   public List<MissingReplica> stillOwed(List<MissingReplica> missingReplicas) {
     return missingReplicas.stream()
         .filter(
@@ -190,8 +193,8 @@ public final class RepairState {
         .toList();
   }
 
-  /// Whether nobody needs what a node holds for its placement groups: it is surplus in each, and
-  /// every chunk has been shown to be elsewhere.
+  /// Returns whether the node is surplus in all its placement groups and every chunk is confirmed
+  /// to exist elsewhere.
   public boolean unneeded(int node, List<PlacementGroup> groupsOfNode) {
     return groupsOfNode.stream()
         .allMatch(
@@ -202,9 +205,8 @@ public final class RepairState {
                     .isEmpty());
   }
 
-  /// How many chunks of these groups no full member but this node holds. Where another one vouches
-  /// for a group, only what that one owes can be among them; for all other groups every chunk row
-  /// is read.
+  /// Counts the chunks that would be lost with this node. If a group has another consistent full
+  /// member, only that member's missing replicas are checked. Otherwise all chunk rows are scanned.
   public long lastReplicasOn(int node, List<PlacementGroup> of) {
     return groups.stream().mapToLong(state -> lastReplicas(state, node, of)).sum();
   }
@@ -249,7 +251,7 @@ public final class RepairState {
     return onlyThere.filter(chunk -> !ErasureCodedChunks.recoverable(state, chunk, node)).count();
   }
 
-  /// All of a range, a page in memory at a time.
+  /// Streams a range, loading one page at a time.
   private static <R extends Row> Stream<R> rows(
       StateReader state, RowRange<R> range, Function<R, RowKey<R>> key) {
     UnaryOperator<List<R>> next =

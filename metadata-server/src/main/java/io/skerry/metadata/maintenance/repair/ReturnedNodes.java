@@ -12,18 +12,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// After a restore: storage nodes that took over placement groups after the backup hold chunks that
-/// the restored members may lack. They become members again, as filling ones that have nearly
-/// everything, so that readers and the other members find the chunks there.
+/// After a restore, re-adds storage nodes that joined a placement group after the backup was taken.
+/// They hold chunks that the restored members may lack. They rejoin as backfilling members, so that
+/// readers and the other members can find those chunks.
 final class ReturnedNodes {
   private static final int MAX_ROWS = 10_000;
   private static final int MAX_CHANGES = 64;
 
   private ReturnedNodes() {}
 
-  /// The next memberships of groups that such nodes come back to.
+  /// Returns the placement groups to which such nodes are added, with their new membership.
   ///
-  /// @param data one reader of each data group
+  /// @param data one reader per data group
   static List<PlacementGroup> plan(RootGroupSnapshot rows, List<? extends StateReader> data) {
     boolean restored =
         rows.cluster().filter(it -> it.older() != ClusterIdentity.Older.NONE).isPresent();
@@ -41,7 +41,7 @@ final class ReturnedNodes {
     return List.copyOf(changed.values());
   }
 
-  /// Whether the node holds chunks of a group that it is no member of, and that is not whole.
+  /// Returns whether the node is an eligible non-member that stores chunks of a degraded group.
   private static boolean wanted(RootGroupSnapshot rows, PlacementGroup group, Inconsistency row) {
     return row.differs()
         && group.member(row.node()).isEmpty()

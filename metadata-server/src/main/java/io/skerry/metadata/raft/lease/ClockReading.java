@@ -3,40 +3,38 @@ package io.skerry.metadata.raft.lease;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
-/// One moment on two clocks. A machine that was suspended shows on their difference: one clock may
-/// have stood still while the other went on.
+/// A simultaneous reading of the monotonic clock and the wall clock. Comparing the two detects a
+/// system suspend, during which one of them may stop.
 ///
-/// @param monotonicNanos comparable within this process only
+/// @param monotonicNanos comparable only within this process
 public record ClockReading(long monotonicNanos, long wallMillis) {
-  /// The present moment of this process.
   public static ClockReading now() {
     return new ClockReading(System.nanoTime(), System.currentTimeMillis());
   }
 
-  /// The moment so many nanoseconds earlier.
   ClockReading before(long nanos) {
     return new ClockReading(
         monotonicNanos - nanos, wallMillis - TimeUnit.NANOSECONDS.toMillis(nanos));
   }
 
-  /// Nanoseconds since an earlier moment, by the monotonic clock.
+  /// Returns the nanoseconds elapsed since an earlier reading, by the monotonic clock.
   long since(ClockReading earlier) {
     return monotonicNanos - earlier.monotonicNanos;
   }
 
-  /// How far the two clocks have moved apart since an earlier moment.
+  /// Returns the drift between the two clocks since an earlier reading, in nanoseconds.
   long apartSince(ClockReading earlier) {
     long wall = TimeUnit.MILLISECONDS.toNanos(wallMillis - earlier.wallMillis);
     return Math.abs(since(earlier) - wall);
   }
 
-  /// Whether this is later than another moment, by the monotonic clock.
+  /// Compares by the monotonic clock.
   public boolean isAfter(ClockReading other) {
     return since(other) > 0;
   }
 
-  /// Whether an earlier moment is at most so long ago, by both clocks: the monotonic one may have
-  /// stood still, the other one may have been set back.
+  /// Returns whether at most `age` has elapsed since `earlier` on both clocks. The monotonic clock
+  /// may have stopped, and the wall clock may have been set back.
   public boolean isWithin(Duration age, ClockReading earlier) {
     return since(earlier) <= age.toNanos() && wallMillis - earlier.wallMillis <= age.toMillis() + 1;
   }

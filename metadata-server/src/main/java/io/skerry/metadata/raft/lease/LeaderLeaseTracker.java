@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
 
-/// What one replica has promised and been promised, as its transport sees it: the answers that a
-/// leader's lease rests on, and when this replica last heard of a leader. Every message is written
-/// down before it is sent or handed on, so that a lease ends before this server's vote does harm.
+/// The leader lease state of one replica: the acknowledgements that support its lease as leader,
+/// and the last leader contact that restricts its votes as follower. The transport records each
+/// message before sending it or passing it to Raft, so a lease ends before this server's own vote
+/// can violate it. Thread-safe.
 public final class LeaderLeaseTracker {
   private final LeaseRules rules;
   private final Supplier<ClockReading> clock;
@@ -17,35 +18,35 @@ public final class LeaderLeaseTracker {
   private final Map<String, ClockReading> acknowledged = new HashMap<>();
   private ClockReading heard;
 
-  /// When a leader was last known here to be at work: another one, or this one.
+  /// The last time that any leader, including this replica, was known to be active.
   private ClockReading led;
 
-  /// No leader has begun or renewed a delegation since, as far as this one has to know.
+  /// Upper bound on the last time that any leader granted or renewed a delegation lease.
   private ClockReading vouched;
 
-  /// Until then this replica vouches for nothing.
+  /// No delegation lease is granted or renewed before this time.
   private ClockReading resigned;
 
-  /// The newest term in which this replica has led, followed or voted.
+  /// The latest term in which this replica has led, followed or voted.
   private long term;
 
-  /// The newest term that this replica has won.
+  /// The latest term in which this replica was elected.
   private long elected;
 
-  /// The newest term whose leader, this replica, has asked another one to take over.
+  /// The latest term in which this replica sent TimeoutNow to transfer leadership.
   private long handedOver;
 
-  /// The newest term whose leader has asked this replica to take over.
+  /// The latest term in which this replica received TimeoutNow.
   private long invited;
 
-  /// For how long no delegation had been renewed then.
+  /// The time since the last delegation renewal, as reported in that TimeoutNow request.
   private Duration unvouchedWhenInvited = Duration.ZERO;
 
-  /// The newest index that anybody else may know to be committed through this replica.
+  /// The highest commit index that this replica may have disclosed to a peer.
   private long published;
 
-  /// The book of a replica that has just started, and may have promised before what it has
-  /// forgotten.
+  /// Creates a tracker for a restarted replica. It may have acknowledged a leader just before the
+  /// restart, so it does not vote for one election timeout.
   public LeaderLeaseTracker(LeaseRules rules, Supplier<ClockReading> clock) {
     this(rules, clock, clock.get());
   }
@@ -60,23 +61,23 @@ public final class LeaderLeaseTracker {
     this.resigned = bound;
   }
 
-  /// The book of a replica that has never voted for a leader nor followed one, so that it is bound
-  /// by nothing: the voters of a new group need not wait for each other.
+  /// Creates a tracker for a replica that has never voted or followed a leader. No lease can depend
+  /// on it, so a new group may hold an election immediately.
   public static LeaderLeaseTracker unbound(LeaseRules rules, Supplier<ClockReading> clock) {
     return new LeaderLeaseTracker(rules, clock, clock.get().before(rules.electionNanos()));
   }
 
-  /// As leader: log entries or a heartbeat are about to be sent.
+  /// Called on the leader before it sends log entries or a heartbeat.
   ///
-  /// @param committed the index that the message gives as committed
-  /// @return the moment to be shown when the answer comes
+  /// @param committed the commit index in the message
+  /// @return the send time, to pass to [#onAcknowledged]
   public synchronized ClockReading sending(long inTerm, long committed) {
     enter(inTerm);
     publish(committed);
     return clock.get();
   }
 
-  /// As leader: a peer has accepted what was sent at that moment.
+  /// Called on the leader when a peer accepts the message sent at `sent`.
   public synchronized void acknowledged(String peer, long inTerm, ClockReading sent) {
     if (inTerm == term) {
       acknowledged.merge(peer, sent, (one, other) -> one.since(other) > 0 ? one : other);
@@ -84,21 +85,20 @@ public final class LeaderLeaseTracker {
     }
   }
 
-  /// As leader: whether a peer has accepted anything in this term.
+  /// Returns whether the peer has acknowledged any message in the current term.
   public synchronized boolean answered(String peer) {
     return acknowledged.containsKey(peer);
   }
 
-  /// As leader: another replica is about to learn that this index is committed.
+  /// Called on the leader before it discloses a commit index to another replica.
   public synchronized void publish(long committed) {
     published = Math.max(published, committed);
   }
 
-  /// As leader that wants to hand over: vouches for nothing from now on, until that has had its
-  /// time.
+  /// Stops granting and renewing delegation leases for long enough to transfer leadership.
   ///
-  /// @param delegation how long one lasts
-  /// @return how long the last one may still last
+  /// @param delegationLease the duration of a delegation lease
+  /// @return the time until the last existing lease expires
   public synchronized Duration resign(Duration delegation) {
     ClockReading now = clock.get();
     long left = Math.max(0, delegation.toNanos() - now.since(vouched));
@@ -106,16 +106,16 @@ public final class LeaderLeaseTracker {
     return Duration.ofNanos(left);
   }
 
-  /// As leader: another replica is about to be asked to take over. From now on it may win without
-  /// waiting, for as long as this term lasts.
+  /// Called on the leader before it sends TimeoutNow. The target may then win without waiting, so
+  /// the leader lease is disabled for the rest of the term.
   ///
-  /// @return for how long no leader has vouched
+  /// @return the time since the last delegation renewal
   public synchronized Duration handingOver(long inTerm) {
     handedOver = Math.max(handedOver, inTerm);
     return inTerm == elected ? Duration.ofNanos(clock.get().since(vouched)) : Duration.ZERO;
   }
 
-  /// As follower: a message of a leader has come.
+  /// Called on a follower when it receives a message from a leader.
   public synchronized void heard(long inTerm) {
     enter(inTerm);
     if (inTerm == term) {
@@ -124,9 +124,9 @@ public final class LeaderLeaseTracker {
     }
   }
 
-  /// As follower: the leader of this term asks to be replaced by this replica.
+  /// Called on a follower when the leader of the term transfers leadership to it.
   ///
-  /// @param unvouched what [#handingOver] has said there
+  /// @param sinceLastRenewal the result of [#beforeTransfer] on the leader
   public synchronized void invited(long inTerm, Duration unvouched) {
     if (inTerm >= invited) {
       invited = inTerm;
@@ -134,24 +134,25 @@ public final class LeaderLeaseTracker {
     }
   }
 
-  /// Raft has begun here: silence counts from now.
+  /// Called when the Raft node has started. Resets the time since the last leader contact.
   public synchronized void listening() {
     led = clock.get();
   }
 
-  /// For how long no leader has been heard of, and none has been answered here.
+  /// Returns the time since the last message from a leader or, on a leader, the last acknowledged
+  /// one.
   public synchronized Duration silence() {
     return Duration.ofNanos(clock.get().since(led));
   }
 
-  /// Whether a candidature for this term follows the wish of the leader before it.
+  /// Returns whether a campaign for this term results from a leadership transfer.
   public synchronized boolean byInvitation(long forTerm) {
     return invited > 0 && forTerm == invited + 1;
   }
 
-  /// Whether this replica may ask for votes. One that has just started may not: it has forgotten
-  /// whom it has promised to wait. Nor may one that has heard of a leader since it began to ask:
-  /// its own vote would break the promise that lets the leader answer reads.
+  /// Returns whether this replica may request votes. It may not shortly after a restart, because it
+  /// does not know which leader it last acknowledged. Nor may it if a leader has made contact since
+  /// the pre-vote, because voting for itself would violate that leader's lease.
   public synchronized boolean mayAsk(VoteRequest candidature) {
     ClockReading now = clock.get();
     boolean promised =
@@ -165,8 +166,8 @@ public final class LeaderLeaseTracker {
     return true;
   }
 
-  /// Whether this replica may answer a candidate. If it may and the vote is a real one, a lease of
-  /// its own is over.
+  /// Returns whether this replica may process a vote request. Admitting a request other than a
+  /// pre-vote ends this replica's own lease.
   public synchronized boolean mayVote(VoteRequest candidature) {
     ClockReading now = clock.get();
     boolean invitation = candidature.byInvitation();
@@ -179,15 +180,13 @@ public final class LeaderLeaseTracker {
     return true;
   }
 
-  /// Whether this replica, which leads in this term, may answer reads without asking a majority.
-  ///
-  /// @param others the other voters
+  /// Returns whether this replica, as leader of the term, may serve reads without a quorum round.
   public synchronized boolean holds(long inTerm, Collection<String> others) {
     if (inTerm < term || handedOver >= inTerm) {
       return false;
     }
     if (others.isEmpty()) {
-      return true; // the only voter exchanges no messages, and has given no vote to a second one
+      return true; // a single voter needs no acknowledgements
     }
     if (inTerm != term) {
       return false;
@@ -197,8 +196,9 @@ public final class LeaderLeaseTracker {
     return rules.holds(others.size() + 1, responses, clock.get());
   }
 
-  /// As leader: whether it may begin or renew a delegation now. If so it is bound as the voters are
-  /// that its lease rests on, for its own vote could end that lease at once.
+  /// Returns whether this leader may grant or renew a delegation lease now, and records it if so.
+  /// The leader then withholds its vote like the followers that support its lease, because its own
+  /// vote could otherwise end the lease immediately.
   public synchronized boolean vouches(long inTerm, Collection<String> others) {
     if (!holds(inTerm, others) || resigned.isAfter(clock.get())) {
       return false;
@@ -209,13 +209,12 @@ public final class LeaderLeaseTracker {
     return true;
   }
 
-  /// As winner of this term: for how long, at least, no earlier leader has vouched (ADR 0083). Of
-  /// the voters who have elected this replica one is of the majority that its lease rested on. Who
-  /// was invited has been told (ADR 0085).
-  ///
-  /// @param others the other voters
+  /// Called on winning an election. Returns a lower bound on the time since an earlier leader
+  /// renewed a delegation lease. The bound holds because the electing quorum intersects the quorum
+  /// of the previous leader lease (ADR 0083). After a transfer, the previous leader supplies it
+  /// (ADR 0085).
   public synchronized Duration elected(long inTerm, Collection<String> others) {
-    if (inTerm > elected) { // else it goes on, since nobody has taken over
+    if (inTerm > elected) { // false when resuming after a failed transfer
       long waited = others.isEmpty() ? 0 : rules.gapNanos();
       elected = inTerm;
       vouched = clock.get().before(byInvitation(inTerm) ? unvouchedWhenInvited.toNanos() : waited);
@@ -223,12 +222,13 @@ public final class LeaderLeaseTracker {
     return Duration.ofNanos(clock.get().since(vouched));
   }
 
-  /// A read that shows less than this may go back behind what another replica has shown.
+  /// Returns the highest disclosed commit index. A read below it could be older than one that
+  /// another replica has already served.
   public synchronized long published() {
     return published;
   }
 
-  /// As leader of this term: the same, or 0 once a later term has begun, whose log may be another.
+  /// Like [#publishedIndex], but returns 0 once a later term has begun, whose log may differ.
   public synchronized long publishedIn(long inTerm) {
     return inTerm == term ? published : 0;
   }

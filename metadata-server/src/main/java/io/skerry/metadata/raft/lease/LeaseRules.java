@@ -3,9 +3,9 @@ package io.skerry.metadata.raft.lease;
 import java.util.Collection;
 import java.util.concurrent.TimeUnit;
 
-/// The rules of leader leases. A follower that has heard of a leader votes for nobody during one
-/// election timeout; so a leader that a majority has answered is the only one for half of that,
-/// counted from the moment at which it asked.
+/// The timing rules of leader leases. A follower does not vote for one election timeout after
+/// contact with a leader. A leader whose message a quorum has acknowledged can therefore assume
+/// that it is the only leader for half an election timeout from the send time.
 ///
 /// @param electionNanos the election timeout
 public record LeaseRules(long electionNanos) {
@@ -14,7 +14,7 @@ public record LeaseRules(long electionNanos) {
 
   public LeaseRules {
     if (electionNanos <= 0) {
-      throw new IllegalArgumentException("an election timeout of " + electionNanos + " ns");
+      throw new IllegalArgumentException("election timeout must be positive: " + electionNanos + " ns");
     }
   }
 
@@ -22,23 +22,23 @@ public record LeaseRules(long electionNanos) {
     return new LeaseRules(TimeUnit.MILLISECONDS.toNanos(millis));
   }
 
-  /// At most half of the election timeout: the other half is for clocks that run unevenly.
+  /// Returns half the election timeout. The other half is a margin for clock drift.
   long leaseNanos() {
     return electionNanos / LEASE_PARTS;
   }
 
-  /// What lies at least between a moment at which a leader held its lease and an election that
-  /// nobody was invited to, less a tenth for clocks that run unevenly.
+  /// Returns the minimum time between the end of a leader lease and an election that is not a
+  /// leadership transfer, less 10% for clock drift.
   long gapNanos() {
     long gap = electionNanos - leaseNanos();
     return gap - gap / DRIFT_PARTS;
   }
 
-  /// Whether the leader may answer reads by itself.
+  /// Returns whether the leader may serve reads locally.
   ///
-  /// @param voters of the group, the leader among them
-  /// @param acknowledged for each other voter the moment at which the newest message that it has
-  ///   answered in this term was sent
+  /// @param voters number of voters, including the leader
+  /// @param acknowledged for each other voter, the send time of the latest message it acknowledged
+  ///   in this term
   boolean holds(int voters, Collection<ClockReading> acknowledged, ClockReading now) {
     long standing = acknowledged.stream().filter(sent -> stands(sent, now)).count();
     return standing + 1 >= voters / 2 + 1;
@@ -48,9 +48,9 @@ public record LeaseRules(long electionNanos) {
     return now.since(sent) < leaseNanos() && now.apartSince(sent) <= leaseNanos() / DRIFT_PARTS;
   }
 
-  /// Whether a server may vote, or ask for votes.
+  /// Returns whether a server may vote or request votes.
   ///
-  /// @param bound when it last heard of a leader or, having forgotten that, when it started
+  /// @param lastContact the time of the last leader contact or, after a restart, the start time
   boolean unbound(ClockReading bound, ClockReading now) {
     return now.since(bound) >= electionNanos;
   }

@@ -6,25 +6,26 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/// When a follower whose leader has fallen silent stands for election: as soon as the voters are
-/// free, but one after the other, so that they do not split their votes (ADR 0085). Each tries a
-/// few times, since the others may have heard the leader up to a heartbeat later.
+/// Decides when a follower campaigns after losing contact with the leader. Followers campaign as
+/// soon as the lease rules allow, but one after another to avoid split votes (ADR 0085). Each makes
+/// several attempts, because the last leader contact of other voters may be up to one heartbeat
+/// later.
 ///
-/// @param election the election timeout
-/// @param rank of the follower; 0 stands first
+/// @param electionTimeout the Raft election timeout
+/// @param rank the follower's position in the order; 0 campaigns first
 public record StaggeredElectionTimeout(Duration election, int rank) {
   private static final int TRIES = 3;
 
-  /// From one try to the next, in parts of the election timeout: half a heartbeat.
+  /// Attempts are a tenth of the election timeout apart, which is half a heartbeat interval.
   private static final int TRY_PARTS = 10;
 
-  /// Raft notes a message of the leader a moment after the transport.
+  /// Margin for the delay between the transport and JRaft recording a leader's message.
   private static final int MARGIN_PARTS = 50;
 
-  /// The place of a voter among those that are left. It differs from group to group, so that not
-  /// all groups of a dead server go to the same one.
+  /// Returns a voter's rank among the remaining voters. The order varies by group, so that the
+  /// groups led by a failed server are spread over the others.
   ///
-  /// @param silent address of the leader; empty if none was known
+  /// @param failedLeader the address of the unresponsive leader, or empty if none was known
   public static int rank(int group, List<String> voters, String silent, String self) {
     List<String> left = new ArrayList<>(voters);
     left.remove(silent);
@@ -33,14 +34,15 @@ public record StaggeredElectionTimeout(Duration election, int rank) {
     return Math.max(0, left.indexOf(self));
   }
 
-  /// Whether it is this follower's turn, or has been.
+  /// Returns whether this follower's first attempt is due.
   ///
-  /// @param silence since it has heard of a leader
+  /// @param sinceContact time since the last leader contact
   public boolean begun(Duration silence) {
     return silence.compareTo(at(0)) >= 0;
   }
 
-  /// How long until the next try; empty when all are over, and chance has to decide.
+  /// Returns the delay until the next attempt, or empty if none is left and randomized timeouts
+  /// apply.
   public Optional<Duration> next(Duration silence) {
     for (int attempt = 0; attempt < TRIES; attempt++) {
       if (at(attempt).compareTo(silence) > 0) {

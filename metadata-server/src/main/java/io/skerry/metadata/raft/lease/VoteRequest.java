@@ -1,7 +1,8 @@
 package io.skerry.metadata.raft.lease;
 
-/// Somebody asks for votes.
+/// The fields of a vote request that matter to the lease rules.
 ///
-/// @param trial whether it only asks if it would win (a pre-vote)
-/// @param byInvitation whether the leader of the term before has asked it to
+/// @param preVote whether this is a pre-vote
+/// @param leadershipTransfer whether the leader of the previous term asked the candidate to take
+///   over
 public record VoteRequest(long term, boolean trial, boolean byInvitation) {}

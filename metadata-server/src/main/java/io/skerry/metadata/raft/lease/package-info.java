@@ -1,6 +1,6 @@
-/// When a leader may answer reads from its own state, without asking a majority: rules as pure
-/// functions, and the book of one group in which the transport writes down what they need. Knows
-/// neither JRaft nor a clock of its own. Start with {@link
+/// Leader leases, which let a leader serve linearizable reads without a quorum round. Contains the
+/// lease and election timing rules as pure functions, and the per-group state that the transport
+/// updates. Independent of JRaft; the clock is injected. Start with {@link
 /// io.skerry.metadata.raft.lease.LeaderLeaseTracker}.
 @NullMarked
 package io.skerry.metadata.raft.lease;

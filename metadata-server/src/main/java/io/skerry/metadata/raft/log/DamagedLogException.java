@@ -2,7 +2,8 @@ package io.skerry.metadata.raft.log;
 
 import java.io.IOException;
 
-/// Entries that this server has confirmed cannot be read any more. Nothing was changed.
+/// Thrown when log entries that this server has acknowledged are unreadable. The log is left
+/// unmodified.
 final class DamagedLogException extends IOException {
   private static final long serialVersionUID = 1L;
 

@@ -7,18 +7,18 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/// The entries that were written last. The library forgets an entry when it is applied, and asks
-/// for it again with every message that it sends or gets, only to learn its term: it would be read
-/// from its file and its checksum computed, on the way of each change.
+/// Caches the most recently appended entries. JRaft evicts an entry once it is applied, yet fetches
+/// it again for every message just to get its term. Without this cache, each commit would incur a
+/// file read and a checksum computation.
 final class EntryCache {
-  /// Enough for a follower that is a little behind.
+  /// Enough for a follower that lags slightly.
   private static final int MAX_ENTRIES = 4;
 
   private static final int MAX_ENTRY_BYTES = 1 << 20;
 
   private final Deque<LogEntry> entries = new ArrayDeque<>();
 
-  /// To be called when it is on the disk.
+  /// Must be called only after the entry is durable.
   synchronized void add(LogEntry entry) {
     ByteBuffer data = entry.getData();
     if (entry.getType() == EntryType.ENTRY_TYPE_DATA
@@ -40,7 +40,7 @@ final class EntryCache {
     return Optional.empty();
   }
 
-  /// To be called before any entry is dropped.
+  /// Must be called before the log is truncated.
   synchronized void clear() {
     entries.clear();
   }

@@ -17,15 +17,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/// Entries with consecutive indexes, of which the oldest and the newest can be dropped. Each change
-/// is one frame, on the disk when the call returns. Changed by one thread at a time, read by any.
-/// After a failed write nothing is written any more: what is on the disk is known only when the log
-/// is opened again.
+/// A durable log of consecutively indexed entries that can be truncated at either end. Each
+/// mutation writes one [Frame] and syncs it before returning. Supports one writer and concurrent
+/// readers.
+///
+/// After a failed write all further writes fail, because the on-disk state is unknown until the log
+/// is reopened.
 final class EntryLog implements Closeable {
   private static final Pattern NAME = Pattern.compile("segment-(\\d{1,9})\\.log");
   private static final int BUFFER_BYTES = 128 << 10;
 
-  /// Files kept for frames to come.
+  /// Maximum number of unused segments retained for reuse.
   private static final int MAX_FREE = 4;
 
   private final Path directory;
@@ -53,9 +55,9 @@ final class EntryLog implements Closeable {
     this.sequence = found.sequence();
   }
 
-  /// Opens the log of a directory, which is made if there is none.
+  /// Opens the log in a directory, creating it if necessary.
   ///
-  /// @throws DamagedLogException if entries that were confirmed are not there; nothing was changed
+  /// @throws CorruptLogException if acknowledged entries are missing; nothing is modified
   static EntryLog open(Path directory, SegmentSize room) throws IOException {
     Files.createDirectories(directory);
     Map<Integer, Path> files = files(directory);
@@ -67,7 +69,8 @@ final class EntryLog implements Closeable {
       log.used.add(log.opened(end.getKey(), files, end.getValue()));
     }
     if (!log.used.isEmpty()) {
-      log.used.getLast().force(); // Raft confirms what it finds here without writing it again
+      // Raft acknowledges recovered entries without rewriting them, so they must be durable.
+      log.used.getLast().force(); 
     }
     for (Map.Entry<Integer, Path> file : files.entrySet()) {
       if (Files.size(file.getValue()) <= Segment.HEADER_BYTES) {
@@ -103,24 +106,24 @@ final class EntryLog implements Closeable {
     return segment;
   }
 
-  /// Index of the first entry, or of the next one if there is none.
+  /// Returns the index of the first entry, or of the next entry if the log is empty.
   synchronized long first() {
     return first;
   }
 
-  /// Index of the last entry; one less than the first if there is none.
+  /// Returns the index of the last entry, or `first() - 1` if the log is empty.
   synchronized long last() {
     return next - 1;
   }
 
-  /// Those that said who the members are when the log was opened.
+  /// Returns the indexes of the configuration entries found when the log was opened.
   List<Long> memberships() {
     return memberships;
   }
 
-  /// The bytes of an entry, if it is there.
+  /// Returns the bytes of an entry, or empty if the index is out of range.
   ///
-  /// @throws DamagedLogException if they are not those that were written
+  /// @throws CorruptLogException on a checksum mismatch
   synchronized Optional<byte[]> read(long index) throws IOException {
     if (index < first || index >= next) {
       return Optional.empty();
@@ -130,24 +133,23 @@ final class EntryLog implements Closeable {
     Optional<byte[]> entry = segment.read(place.offset()).filter(place::holds);
     if (entry.isEmpty()) {
       throw new DamagedLogException(
-          "the Raft log in " + directory + " is damaged in " + name(place.segment()));
+          "the Raft log in " + directory + " is corrupt in " + name(place.segment()));
     }
     return entry;
   }
 
-  /// Adds entries behind the last one.
   void append(List<LoggedEntry> entries) throws IOException {
     write(first, next, entries);
   }
 
-  /// Drops all entries behind one.
+  /// Discards all entries after `last`.
   void truncateAfter(long last) throws IOException {
     if (last < next - 1) {
       write(first, Math.max(first, last + 1), List.of());
     }
   }
 
-  /// Drops all entries before one, which need not be there yet.
+  /// Discards all entries before `index`, which may lie beyond the end of the log.
   void truncateBefore(long index) throws IOException {
     if (index > first) {
       write(index, Math.max(index, next), List.of());
@@ -155,7 +157,7 @@ final class EntryLog implements Closeable {
     }
   }
 
-  /// Drops all entries; the next one will have this index.
+  /// Discards all entries and sets the index of the next one.
   void reset(long index) throws IOException {
     write(index, index, List.of());
     retire();
@@ -163,7 +165,7 @@ final class EntryLog implements Closeable {
 
   private void write(long newFirst, long start, List<LoggedEntry> entries) throws IOException {
     if (broken) {
-      throw new IOException("an earlier write to the Raft log in " + directory + " has failed");
+      throw new IOException("an earlier write to the Raft log in " + directory + " failed");
     }
     broken = true;
     Frame frame = Frame.of(sequence + 1, newFirst, start, entries);
@@ -181,7 +183,7 @@ final class EntryLog implements Closeable {
     }
   }
 
-  /// Drops the places of entries that are gone.
+  /// Removes truncated entries from the offset index.
   private void place(long newFirst, long start) {
     places.dropLast(Math.clamp(next - start, 0, places.size()));
     places.dropFirst(Math.clamp(newFirst - first, 0, places.size()));
@@ -209,7 +211,7 @@ final class EntryLog implements Closeable {
     return segment;
   }
 
-  /// Lets go of files of which no entry is needed. That they are not is on the disk already.
+  /// Releases segments that have no live entries. The truncation must already be durable.
   private void retire() throws IOException {
     int oldest = places.size() == 0 ? used.getLast().number() : places.get(0).segment();
     while (used.getFirst().number() != oldest) {

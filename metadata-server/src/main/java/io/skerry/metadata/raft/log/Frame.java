@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// One write to the log, which counts as a whole or not at all: which entries there are from now
-/// on, and those that are new. Entries from `start` on that were there before are gone.
+/// One atomic write to the log. Records the range of live entries and carries any new ones. It
+/// replaces all existing entries from `start` onward.
 ///
-/// @param sequence one more than that of the frame before
-/// @param first index of the first entry that is kept
-/// @param start index of the first entry in this frame, or the one that would come next
-/// @param count of entries in it
-/// @param length bytes of its entries, each behind its own length
+/// @param sequence one greater than the previous frame's
+/// @param first index of the first live entry of the log
+/// @param start index of the first entry in this frame or, if it has none, of the next entry
+/// @param count number of entries in this frame
+/// @param length total bytes of the entries, including their length prefixes
 record Frame(long sequence, long first, long start, int count, int length) {
   static final int HEADER_BYTES = 40;
 
@@ -28,17 +28,18 @@ record Frame(long sequence, long first, long start, int count, int length) {
     return new Frame(sequence, first, start, entries.size(), Math.toIntExact(length));
   }
 
-  /// The bytes that it takes in a file.
+  /// Returns the on-disk size, including header and padding.
   int bytes() {
     return HEADER_BYTES + (length + ALIGNMENT - 1) / ALIGNMENT * ALIGNMENT;
   }
 
-  /// Index of the entry after its last one.
+  /// Returns the index that follows the frame's last entry.
   long next() {
     return start + count;
   }
 
-  /// @param salt of the log: what a client writes into an entry never looks like a frame
+  /// @param salt the log's checksum salt, which prevents client data from being mistaken for a
+  ///   frame
   ByteBuffer header(long salt, List<LoggedEntry> entries) {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
     header.putInt(MAGIC).putInt(length).putInt(0).putInt(count);
@@ -58,7 +59,7 @@ record Frame(long sequence, long first, long start, int count, int length) {
     return sum;
   }
 
-  /// The whole frame that begins at a place of a file, if there is one.
+  /// Returns the frame at a file position if it is complete and its checksum matches.
   static Optional<Frame> at(ByteBuffer file, int position, long salt) {
     if (position > file.limit() - HEADER_BYTES || file.getInt(position) != MAGIC) {
       return Optional.empty();
@@ -80,7 +81,7 @@ record Frame(long sequence, long first, long start, int count, int length) {
         new Frame(header.getLong(), header.getLong(), header.getLong(), count, length));
   }
 
-  /// The highest number of a whole frame from a place on; 0 if there is none.
+  /// Returns the highest sequence number of any valid frame at or after `from`, or 0 if none.
   static long highest(ByteBuffer file, int from, long salt) {
     long highest = 0;
     for (int at = from; at <= file.limit() - HEADER_BYTES; at += ALIGNMENT) {

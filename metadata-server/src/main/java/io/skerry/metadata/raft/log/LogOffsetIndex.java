@@ -4,18 +4,18 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
-/// Where the entries of a log lie, in the order of their indexes: a ring that grows.
+/// The on-disk locations of the log's entries in index order, stored in a growable ring buffer.
 final class LogOffsetIndex {
   private static final int MIN_ROOM = 1_024;
 
-  /// Numbers in the ring for one place.
+  /// Number of ints per location.
   private static final int WIDTH = 3;
 
   private int[] ring = new int[WIDTH * MIN_ROOM];
   private int head;
   private int size;
 
-  /// @param checksum of the entry's bytes, as they were when its frame was written or checked
+  /// @param checksum CRC-32C of the entry, computed when its frame was written or verified
   record Place(int segment, long offset, int checksum) {
     static Place of(int segment, long offset, ByteBuffer entry) {
       CRC32C sum = new CRC32C();
@@ -23,7 +23,7 @@ final class LogOffsetIndex {
       return new Place(segment, offset, (int) sum.getValue());
     }
 
-    /// Whether these are the bytes that were put here.
+    /// Returns whether the bytes match the recorded checksum.
     boolean holds(byte[] entry) {
       return equals(of(segment, offset, ByteBuffer.wrap(entry)));
     }

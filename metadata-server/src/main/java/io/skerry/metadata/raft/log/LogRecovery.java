@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds out what a log holds from its files alone. The last frame may have been torn by a power
-/// cut and then never was; anything else that is missing is damage, and nothing may be built on the
-/// rest. Changes nothing.
+/// Reconstructs the state of a log from its segment files without modifying them. A torn final
+/// frame is expected after a power failure and is ignored. Any other gap is corruption and fails
+/// the recovery.
 final class LogRecovery {
   private final Path directory;
   private final List<Written> files = new ArrayList<>();
@@ -25,32 +25,32 @@ final class LogRecovery {
   private final Deque<Written> chain = new ArrayDeque<>();
   private final Optional<Long> salt;
 
-  /// Index of the first entry in `places`, and of the one after the last.
+  /// `locations` covers the indexes from `begin` (inclusive) to `next` (exclusive).
   private long begin = 1;
 
   private long next = 1;
   private long first = 1;
   private long sequence;
 
-  /// One file with its frames from the beginning, as far as each follows the one before. They are
-  /// read again when they are needed: a log has millions.
+  /// Summarizes the run of consecutive frames at the start of a segment. The frames are reread on
+  /// demand, because a log can contain millions.
   ///
-  /// @param firstSequence 0 if it has none
+  /// @param firstSequence 0 if the segment has no frames
   private record Written(
       int number, long firstSequence, long lastSequence, int end, long highestBeyond) {}
 
-  /// @param paths of the log's files by their numbers
+  /// @param paths the segment files by segment number
   LogRecovery(Path directory, Map<Integer, Path> paths) throws IOException {
     this.directory = directory;
     Optional<Long> salt = Optional.empty();
     for (Map.Entry<Integer, Path> file : paths.entrySet()) {
       ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file.getValue()));
       if (bytes.limit() <= Segment.HEADER_BYTES) {
-        continue; // it was being made when the power went, and never held a frame
+        continue; // creation was interrupted before any frame was written
       }
       long own = bytes.getLong(Long.BYTES);
       if (bytes.getLong(0) != Segment.MAGIC || (salt.isPresent() && salt.get() != own)) {
-        throw new DamagedLogException(file.getValue() + " does not begin as a file of this log");
+        throw new DamagedLogException(file.getValue() + " has an invalid header or belongs to another log");
       }
       salt = Optional.of(own);
       files.add(scan(file.getKey(), bytes, own));
@@ -72,7 +72,7 @@ final class LogRecovery {
     return new Written(number, first, last, at, Frame.highest(bytes, at, salt));
   }
 
-  /// Follows the newest frames back through the files, then does again what they say.
+  /// Follows the chain of segments backwards from the newest, then replays their frames in order.
   void replay() throws IOException {
     List<Written> newest =
         files.stream()
@@ -96,7 +96,7 @@ final class LogRecovery {
     }
     if (next > first && begin > first) {
       throw new DamagedLogException(
-          "the Raft log in " + directory + " has lost entries " + first + " to " + (begin - 1));
+          "the Raft log in " + directory + " is missing entries " + first + " to " + (begin - 1));
     }
     places.dropFirst(Math.min(places.size(), Math.max(0, first - begin)));
     memberships.removeIf(index -> index < first);
@@ -104,7 +104,7 @@ final class LogRecovery {
 
   private DamagedLogException damaged(Written file) {
     return new DamagedLogException(
-        "the Raft log in " + directory + " is damaged in " + EntryLog.name(file.number()));
+        "the Raft log in " + directory + " is corrupt in " + EntryLog.name(file.number()));
   }
 
   private void redo(Written file) throws IOException {
@@ -139,7 +139,7 @@ final class LogRecovery {
     first = frame.first();
   }
 
-  /// Empty if there is no log yet.
+  /// Returns the log's salt, or empty if the log is new.
   Optional<Long> salt() {
     return salt;
   }
@@ -164,7 +164,7 @@ final class LogRecovery {
     return sequence;
   }
 
-  /// The files that the log consists of, the oldest first, each with the end of its last frame.
+  /// Maps each segment in use, oldest first, to the end offset of its last frame.
   Map<Integer, Integer> used() {
     Map<Integer, Integer> used = new LinkedHashMap<>();
     chain.forEach(file -> used.put(file.number(), file.end()));

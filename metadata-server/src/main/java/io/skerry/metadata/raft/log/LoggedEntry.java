@@ -1,14 +1,14 @@
 package io.skerry.metadata.raft.log;
 
-/// An entry as the log keeps it.
+/// An encoded entry as stored in the log.
 final class LoggedEntry {
   static final int HEADER_BYTES = Integer.BYTES;
 
   private final byte[] bytes;
   private final boolean membership;
 
-  /// @param membership whether it says who the members of the group are: such entries are looked
-  ///   for when the log is opened
+  /// @param configuration whether this is a Raft configuration entry; these are collected when the
+  ///   log is opened
   LoggedEntry(byte[] bytes, boolean membership) {
     this.bytes = bytes;
     this.membership = membership;
@@ -18,7 +18,7 @@ final class LoggedEntry {
     return bytes;
   }
 
-  /// What stands before its bytes.
+  /// Returns the on-disk prefix: the length, with the configuration flag in the lowest bit.
   int header() {
     return (bytes.length << 1) | (membership ? 1 : 0);
   }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The log of a group as the Raft library wants it: it encodes entries, and is told of failures by
-/// answers. The library then ends the replica.
+/// Adapts [EntryLog] to JRaft's `LogStorage`. Write failures are reported through return values,
+/// and JRaft then stops the replica.
 public final class RaftLogStorage implements LogStorage {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLogStorage.class);
 
@@ -30,7 +30,7 @@ public final class RaftLogStorage implements LogStorage {
   private final EntryCache latest = new EntryCache();
   private Optional<Opened> opened = Optional.empty();
 
-  /// @param damaged is told of an entry that is no longer what was written; must not wait
+  /// @param onCorruption called when a stored entry is unreadable; must not block
   public RaftLogStorage(Path directory, Consumer<Throwable> damaged) {
     this.damaged = damaged;
     this.directory = directory;
@@ -46,7 +46,6 @@ public final class RaftLogStorage implements LogStorage {
 
   private record Opened(EntryLog log, LogEntryEncoder encoder, LogEntryDecoder decoder) {}
 
-  /// A change that may fail.
   @FunctionalInterface
   private interface Change {
     void of(EntryLog log) throws IOException;
@@ -67,7 +66,7 @@ public final class RaftLogStorage implements LogStorage {
       }
       return true;
     } catch (IOException | LogEntryCorruptedException | IllegalStateException e) {
-      LOG.error("the Raft log cannot be opened: {}", e.getMessage());
+      LOG.error("cannot open the Raft log: {}", e.getMessage());
       return false;
     }
   }
@@ -110,7 +109,7 @@ public final class RaftLogStorage implements LogStorage {
     try {
       return now.log().read(index).map(now.decoder()::decode).orElse(null);
     } catch (IOException e) {
-      // Answered with none, the library would take it for an entry of another term and drop it.
+      // Do not return null: JRaft would treat it as a term conflict and truncate the entry.
       String what = "entry " + index + " of the Raft log in " + directory + " cannot be read";
       RuntimeException failure = new LogEntryCorruptedException(what + ": " + e.getMessage(), e);
       damaged.accept(failure);
@@ -169,7 +168,7 @@ public final class RaftLogStorage implements LogStorage {
       change.of(opened().log());
       return true;
     } catch (IOException e) {
-      LOG.error("the Raft log in {} cannot be written", directory, e);
+      LOG.error("cannot write the Raft log in {}", directory, e);
       return false;
     }
   }
@@ -181,7 +180,7 @@ public final class RaftLogStorage implements LogStorage {
         opened.get().log().close();
       }
     } catch (IOException e) {
-      LOG.warn("the Raft log in {} cannot be closed", directory, e);
+      LOG.warn("cannot close the Raft log in {}", directory, e);
     }
   }
 }

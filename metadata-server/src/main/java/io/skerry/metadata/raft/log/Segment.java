@@ -11,11 +11,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 
-/// One file of a log. Its room is written with zeros before frames come, some of it at a time, and
-/// used again when the entries in it are needed no longer: a file system that need not note new
-/// room syncs faster, and hardly waits for others who sync.
+/// One file of a log. Space is preallocated in steps by writing zeros, and the file is recycled
+/// once its entries are obsolete. A sync that allocates no blocks is faster and rarely waits for
+/// other syncs on the same file system.
 final class Segment implements Closeable {
-  /// Before the first frame: magic and version, then the log's salt.
+  /// The file header contains the magic number and version, followed by the log's salt.
   static final int HEADER_BYTES = 16;
 
   static final long MAGIC = 0x534b4552_52590002L;
@@ -27,13 +27,13 @@ final class Segment implements Closeable {
   private final SegmentSize room;
   private final FileChannel out;
 
-  /// For reading: unlike a channel it is not closed when a reading thread is interrupted.
+  /// Used for reads because, unlike a channel, it is not closed when a reader is interrupted.
   private final RandomAccessFile in;
 
-  /// What has been written once, with zeros at least.
+  /// Number of bytes that have been written at least once, with zeros or frames.
   private long written;
 
-  /// Where the next frame comes.
+  /// Offset of the next frame.
   private long end;
 
   private Segment(int number, Path file, long end, SegmentSize room) throws IOException {
@@ -46,12 +46,12 @@ final class Segment implements Closeable {
     this.written = out.size();
   }
 
-  /// @param end where the next frame comes
+  /// @param end offset of the next frame
   static Segment open(int number, Path file, long end, SegmentSize room) throws IOException {
     return new Segment(number, file, end, room);
   }
 
-  /// A new file, which is there after a power cut, too.
+  /// Creates a segment file durably.
   static Segment create(int number, Path file, long salt, SegmentSize room) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).putLong(salt);
     Files.write(file, header.array(), StandardOpenOption.CREATE_NEW);
@@ -61,14 +61,14 @@ final class Segment implements Closeable {
     return segment;
   }
 
-  /// Makes the names in a directory durable.
+  /// Syncs a directory's entries.
   static void sync(Path directory) throws IOException {
     try (FileChannel names = FileChannel.open(directory)) {
       names.force(true);
     }
   }
 
-  /// Makes durable what a process has written that was killed before it could.
+  /// Syncs data that a killed process may have left in the page cache.
   void force() throws IOException {
     out.force(false);
   }
@@ -77,26 +77,26 @@ final class Segment implements Closeable {
     return number;
   }
 
-  /// Whether it takes so many more bytes. A frame that is larger than a file gets one of its own.
+  /// Returns whether a frame of this size fits. An oversized frame gets a segment of its own.
   boolean takes(int bytes) {
     return end + bytes <= room.fileBytes() || end == HEADER_BYTES;
   }
 
-  /// Whether it is worth keeping for frames to come.
+  /// Returns whether the segment can be recycled. Oversized segments are deleted instead.
   boolean reusable() {
     return written <= room.fileBytes();
   }
 
-  /// Forgets what is in it; it is written over from the beginning.
+  /// Resets the segment so that it is overwritten from the start.
   void clear() {
     end = HEADER_BYTES;
   }
 
-  /// Writes a frame and syncs it.
+  /// Writes and syncs a frame.
   ///
-  /// @param header of the frame, as bytes
-  /// @param buffer that the bytes pass through
-  /// @return where its first entry lies
+  /// @param header the encoded frame header
+  /// @param buffer a scratch buffer
+  /// @return the offset of the frame's first entry
   long append(Frame frame, ByteBuffer header, List<LoggedEntry> entries, ByteBuffer buffer)
       throws IOException {
     long begin = end;
@@ -144,7 +144,7 @@ final class Segment implements Closeable {
     }
   }
 
-  /// The bytes of an entry; empty if it claims more than a file has.
+  /// Returns the bytes of an entry, or empty if its recorded length exceeds the file.
   Optional<byte[]> read(long offset) throws IOException {
     byte[] header = new byte[LoggedEntry.HEADER_BYTES];
     in.seek(offset);

@@ -1,9 +1,9 @@
 package io.skerry.metadata.raft.log;
 
-/// How large the files of a log are.
+/// The sizing of log segments.
 ///
-/// @param fileBytes that a file has when it is used up
-/// @param stepBytes that it grows by, with zeros
+/// @param fileBytes size of a full segment
+/// @param stepBytes number of bytes preallocated at a time
 record SegmentSize(int fileBytes, int stepBytes) {
   static final SegmentSize USUAL = new SegmentSize(8 << 20, 1 << 20);
 }

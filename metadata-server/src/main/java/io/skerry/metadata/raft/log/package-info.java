@@ -1,6 +1,6 @@
-/// Where a server keeps the entries of a group's Raft log: files that are written from front to
-/// back, and then again, so that a sync writes the entries and nothing else. Start with {@link
-/// io.skerry.metadata.raft.log.EntryLog}; `RaftLogStorage` is what the Raft library sees of it.
+/// On-disk storage of a Raft log. Segment files are preallocated, written sequentially and
+/// recycled, so that a sync writes only entry data. Start with {@link
+/// io.skerry.metadata.raft.log.EntryLog}; `RaftLogStorage` adapts it to JRaft.
 @NullMarked
 package io.skerry.metadata.raft.log;
 

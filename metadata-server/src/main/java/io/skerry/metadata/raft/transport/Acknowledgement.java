@@ -5,7 +5,7 @@ import com.alipay.sofa.jraft.rpc.RpcRequests.AppendEntriesResponse;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Writes down that a peer has accepted a leader's message before it passes the answer on.
+/// Records a successful AppendEntries response before forwarding it to JRaft.
 record Acknowledgement(InvokeCallback callback, long term, Runnable accepted)
     implements InvokeCallback {
   @Override

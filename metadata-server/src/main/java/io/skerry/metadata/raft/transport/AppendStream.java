@@ -14,10 +14,10 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.concurrent.TimeUnit;
 
-/// Log entries, or heartbeats, on their way to one peer, in order. Fails as a whole: if one request
-/// gets no answer in time, none behind it can be applied either.
+/// An ordered stream of log entries or heartbeats to one peer. If one request times out the whole
+/// stream fails, because later requests could not be applied either.
 final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
-  /// What is given up is sent again whole, so a message must get the time that a thin line needs.
+  /// Timeouts allow for this minimum bandwidth, because a timed-out message is resent in full.
   private static final long SLOWEST_BYTES_PER_MILLI = 64;
 
   private final Endpoint endpoint;
@@ -25,7 +25,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
   private Optional<ClientCallStreamObserver<Envelope>> requests = Optional.empty();
   private long lastSequence;
 
-  /// Since when the oldest request is the oldest: until then it has waited behind others.
+  /// When the oldest request reached the head of the queue. Its timeout counts from then.
   private long firstSinceNanos;
 
   private boolean failed;
@@ -48,7 +48,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
     requests = Optional.of(stream);
   }
 
-  /// Sends in the order of the calls; false if the stream has failed and nothing was sent.
+  /// Sends requests in call order. Returns false, without sending, if the stream has failed.
   synchronized boolean send(EntryQueue.Append append) {
     if (failed || requests.isEmpty()) {
       return false;
@@ -64,7 +64,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
     return true;
   }
 
-  /// Whether the oldest request has waited longer than it may.
+  /// Returns whether the oldest request has timed out.
   synchronized boolean overdue(long nowNanos) {
     return !pending.isEmpty()
         && nowNanos - firstSinceNanos > pending.firstEntry().getValue().timeoutNanos();
@@ -94,7 +94,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
     fail(new RemotingException("the stream was closed by " + endpoint));
   }
 
-  /// Ends the stream and answers everything that waits in it with this failure.
+  /// Cancels the stream and fails all pending requests.
   void fail(Throwable failure) {
     List<Pending> waiting;
     synchronized (this) {

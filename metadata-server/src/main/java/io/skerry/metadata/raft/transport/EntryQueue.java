@@ -9,13 +9,13 @@ import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.LongUnaryOperator;
 
-/// Log entries for one peer. While no commit waits for the peer it gets one message in each
-/// interval, with all that has come meanwhile: so it wakes and syncs once for many entries (ADR
-/// 0099). The order is kept.
+/// Batches log entries for one peer, preserving their order. A peer that is not needed for the
+/// quorum receives one combined message per interval, so it wakes up and syncs once for many
+/// entries (ADR 0099).
 final class EntryQueue {
   static final Duration INTERVAL = Duration.ofMillis(25);
 
-  /// So many bytes are worth a message.
+  /// Buffer size that triggers an immediate send.
   static final int MAX_BYTES = 256 << 10;
 
   private final Line line;
@@ -26,16 +26,16 @@ final class EntryQueue {
   private long heldBytes;
   private long sentNanos;
 
-  /// A request of Raft, and who waits for its answer.
+  /// An AppendEntries request and the callbacks for its response.
   record Append(AppendEntriesRequest request, List<OnceCallback> responses, long timeoutMillis) {}
 
-  /// Where messages go. Does not wait.
+  /// Sends a message without blocking.
   interface Line {
     void send(Append append) throws RemotingException;
   }
 
-  /// @param timer runs a task after a time, on another thread
-  /// @param committed gives for a term an index that its leader knows to be committed
+  /// @param timer runs a task on another thread after a delay
+  /// @param committed maps a term to an index that its leader knows to be committed
   EntryQueue(
       Line line,
       BiConsumer<Duration, Runnable> timer,
@@ -48,9 +48,10 @@ final class EntryQueue {
     this.sentNanos = nanoClock.getAsLong() - INTERVAL.toNanos();
   }
 
-  /// Sends it now, or at the end of the interval. A failure to send is its answer.
+  /// Sends a request now or at the end of the interval. Send failures are reported to its
+  /// callbacks.
   ///
-  /// @param spare whether it may wait
+  /// @param deferrable whether the request may be delayed
   synchronized void add(Append append, boolean spare) {
     if (!held.isEmpty() && !follows(held.getLast().request(), append.request())) {
       flush();
@@ -66,7 +67,7 @@ final class EntryQueue {
     }
   }
 
-  @SuppressWarnings("ReferenceEquality") // this very one, which may have left meanwhile
+  @SuppressWarnings("ReferenceEquality") // checks whether this request is still buffered
   private synchronized void due(Append first) {
     if (!held.isEmpty() && held.getFirst() == first) {
       flush();
@@ -91,8 +92,8 @@ final class EntryQueue {
     }
   }
 
-  /// The message that Raft would have made, had all these entries come at once. It tells what is
-  /// committed by now: a read that waits at the peer would learn that from the next heartbeat only.
+  /// Merges the buffered requests into one. It carries the current commit index, which a read
+  /// waiting at the peer would otherwise learn only from the next heartbeat.
   private Append joined() {
     AppendEntriesRequest.Builder request = held.getFirst().request().toBuilder();
     List<OnceCallback> responses = new ArrayList<>(held.getFirst().responses());

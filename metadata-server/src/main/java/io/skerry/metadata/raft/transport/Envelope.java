@@ -13,10 +13,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 
-/// One message of a stream. A response carries the number of its request.
+/// One message on an append stream. A response carries the sequence number of its request.
 record Envelope(long sequence, Message message) {
 
-  /// How the stream's messages look: the number (8 bytes), then the message.
+  /// The wire format is an 8-byte sequence number followed by the message.
   abstract static sealed class Marshaller implements MethodDescriptor.Marshaller<Envelope> {
     abstract Message read(InputStream stream) throws IOException;
 
@@ -36,7 +36,7 @@ record Envelope(long sequence, Message message) {
     }
   }
 
-  /// Requests are always log entries.
+  /// Marshals AppendEntries requests.
   static final class RequestMarshaller extends Marshaller {
     @Override
     public InputStream stream(Envelope envelope) {
@@ -53,7 +53,7 @@ record Envelope(long sequence, Message message) {
     }
   }
 
-  /// Responses may be errors.
+  /// Marshals AppendEntries responses and error responses.
   static final class AnswerMarshaller extends Marshaller {
     private static final ResponseMarshaller RESPONSE =
         new ResponseMarshaller(AppendEntriesResponse.getDefaultInstance());

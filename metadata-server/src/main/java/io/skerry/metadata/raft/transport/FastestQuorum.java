@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 
-/// The followers that a leader waits for: those that were the first to make a majority with it for
-/// the newest entry that has one. A guess that decides when entries are sent, never what counts as
+/// Tracks the followers that were the first to form a quorum with the leader for the latest
+/// replicated entry. This heuristic affects only when entries are sent, never what counts as
 /// committed (ADR 0099).
 final class FastestQuorum {
   private final Supplier<List<String>> others;
@@ -15,12 +15,12 @@ final class FastestQuorum {
   private long term;
   private long index;
 
-  /// @param others addresses of all voters but this one
+  /// @param otherVoters supplies the addresses of all voters except this one
   FastestQuorum(Supplier<List<String>> others) {
     this.others = others;
   }
 
-  /// A peer has stored the log of this term up to this index.
+  /// Records that a peer has stored the log of a term up to an index.
   synchronized void stored(String peer, long inTerm, long upTo) {
     List<String> voters = others.get();
     if (inTerm < term || (inTerm == term && upTo < index) || !voters.contains(peer)) {
@@ -39,7 +39,7 @@ final class FastestQuorum {
     }
   }
 
-  /// Whether entries of this term are likely to be committed without this peer.
+  /// Returns whether entries of this term are likely to commit without the peer.
   synchronized boolean spare(String peer, long inTerm) {
     List<String> voters = others.get();
     return inTerm == term
@@ -48,7 +48,7 @@ final class FastestQuorum {
         && voters.containsAll(needed);
   }
 
-  /// How many of the others make one with the leader.
+  /// Returns the number of followers needed for a quorum.
   private static int majority(List<String> others) {
     return (others.size() + 1) / 2;
   }

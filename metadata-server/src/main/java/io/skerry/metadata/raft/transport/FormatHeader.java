@@ -6,7 +6,7 @@ import io.grpc.stub.MetadataUtils;
 import io.skerry.proto.types.FormatLevel;
 import java.util.regex.Pattern;
 
-/// The format level that a metadata server supports, as it tells its peers with every call.
+/// The gRPC header in which a metadata server reports its highest supported format level to peers.
 public final class FormatHeader {
   private static final Metadata.Key<String> KEY =
       Metadata.Key.of("skerry-max-format-level", Metadata.ASCII_STRING_MARSHALLER);

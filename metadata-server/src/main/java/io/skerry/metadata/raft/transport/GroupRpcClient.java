@@ -33,14 +33,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/// Sends one group's messages. Log entries share one ordered stream for each peer: calls of their
-/// own would overtake one another under load and be refused for a gap in the log. Heartbeats share
-/// another one, so that none waits behind entries: calls of their own were most of what a server
-/// did that had nothing to do.
+/// Sends the Raft messages of one metadata group.
+///
+/// Log entries use one ordered stream per peer, because unary calls would be reordered under load
+/// and rejected for leaving a gap in the log. Heartbeats use a second stream, so they neither queue
+/// behind entries nor incur the per-call overhead that would dominate an idle server's CPU usage.
 final class GroupRpcClient implements RpcClient {
   private static final int STREAM_ATTEMPTS = 2;
 
-  /// For a mebibyte of a snapshot. JRaft gives 10 s, and after three misses begins all of it anew.
+  /// Timeout for a 1 MiB snapshot block. JRaft's default is 10 s, and it restarts the whole
+  /// transfer after three timeouts.
   private static final long FILE_BLOCK_MILLIS = 60_000;
 
   private final ConcurrentHashMap<Lane, AppendStream> streams = new ConcurrentHashMap<>();
@@ -52,13 +54,13 @@ final class GroupRpcClient implements RpcClient {
   private Optional<LeaderLeaseTracker> lease = Optional.empty();
   private volatile boolean stopped;
 
-  /// One of the two streams to a peer.
+  /// Identifies one of the two streams to a peer.
   private record Lane(Endpoint peer, boolean heartbeats) {}
 
   @Override
   public boolean init(RpcOptions options) {
     if (!(options instanceof TransportOptions own)) {
-      throw new IllegalArgumentException("the node was not given its transport");
+      throw new IllegalArgumentException("the Raft node must be configured with TransportOptions");
     }
     transport = Optional.of(own.transport());
     lease = Optional.of(own.lease());
@@ -83,12 +85,11 @@ final class GroupRpcClient implements RpcClient {
     replicators = Optional.of(group);
   }
 
-  /// Addresses of the group's other voters.
   List<String> others() {
     return others.get();
   }
 
-  /// A peer can be reached (again): replication to it goes on without waiting for the next probe.
+  /// Resumes replication to a newly connected peer without waiting for the next probe.
   void connected(Endpoint endpoint) {
     PeerId peer = new PeerId();
     if (peer.parse(endpoint.toString())) {
@@ -106,7 +107,7 @@ final class GroupRpcClient implements RpcClient {
     return transport().reachable(endpoint, createIfAbsent);
   }
 
-  /// The channel stays, since other groups use it.
+  /// Closes only this group's streams. The channel is shared with other groups.
   @Override
   public void closeConnection(Endpoint endpoint) {
     drop(endpoint, "closed");
@@ -138,9 +139,9 @@ final class GroupRpcClient implements RpcClient {
     try {
       return response.get(timeoutMillis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new InvokeTimeoutException("no answer from " + endpoint, e);
+      throw new InvokeTimeoutException("no response from " + endpoint, e);
     } catch (ExecutionException e) {
-      throw new RemotingException("call of " + endpoint + " failed", e.getCause());
+      throw new RemotingException("call to " + endpoint + " failed", e.getCause());
     }
   }
 
@@ -154,7 +155,7 @@ final class GroupRpcClient implements RpcClient {
       throws RemotingException {
     RaftMethod method =
         RaftMethod.of(request)
-            .orElseThrow(() -> new RemotingException("not sent: " + request.getClass().getName()));
+            .orElseThrow(() -> new RemotingException("unsupported Raft request: " + request.getClass().getName()));
     requireOpen(endpoint);
     if (request instanceof AppendEntriesRequest entries) {
       append(endpoint, entries, callback, timeoutMillis);
@@ -194,7 +195,7 @@ final class GroupRpcClient implements RpcClient {
       throws RemotingException {
     LeaderLeaseTracker book = lease();
     String peer = endpoint.toString();
-    // The peer's promise counts from now at the earliest.
+    // The lease counts from the send time, the earliest at which the peer can receive this.
     ClockReading sent = book.sending(request.getTerm(), request.getCommittedIndex());
     long term = request.getTerm();
     int entries = request.getEntriesCount();
@@ -223,12 +224,12 @@ final class GroupRpcClient implements RpcClient {
         lease()::publishedIn);
   }
 
-  /// How a request for a vote is sent, if it may be.
+  /// Checks a vote request against the lease rules and selects its RPC method.
   private RaftMethod candidature(RequestVoteRequest request) throws RemotingException {
     LeaderLeaseTracker book = lease();
     boolean invited = !request.getPreVote() && book.byInvitation(request.getTerm());
     if (!book.mayAsk(new VoteRequest(request.getTerm(), request.getPreVote(), invited))) {
-      throw new RemotingException("this server may not ask for votes yet");
+      throw new RemotingException("the leader lease rules do not allow requesting votes yet");
     }
     return invited ? RaftMethod.REQUEST_INVITED_VOTE : RaftMethod.REQUEST_VOTE;
   }
@@ -247,7 +248,7 @@ final class GroupRpcClient implements RpcClient {
       }
       streams.remove(lane, stream);
     }
-    throw new RemotingException("the stream to " + lane.peer() + " closes at once");
+    throw new RemotingException("the stream to " + lane.peer() + " closed immediately");
   }
 
   private ManagedChannel channel(Endpoint endpoint) throws RemotingException {
@@ -258,32 +259,33 @@ final class GroupRpcClient implements RpcClient {
     }
   }
 
-  /// Fails the streams in which a request has waited too long.
+  /// Fails the streams whose oldest request has timed out.
   void expire(long nowNanos) {
     for (AppendStream stream : streams.values()) {
       if (stream.overdue(nowNanos)) {
-        stream.fail(new InvokeTimeoutException("no answer to log entries or a heartbeat in time"));
+        stream.fail(new InvokeTimeoutException("AppendEntries request timed out"));
       }
     }
   }
 
-  /// A probe has no entries either but has (empty) data, and its answer is one of the ordered ones.
+  /// A probe also has no entries, but it has an empty data field and must stay ordered with
+  /// entries.
   private static boolean heartbeat(AppendEntriesRequest request) {
     return request.getEntriesCount() == 0 && !request.hasData();
   }
 
   private RaftTransport transport() {
-    return transport.orElseThrow(() -> new IllegalStateException("not initialised"));
+    return transport.orElseThrow(() -> new IllegalStateException("not initialized"));
   }
 
   private LeaderLeaseTracker lease() {
-    return lease.orElseThrow(() -> new IllegalStateException("not initialised"));
+    return lease.orElseThrow(() -> new IllegalStateException("not initialized"));
   }
 
-  /// A callback that needs no executor of its own.
+  /// A callback that runs on the completing thread.
   private interface Answer extends InvokeCallback {}
 
-  /// Passes the one response of a call on.
+  /// Forwards the response of a unary call.
   private record UnaryAnswer(OnceCallback response, Endpoint endpoint)
       implements StreamObserver<Message> {
     @Override
@@ -295,13 +297,13 @@ final class GroupRpcClient implements RpcClient {
     public void onError(Throwable failure) {
       boolean late = Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
       response.fail(
-          late ? new InvokeTimeoutException("no answer from " + endpoint, failure) : failure);
+          late ? new InvokeTimeoutException("no response from " + endpoint, failure) : failure);
     }
 
     @Override
     public void onCompleted() {
       if (response.open()) {
-        response.fail(new RemotingException("no answer from " + endpoint));
+        response.fail(new RemotingException("no response from " + endpoint));
       }
     }
   }

@@ -7,10 +7,10 @@ import com.alipay.sofa.jraft.util.Endpoint;
 import com.alipay.sofa.jraft.util.SPI;
 import org.jspecify.annotations.Nullable;
 
-/// What JRaft asks for its transport, found as a service of the class path.
+/// Plugs the gRPC transport into JRaft through its service provider interface.
 @SPI(priority = 100)
 public final class GrpcRaftRpcFactory implements RaftRpcFactory {
-  /// Nothing to do: {@link RaftMethod} is the whole set of messages.
+  /// Does nothing, because {@link RaftMethod} defines all message types.
   @Override
   public void registerProtobufSerializer(String className, Object... args) {}
 
@@ -23,9 +23,9 @@ public final class GrpcRaftRpcFactory implements RaftRpcFactory {
     return client;
   }
 
-  /// Raft never listens by itself: it is a service on the port of its server.
+  /// Unsupported: Raft is served on the metadata server's own port.
   @Override
   public RpcServer createRpcServer(Endpoint endpoint, @Nullable ConfigHelper<RpcServer> helper) {
-    throw new UnsupportedOperationException("Raft has no port of its own, " + endpoint);
+    throw new UnsupportedOperationException("Raft does not listen on a separate port: " + endpoint);
   }
 }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Calls back exactly once, on the executor that the caller chose.
+/// Invokes a JRaft callback at most once, on that callback's executor.
 final class OnceCallback {
   private static final Logger LOG = LoggerFactory.getLogger(OnceCallback.class);
 
@@ -20,7 +20,6 @@ final class OnceCallback {
     this.callback = callback;
   }
 
-  /// Whether nobody has answered yet.
   boolean open() {
     return !done.get();
   }
@@ -45,7 +44,7 @@ final class OnceCallback {
     try {
       executor.execute(() -> callback.complete(message, failure));
     } catch (RejectedExecutionException e) {
-      LOG.debug("an answer came after its group stopped", e);
+      LOG.debug("dropping a response for a stopped group", e);
     }
   }
 }

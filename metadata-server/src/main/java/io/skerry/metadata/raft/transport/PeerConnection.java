@@ -4,12 +4,12 @@ import com.alipay.sofa.jraft.rpc.Connection;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
-/// What JRaft sees of the call or stream by which a request came.
+/// Represents an incoming call or stream as a JRaft connection.
 final class PeerConnection implements Connection {
   private final ConcurrentHashMap<String, Object> attributes = new ConcurrentHashMap<>();
   private final Runnable onClose;
 
-  /// @param onClose ends the stream
+  /// @param onClose closes the stream
   PeerConnection(Runnable onClose) {
     this.onClose = onClose;
   }

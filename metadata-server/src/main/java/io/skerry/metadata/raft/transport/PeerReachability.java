@@ -2,8 +2,8 @@ package io.skerry.metadata.raft.transport;
 
 import java.util.Set;
 
-/// Which other metadata servers one of them can call and be called by, by their addresses. One that
-/// has just come or gone is in neither set.
+/// The addresses of the peers with which a metadata server does or does not have two-way
+/// connectivity. A peer whose connectivity has just changed is in neither set.
 public record PeerReachability(Set<String> reached, Set<String> missed) {
   public PeerReachability {
     reached = Set.copyOf(reached);

@@ -9,15 +9,17 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/// What has become of the pings that a server sends to its peers, a round each second. Rounds are
-/// counted and no time: a server that has stood still itself misses nobody (ADR 0130).
+/// Derives peer reachability from pings sent once per second. Counts rounds instead of elapsed
+/// time, so that a server that was itself paused does not report its peers as unreachable (ADR
+/// 0130).
 public final class PingTracker {
-  /// Far enough apart that a peer which dies is not missed by one while another says it is reached.
+  /// The gap between these thresholds keeps servers from reporting a failed peer as reachable and
+  /// unreachable at the same time.
   private static final int REACHED_WITHIN = 2;
 
   private static final int MISSED_AFTER = 5;
 
-  /// By then the others have connected to a peer that is back, too.
+  /// Allows time for the other servers to reconnect to a returning peer as well.
   private static final int STEADY_AFTER = 4;
 
   private final Map<String, Rounds> peers = new HashMap<>();
@@ -26,10 +28,10 @@ public final class PingTracker {
   private static final class Rounds {
     long silent;
 
-    /// In which it has answered since it was missed.
+    /// Rounds with a response since the peer was last unreachable.
     long answered;
 
-    /// In a row in which it has said that it gets no answer from here.
+    /// Consecutive rounds in which the peer reported that its pings to this server fail.
     long unheard;
 
     boolean oneWay() {
@@ -37,12 +39,12 @@ public final class PingTracker {
     }
   }
 
-  /// Who is asked beside the voters.
+  /// Sets the learners to ping in addition to the voters.
   public synchronized void include(List<String> addresses) {
     learners = List.copyOf(addresses);
   }
 
-  /// Begins a round, and tells who is asked in it.
+  /// Starts a round and returns the peers to ping.
   synchronized Set<String> round(Collection<String> voters) {
     Set<String> asked = new HashSet<>(voters);
     asked.addAll(learners);
@@ -57,7 +59,7 @@ public final class PingTracker {
     return asked;
   }
 
-  /// @param heard whether its own pings get here
+  /// @param inboundOk whether the peer's own pings to this server succeed
   synchronized void answered(String address, boolean heard) {
     Rounds rounds = peers.get(address);
     if (rounds != null && rounds.silent > 0) {
@@ -73,12 +75,13 @@ public final class PingTracker {
         those(it -> it.silent > MISSED_AFTER || it.oneWay()));
   }
 
-  /// Who has not answered lately; the answer to a ping names them.
+  /// Returns the peers that have not responded recently. Ping responses carry this list.
   synchronized Set<String> silent() {
     return those(it -> it.silent > REACHED_WITHIN);
   }
 
-  /// Whether most of these answer this server and cannot call it. Raft would let it lead.
+  /// Returns whether a majority of the voters respond to this server but cannot call it. Raft alone
+  /// would let such a server remain leader.
   public synchronized boolean deafTo(List<String> voters) {
     return those(Rounds::oneWay).stream().filter(voters::contains).count() > voters.size() / 2;
   }

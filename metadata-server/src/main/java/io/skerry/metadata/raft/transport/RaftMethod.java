@@ -7,8 +7,8 @@ import io.grpc.protobuf.ProtoUtils;
 import io.skerry.transport.security.AuthorizationInterceptor;
 import java.util.Optional;
 
-/// Every message that one server may send another for Raft, and what it answers. The method's name
-/// says what the bytes are: no class is looked up by a name from the network.
+/// The Raft RPCs and their request and response types. The method determines the message type, so
+/// no class is ever loaded by a name received from the network.
 enum RaftMethod {
   APPEND_ENTRIES(
       "AppendEntries",
@@ -18,8 +18,8 @@ enum RaftMethod {
       "RequestVote",
       RpcRequests.RequestVoteRequest.getDefaultInstance(),
       RpcRequests.RequestVoteResponse.getDefaultInstance()),
-  /// A vote that the present leader has asked for: its followers need not wait until they have
-  /// heard nothing of it for a while.
+  /// A vote request during a leadership transfer. Followers may grant it despite recent contact
+  /// with the leader.
   REQUEST_INVITED_VOTE(
       "RequestInvitedVote",
       RpcRequests.RequestVoteRequest.getDefaultInstance(),
@@ -45,7 +45,7 @@ enum RaftMethod {
       RpcRequests.PingRequest.getDefaultInstance(),
       RpcRequests.ErrorResponse.getDefaultInstance());
 
-  /// Entries of the log, in the order in which they were sent.
+  /// The ordered stream of AppendEntries requests.
   static final MethodDescriptor<Envelope, Envelope> APPEND_STREAM =
       MethodDescriptor.<Envelope, Envelope>newBuilder()
           .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
@@ -57,7 +57,7 @@ enum RaftMethod {
   private final Message request;
 
   @SuppressWarnings(
-      "ImmutableEnumChecker") // gRPC's descriptors do not change, they only do not say so
+      "ImmutableEnumChecker") // gRPC descriptors are immutable but not annotated
   private final MethodDescriptor<Message, Message> descriptor;
 
   RaftMethod(String name, Message request, Message response) {
@@ -75,12 +75,12 @@ enum RaftMethod {
     return descriptor;
   }
 
-  /// Name of the request's class, by which JRaft knows who handles it.
+  /// Returns the request's class name, by which JRaft selects a processor.
   String requestClass() {
     return request.getClass().getName();
   }
 
-  /// The method that carries this request; none for what must not be sent.
+  /// Returns the method for a request, or empty if the request type is not allowed.
   static Optional<RaftMethod> of(Object message) {
     for (RaftMethod method : values()) {
       if (method.request.getClass() == message.getClass()) {

@@ -39,8 +39,8 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The receiving end: hands requests of peers to JRaft. Only what replicas need from each other is
-/// served; JRaft's own administration (changing voters, say) is not.
+/// The server side of the transport, which dispatches peer requests to JRaft. JRaft's
+/// administrative RPCs, such as membership changes, are not exposed.
 final class RaftService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftService.class);
   private static final int THREADS = 6;
@@ -53,7 +53,8 @@ final class RaftService implements AutoCloseable {
   private final Map<String, LeaderLeaseTracker> leases;
   private final ThreadPoolExecutor executor;
 
-  /// Each snapshot that is fetched keeps a thread, perhaps for hours: not one that votes need.
+  /// A separate pool, because a snapshot download can occupy a thread for hours and must not starve
+  /// vote requests.
   private final ThreadPoolExecutor downloads =
       new ThreadPoolExecutor(
           0,
@@ -68,8 +69,8 @@ final class RaftService implements AutoCloseable {
   private final AppendEntriesRequestProcessor appendEntries;
   private final Map<RaftMethod, RpcProcessor<?>> processors = new EnumMap<>(RaftMethod.class);
 
-  /// @param blocked addresses whose messages are dropped
-  /// @param leases books of the groups, filled as they start
+  /// @param blocked matches the addresses whose messages are dropped
+  /// @param leases lease trackers by group name, added as the groups start
   RaftService(
       Predicate<String> blocked,
       Map<String, LeaderLeaseTracker> leases,
@@ -132,12 +133,12 @@ final class RaftService implements AutoCloseable {
     if (!written(method, request)) {
       answer.onError(
           Status.FAILED_PRECONDITION
-              .withDescription("a leader was heard of, or this server started, too lately to vote")
+              .withDescription("cannot vote so soon after leader contact or server start")
               .asRuntimeException());
       return;
     }
     ServerCallStreamObserver<Message> call = (ServerCallStreamObserver<Message>) answer;
-    call.setOnCancelHandler(() -> {}); // the caller gave up: its answer is dropped, not an error
+    call.setOnCancelHandler(() -> {}); // silently drop the response to a cancelled call
     ResponseSink reply =
         new ResponseSink(
             new PeerConnection(() -> {}),
@@ -151,7 +152,8 @@ final class RaftService implements AutoCloseable {
     }
   }
 
-  /// Writes a request down before Raft sees it; false if it must not be answered.
+  /// Records a request in the lease tracker before JRaft sees it. Returns false if the lease rules
+  /// require rejecting it.
   private boolean written(RaftMethod method, Message request) {
     switch (request) {
       case AppendEntriesRequest it -> book(it.getGroupId(), book -> book.heard(it.getTerm()));
@@ -178,14 +180,14 @@ final class RaftService implements AutoCloseable {
     }
   }
 
-  /// Another replica may show what this answer says is committed.
+  /// Records the commit index in a ReadIndex response, since the peer may serve reads up to it.
   private void publish(Message request, Message response) {
     if (request instanceof ReadIndexRequest asked && response instanceof ReadIndexResponse given) {
       book(asked.getGroupId(), book -> book.publish(given.getIndex()));
     }
   }
 
-  /// False if the request was not taken.
+  /// Returns false if the executor rejected the request.
   private boolean dispatch(RaftMethod method, Message request, ResponseSink reply) {
     @SuppressWarnings("unchecked") // registered above for exactly this type of request
     RpcProcessor<Message> processor =
@@ -194,12 +196,12 @@ final class RaftService implements AutoCloseable {
       executorOf(processor, method, request).execute(() -> processor.handleRequest(reply, request));
       return true;
     } catch (RejectedExecutionException e) {
-      LOG.warn("a {} of a peer was refused: too many wait", method);
+      LOG.warn("rejected a {} request from a peer: queue full", method);
       return false;
     }
   }
 
-  /// Log entries of one peer and group have a thread of their own, which keeps them in order.
+  /// AppendEntries requests use one thread per peer and group, which preserves their order.
   private Executor executorOf(RpcProcessor<Message> processor, RaftMethod method, Message request) {
     if (!(request instanceof AppendEntriesRequest entries)) {
       return processor.executor();
@@ -219,7 +221,7 @@ final class RaftService implements AutoCloseable {
 
   private boolean fromBlocked(Message request) {
     if (request instanceof AppendEntriesRequest entries) {
-      return blocked.test(entries.getServerId()); // too frequent for reflection
+      return blocked.test(entries.getServerId()); // avoids reflection on the hot path
     }
     FieldDescriptor sender = request.getDescriptorForType().findFieldByName(SENDER_FIELD);
     return sender != null && blocked.test(String.valueOf(request.getField(sender)));
@@ -232,14 +234,15 @@ final class RaftService implements AutoCloseable {
 
     AppendRequests(StreamObserver<Envelope> responses) {
       this.responses = (ServerCallStreamObserver<Envelope>) responses;
-      this.responses.setOnCancelHandler(() -> {}); // later answers are dropped, not an error
+      // silently drop responses after cancellation
+      this.responses.setOnCancelHandler(() -> {}); 
       this.connection = new PeerConnection(() -> refuse("closed"));
     }
 
     @Override
     public void onNext(Envelope envelope) {
       if (fromBlocked(envelope.message())) {
-        return; // as if it were lost on the way: the sender's deadline runs out
+        return; // simulates message loss; the sender times out
       }
       written(RaftMethod.APPEND_ENTRIES, envelope.message());
       ResponseSink reply =
@@ -257,7 +260,7 @@ final class RaftService implements AutoCloseable {
 
     @Override
     public void onError(Throwable failure) {
-      LOG.debug("a stream of log entries ended", failure);
+      LOG.debug("append stream closed", failure);
     }
 
     @Override

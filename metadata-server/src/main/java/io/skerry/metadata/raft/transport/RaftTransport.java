@@ -32,11 +32,11 @@ import javax.net.ssl.SSLException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Raft traffic of one server, for all its groups: the gRPC service that its port serves, and one
-/// channel to each peer. Channels are made when they are first needed and connect again by
-/// themselves.
+/// The Raft transport shared by all metadata groups of a server: a gRPC service for incoming
+/// requests and one channel per peer. Channels are created lazily and reconnect automatically.
+/// Thread-safe.
 public final class RaftTransport implements AutoCloseable {
-  /// What a message may measure; the port that serves {@link #service()} must take as much.
+  /// Maximum message size. The port that serves {@link #service()} must accept messages this large.
   public static final int MAX_MESSAGE_BYTES = 64 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(RaftTransport.class);
@@ -56,13 +56,13 @@ public final class RaftTransport implements AutoCloseable {
   private final ScheduledExecutorService timer;
   private volatile boolean closed;
 
-  /// @param selfAddress host:port of this server, by which its peers know it
+  /// @param selfAddress the host:port by which peers identify this server
   public RaftTransport(MutualTls tls, String selfAddress) {
     this.selfAddress = selfAddress;
     try {
       this.tls = tls.clientContext();
     } catch (SSLException e) {
-      throw new UncheckedIOException("no TLS context from this server's certificate", e);
+      throw new UncheckedIOException("cannot create a TLS context from this server's certificate", e);
     }
     this.service = new RaftService(blocked::contains, leases, unreadable, probes);
     this.timer =
@@ -74,22 +74,23 @@ public final class RaftTransport implements AutoCloseable {
     var _ = timer.scheduleWithFixedDelay(this::probe, 1, 1, TimeUnit.SECONDS);
   }
 
-  /// What the server's port must serve, behind its role gate.
+  /// Returns the gRPC service. It must be served behind the authorization interceptor.
   public ServerServiceDefinition service() {
     return service.definition();
   }
 
-  /// Begins to connect to peers, so that their first election need not wait for it.
+  /// Connects to peers in the background, so that the first election does not wait for handshakes.
   public void connect(Collection<String> peerAddresses) {
     peerAddresses.forEach(address -> reachable(endpoint(address), true));
   }
 
-  /// Where messages of this group are written down from now on; before its node starts.
+  /// Registers a group's lease tracker. Must be called before its Raft node starts.
   public void enter(String group, LeaderLeaseTracker book) {
     leases.put(group, book);
   }
 
-  /// Calls back when a peer cannot be given a snapshot in this folder; the action must not wait.
+  /// Registers a callback for when a peer requests an unreadable snapshot file in this directory.
+  /// The callback must not block.
   public void onUnreadable(Path snapshots, Runnable action) {
     unreadable.watch(snapshots, action);
   }
@@ -98,12 +99,12 @@ public final class RaftTransport implements AutoCloseable {
     return probes;
   }
 
-  /// The connection to a peer, for other calls than Raft's.
+  /// Returns the channel to a peer, for use by non-Raft RPCs.
   public Channel peer(String address) {
     return channel(endpoint(address));
   }
 
-  /// Drops all traffic with a peer, or lets it flow again: a network partition for tests.
+  /// Blocks or unblocks all Raft traffic with a peer, to simulate a network partition in tests.
   public void block(String peerAddress, boolean on) {
     if (on) {
       blocked.add(peerAddress);
@@ -140,7 +141,7 @@ public final class RaftTransport implements AutoCloseable {
     return blocked.contains(peerAddress);
   }
 
-  /// Whether sending is worth a try. Asks for a connection if there is none.
+  /// Returns whether a send might succeed, and triggers a connection attempt if needed.
   boolean reachable(Endpoint endpoint, boolean createIfAbsent) {
     if (closed || blocked(endpoint.toString())) {
       return false;
@@ -151,7 +152,7 @@ public final class RaftTransport implements AutoCloseable {
     }
     ConnectivityState state = channel.getState(true);
     if (state == ConnectivityState.TRANSIENT_FAILURE) {
-      channel.resetConnectBackoff(); // Raft asks often enough; a peer that is back is seen at once
+      channel.resetConnectBackoff(); // reconnect promptly; Raft limits the retry rate
       return false;
     }
     return state != ConnectivityState.SHUTDOWN;
@@ -193,7 +194,7 @@ public final class RaftTransport implements AutoCloseable {
         });
   }
 
-  /// Runs a short task after that time, unless the transport is closed by then.
+  /// Runs a short task after a delay, unless the transport is closed first.
   void later(Duration delay, Runnable task) {
     try {
       var _ = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
@@ -204,8 +205,8 @@ public final class RaftTransport implements AutoCloseable {
     }
   }
 
-  /// Followers would say nothing to each other until an election, which shall neither wait for a
-  /// handshake nor find that a connection is dead.
+  /// Pings all peers. Connections between followers are otherwise idle, and an election should not
+  /// have to wait for a handshake or discover a dead connection.
   private void probe() {
     try {
       probes
@@ -213,7 +214,7 @@ public final class RaftTransport implements AutoCloseable {
           .forEach(this::ping);
     } catch (RuntimeException e) {
       if (!closed) {
-        LOG.warn("the peers were not probed", e); // the timer must go on
+        LOG.warn("failed to ping peers", e); // keep the periodic task alive
       }
     }
   }
@@ -245,7 +246,8 @@ public final class RaftTransport implements AutoCloseable {
     try {
       clients.forEach(client -> client.expire(now));
     } catch (RuntimeException e) {
-      LOG.warn("a stream of log entries could not be ended", e); // the timer must go on
+      // keep the periodic task alive
+      LOG.warn("failed to expire an append stream", e); 
     }
   }
 

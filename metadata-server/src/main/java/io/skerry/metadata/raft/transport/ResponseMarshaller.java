@@ -12,7 +12,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 
-/// A response, or the error that JRaft may answer in place of any response; one byte says which.
+/// Marshals either the expected response or JRaft's `ErrorResponse`, distinguished by a leading
+/// byte.
 record ResponseMarshaller(Message expected) implements MethodDescriptor.Marshaller<Message> {
   private static final int EXPECTED = 0;
   private static final int ERROR = 1;
@@ -42,7 +43,7 @@ record ResponseMarshaller(Message expected) implements MethodDescriptor.Marshall
   void write(Message message, byte[] target, int offset) {
     boolean error = message instanceof ErrorResponse && !(expected instanceof ErrorResponse);
     if (!error && message.getClass() != expected.getClass()) {
-      throw new IllegalArgumentException("response of type " + message.getClass().getName());
+      throw new IllegalArgumentException("unexpected response type " + message.getClass().getName());
     }
     target[offset] = (byte) (error ? ERROR : EXPECTED);
     writeMessage(message, target, offset + 1);
@@ -62,11 +63,11 @@ record ResponseMarshaller(Message expected) implements MethodDescriptor.Marshall
     try {
       message.writeTo(CodedOutputStream.newInstance(target, offset, message.getSerializedSize()));
     } catch (IOException e) {
-      throw new UncheckedIOException("an array cannot fail", e);
+      throw new UncheckedIOException("failed to serialize to a byte array", e);
     }
   }
 
-  /// Bytes whose number is known beforehand, so that they need no second buffer.
+  /// A stream of known length, which saves gRPC an extra buffer.
   static final class Bytes extends ByteArrayInputStream implements KnownLength {
     Bytes(byte[] bytes) {
       super(bytes);

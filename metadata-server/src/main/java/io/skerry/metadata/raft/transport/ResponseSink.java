@@ -7,9 +7,9 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Where the answer to one request goes.
+/// The JRaft context through which the response to one request is sent.
 ///
-/// @param send may refuse when the caller has gone
+/// @param send may throw `IllegalStateException` if the call is already closed
 record ResponseSink(PeerConnection connection, Consumer<Message> send) implements RpcContext {
   private static final Logger LOG = LoggerFactory.getLogger(ResponseSink.class);
 
@@ -18,7 +18,7 @@ record ResponseSink(PeerConnection connection, Consumer<Message> send) implement
     try {
       send.accept((Message) response);
     } catch (IllegalStateException e) {
-      LOG.debug("the caller has gone before its answer", e); // it asks again or asks another
+      LOG.debug("call closed before the response was sent", e); // the caller retries
     }
   }
 

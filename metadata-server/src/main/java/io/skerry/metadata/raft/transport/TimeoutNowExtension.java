@@ -5,12 +5,12 @@ import com.google.protobuf.UnknownFieldSet;
 import java.time.Duration;
 import java.util.List;
 
-/// What a leader adds to Raft's request to take over: for how long no delegation has been renewed.
-/// It rides in a field that Raft does not know.
+/// Extends JRaft's TimeoutNow request with the time since the last delegation renewal, carried as
+/// an unknown protobuf field.
 final class TimeoutNowExtension {
   private static final int UNVOUCHED_MILLIS_FIELD = 1_001;
 
-  /// Longer than any delegation; keeps sums of nanoseconds from overflowing.
+  /// Exceeds any delegation lease, and prevents overflow in nanosecond arithmetic.
   private static final long MAX_MILLIS = 3_600_000;
 
   private TimeoutNowExtension() {}

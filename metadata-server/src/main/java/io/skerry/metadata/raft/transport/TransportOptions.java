@@ -5,15 +5,15 @@ import io.skerry.metadata.raft.lease.LeaderLeaseTracker;
 import java.util.List;
 import java.util.function.Supplier;
 
-/// Options of a node that also say which transport it uses. JRaft knows one transport factory for
-/// the whole JVM; this is how a node among several finds its own.
+/// Node options that also carry the node's transport. JRaft's RPC factory is JVM-wide, so per-node
+/// dependencies must be passed through the options.
 public final class TransportOptions extends NodeOptions {
   private final RaftTransport transport;
   private final LeaderLeaseTracker lease;
   private final Supplier<List<String>> others;
 
-  /// @param lease where the transport writes down what this node's lease depends on
-  /// @param others addresses of all voters but this node
+  /// @param lease the tracker in which the transport records this node's messages
+  /// @param otherVoters supplies the addresses of all voters except this node
   public TransportOptions(
       RaftTransport transport, LeaderLeaseTracker lease, Supplier<List<String>> others) {
     this.others = others;

@@ -8,24 +8,24 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What comes of a file of a snapshot that a peer asks for and that cannot be read here.
+/// Handles local read errors on snapshot files that a peer is downloading.
 final class UnreadableSnapshots {
   private final Map<String, Runnable> renewals = new ConcurrentHashMap<>();
 
-  /// @param renewal makes a new snapshot in this folder; must not wait
+  /// @param renewal triggers a new snapshot in the directory; must not block
   void watch(Path dir, Runnable renewal) {
     renewals.put(dir + File.separator, renewal);
   }
 
-  /// The answer to send in place of JRaft's: a peer would take EIO for a failure of its own disk,
-  /// and end.
+  /// On a read error, triggers a new snapshot and replaces EIO in the response. The peer would
+  /// treat EIO as a failure of its own disk and stop.
   Message told(RaftMethod method, Message response) {
     if (method != RaftMethod.GET_FILE
         || !(response instanceof ErrorResponse error)
         || error.getErrorCode() != RaftError.EIO.getNumber()) {
       return response;
     }
-    // Requests for files name no group.
+    // GetFile requests carry no group ID, so match on the path in the error message.
     renewals.entrySet().stream()
         .filter(dir -> error.getErrorMsg().contains(dir.getKey()))
         .forEach(dir -> dir.getValue().run());

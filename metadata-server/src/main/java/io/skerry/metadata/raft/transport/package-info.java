@@ -1,7 +1,7 @@
-/// Carries Raft messages between metadata servers over gRPC with mutual TLS, in place of JRaft's
-/// own transport: one ordered stream for log entries, one unary call for every other message.
-/// Message classes come from a fixed set; nothing is looked up by a name that came over the
-/// network. Start with {@link io.skerry.metadata.raft.transport.RaftTransport}.
+/// Replaces JRaft's transport with gRPC over mutual TLS. Log entries and heartbeats use ordered
+/// streams, and all other messages use unary calls. The set of message types is fixed; no class is
+/// loaded by a name received from the network. Start with {@link
+/// io.skerry.metadata.raft.transport.RaftTransport}.
 @NullMarked
 package io.skerry.metadata.raft.transport;
 

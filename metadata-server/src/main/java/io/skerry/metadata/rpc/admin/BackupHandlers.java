@@ -48,7 +48,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Backups and examinations of the metadata over the wire, for administrators only.
+/// gRPC handlers for metadata backups and fsck. All calls require the admin role.
 public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBase
     implements AutoCloseable {
   private final RequestResolver access;
@@ -90,7 +90,7 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
         () -> {
           if (keep.compareTo(BackupRetention.MAX) > 0) {
             throw RequestMapper.invalid(
-                "a backup is held for at most " + BackupRetention.MAX.toDays() + " days");
+                "a backup can be retained for at most " + BackupRetention.MAX.toDays() + " days");
           }
           long until = mutations.nowMillis() + keep.toMillis();
           return backup(
@@ -127,8 +127,8 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
         });
   }
 
-  /// Makes an administrator's change and writes down who made it; answers the first id of its
-  /// outcome, if it has any.
+  /// Submits and audits an administrative command. Returns the first ID of its outcome, or 0 if
+  /// there is none.
   private long change(String what, RequestId id, Function<Caller, Command> command) {
     GroupReplica root = access.root();
     Caller caller = access.admin();
@@ -141,7 +141,7 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
     Backup row =
         calls
             .readApplied(access.root(), view -> view.get(Backup.key(id)))
-            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "it has been released since"));
+            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the backup was released concurrently"));
     return BackupReply.newBuilder().setBackup(message(row)).build();
   }
 
@@ -184,7 +184,7 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
         access
             .rows()
             .cluster()
-            .orElseThrow(() -> new RpcException(ErrorCode.RETRY, "the cluster is being set up"));
+            .orElseThrow(() -> new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping"));
     Backup backup =
         access
             .find(
@@ -193,10 +193,10 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
                         .filter(row -> row.id() == request.getBackup())
                         .findFirst())
             .orElseThrow(
-                () -> new RpcException(ErrorCode.NOT_FOUND, "no backup " + request.getBackup()));
+                () -> new RpcException(ErrorCode.NOT_FOUND, "no such backup: " + request.getBackup()));
     if (backup.complete()) {
-      // What was written since is not held for it.
-      throw RequestMapper.invalid("backup " + backup.id() + " is complete; take another one");
+      // Chunks written after the backup was completed are not retained for it.
+      throw RequestMapper.invalid("backup " + backup.id() + " is already complete; create a new backup");
     }
     return calls.work(
         root,
@@ -241,14 +241,14 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
       if (meant.isEmpty()) {
         throw RequestMapper.invalid(
             RequestMapper.shown(name)
-                + " is no storage node, nor site/SITE with one: skerry node list");
+                + " is neither a storage node nor a site/SITE with storage nodes; see: skerry node list");
       }
       absent.addAll(meant);
     }
     return FsckSource.contents(access.groups(), absent);
   }
 
-  /// Lets go of what is being read.
+  /// Closes all open cursors.
   @Override
   public void close() {
     readings.close();

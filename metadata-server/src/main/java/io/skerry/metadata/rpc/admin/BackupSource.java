@@ -23,12 +23,12 @@ import java.security.SecureRandom;
 import java.util.ArrayList;
 import java.util.List;
 
-/// A backup as its reader gets it.
+/// Produces the pages of a backup for `ReadBackup`.
 record BackupSource(BackupScan reading) implements ServerCursors.Source<ReadBackupReply> {
   private static final SecureRandom RANDOM = new SecureRandom();
 
-  /// Begins a backup of all groups as of now. Its key is wrapped by the master key that wraps what
-  /// it has.
+  /// Starts a backup of the current state of all metadata groups. The backup key is wrapped by the
+  /// same master key as the secrets inside the backup.
   static BackupSource begin(
       LocalGroups groups, KeyRing keys, ClusterIdentity cluster, Backup backup) {
     List<BackupScan.Source> sources = sources(groups, cluster, backup.id());
@@ -37,7 +37,7 @@ record BackupSource(BackupScan reading) implements ServerCursors.Source<ReadBack
       View root = sources.get(sources.size() - 1).rows();
       int last = MetadataGroup.last(cluster, root.scan(MetadataGroup.all(), Integer.MAX_VALUE));
       if (last != sources.size() - 1) {
-        throw new RpcException(ErrorCode.RETRY, "group " + last + " has just been made");
+        throw new RpcException(ErrorCode.RETRY, "metadata group " + last + " was created concurrently");
       }
       byte[] key = KeyWrap.newKey(RANDOM);
       BackupHeader head =
@@ -58,18 +58,19 @@ record BackupSource(BackupScan reading) implements ServerCursors.Source<ReadBack
     }
   }
 
-  /// Data groups were looked at before group 0: a key may have been dropped in between that wraps
-  /// file keys there.
+  /// Verifies that the backup contains every namespace key it needs. The root group's view is the
+  /// newest, so it may lack a retired key that still wraps file keys in a data group's view.
   private static void requireKeys(List<BackupScan.Source> sources, View root) {
     for (Namespace namespace : root.scan(Namespace.all(), Integer.MAX_VALUE)) {
       if (RewrapFileKeys.lacksKey(root, sources.get(namespace.group() - 1).rows(), namespace)) {
         throw new RpcException(
-            ErrorCode.RETRY, "the key of /" + namespace.name() + " is being changed");
+            ErrorCode.RETRY, "the key of /" + namespace.name() + " is being rotated");
       }
     }
   }
 
-  /// Data groups first, each after it has begun to hold what dies.
+  /// Opens a view of every data group, then of the root group. Each data group must already be
+  /// retaining deleted chunks for this backup.
   private static List<BackupScan.Source> sources(
       LocalGroups groups, ClusterIdentity cluster, long backup) {
     List<GroupReplica> ordered = new ArrayList<>(groups.data());
@@ -84,7 +85,7 @@ record BackupSource(BackupScan reading) implements ServerCursors.Source<ReadBack
         sources.add(new BackupScan.Source(identity, view));
         if (replica.group() != groups.root().group() && !holds(view, backup)) {
           throw new RpcException(
-              ErrorCode.RETRY, "group " + replica.group() + " does not know of the backup yet");
+              ErrorCode.RETRY, "metadata group " + replica.group() + " has not imported the backup yet");
         }
       }
       complete = true;

@@ -76,7 +76,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/// Administration over the wire, answered by the leader of group 0.
+/// gRPC handlers for cluster administration, served by the root group's leader.
 public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImplBase {
   private final RequestResolver access;
   private final GroupCalls calls;
@@ -87,7 +87,7 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   private final JobCalls jobs;
   private final NamespaceAdministration namespaces;
 
-  /// What the leader of group 0 sees of the cluster.
+  /// The sources of cluster status on the root group's leader.
   public record Sight(
       AdvertisedServers voters,
       HeartbeatTracker ledger,
@@ -152,7 +152,8 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
         });
   }
 
-  /// Answered by any server from what it knows, since it is asked for who cannot find the others.
+  /// Served by any server from local state, because clients use this call to discover the other
+  /// servers.
   @Override
   public void listServers(ListServersRequest request, StreamObserver<ListServersReply> observer) {
     Responses.send(
@@ -169,7 +170,7 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
     Responses.send(observer, call, () -> response.apply(rows()));
   }
 
-  /// The rows of group 0 as of now, for a caller who is known.
+  /// Authenticates the caller and returns a linearizable snapshot of the root group.
   private RootGroupSnapshot rows() {
     GroupReplica root = access.root();
     access.caller();
@@ -249,7 +250,7 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
         caller -> new SetUserGroups(caller, request.getName(), request.getGroupsList()));
   }
 
-  /// @param values what the user gets, for the audit log
+  /// @param values the groups or ID ranges assigned to the user, for the audit log
   private record UserCall(String name, String user, List<String> values) {}
 
   private void changeUser(
@@ -354,10 +355,10 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   private <R extends Row> R row(GroupReplica root, RowKey<R> key) {
     return calls
         .readApplied(root, view -> view.get(key))
-        .orElseThrow(() -> new RpcException(ErrorCode.STALE, "it has been removed since"));
+        .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the user or group was removed concurrently"));
   }
 
-  /// Makes a change of the cluster and writes who asked for it and what came of it.
+  /// Runs an administrative change, records it in the audit log and sends the response.
   private static <R> void change(
       StreamObserver<R> observer, String call, String what, Supplier<R> body) {
     Responses.send(observer, call, () -> Audit.change(call + ' ' + what, body));

@@ -35,7 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/// Rows of group 0 as administration sees them.
+/// Converts root group rows to the protobuf responses of administrative calls.
 final class ClusterReplies {
   private ClusterReplies() {}
 
@@ -196,7 +196,7 @@ final class ClusterReplies {
     return RoleGrant.newBuilder().setGrantee(grantee).setRole(role.number()).build();
   }
 
-  /// @param role what the caller's certificate says, or empty
+  /// @param role the role in the caller's certificate, or empty
   static UserInfo user(User user, String role, RootGroupSnapshot rows) {
     return UserInfo.newBuilder()
         .setName(user.name())
@@ -210,7 +210,7 @@ final class ClusterReplies {
         .build();
   }
 
-  /// A worker is no user and has no row.
+  /// Describes a worker, which has no user row.
   static UserInfo worker(String name) {
     return UserInfo.newBuilder().setName(name).setRole(Role.WORKER.word()).build();
   }

@@ -15,13 +15,13 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 
-/// Examines groups one after the other, each as of the beginning. Does no more than its reader asks
-/// for.
+/// Runs fsck on one metadata group after another, using views taken at the start. The scan advances
+/// only when the client requests a page.
 final class FsckSource implements ServerCursors.Source<CheckReply> {
   private static final int ROWS = 1_000;
   private static final int MAX_FINDINGS = 1_000;
 
-  /// Of one part: much less than a caller waits.
+  /// Time budget per page, well below the client's request timeout.
   private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
   private final List<View> views = new ArrayList<>();
@@ -30,7 +30,7 @@ final class FsckSource implements ServerCursors.Source<CheckReply> {
 
   private FsckSource() {}
 
-  /// Of all metadata.
+  /// Starts a consistency check of all metadata.
   static FsckSource whole(LocalGroups groups) {
     List<GroupReplica> all = new ArrayList<>(groups.data());
     all.addFirst(groups.root());
@@ -38,9 +38,9 @@ final class FsckSource implements ServerCursors.Source<CheckReply> {
     return begin(all, (group, view) -> group == root ? FsckScan.ofRoot(view) : new FsckScan(view));
   }
 
-  /// Of the contents of files.
+  /// Starts an availability check of file data.
   ///
-  /// @param without storage nodes that count as down
+  /// @param excludedNodes storage nodes to treat as down
   static FsckSource contents(LocalGroups groups, Set<Integer> without) {
     return begin(groups.data(), (_, view) -> new FsckScan(view, without));
   }

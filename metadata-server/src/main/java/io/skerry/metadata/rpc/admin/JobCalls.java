@@ -14,7 +14,7 @@ import io.skerry.proto.rpc.PauseJobRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 
-/// What runs in the background, and how administrators stop it for a while.
+/// Lists, pauses and resumes background jobs.
 final class JobCalls {
   private final RequestResolver access;
   private final Mutations mutations;
@@ -47,7 +47,7 @@ final class JobCalls {
                 () ->
                     new RpcException(
                         ErrorCode.NOT_FOUND,
-                        "no job \"" + request.getJob() + "\"; see: skerry job list"));
+                        "unknown job \"" + request.getJob() + "\"; see: skerry job list"));
     Duration pause = Duration.ofMillis(request.getMillis());
     mutations.submit(
         root, caller, request.getId(), new PauseJob(caller, job, pause, mutations.nowMillis()));

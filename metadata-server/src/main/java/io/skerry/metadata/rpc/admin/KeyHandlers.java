@@ -28,7 +28,7 @@ import io.skerry.proto.rpc.RotateMasterKeyRequest;
 import io.skerry.proto.rpc.RotateNamespaceKeyRequest;
 import java.util.function.Function;
 
-/// Keys of namespaces over the wire, for administrators only.
+/// gRPC handlers for namespace keys and the master key. All calls require the admin role.
 public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
   private final RequestResolver access;
   private final GroupCalls calls;
@@ -109,7 +109,6 @@ public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
         });
   }
 
-  /// Makes an administrator's change, and writes down who made it.
   private Namespace change(String what, RequestId id, Function<Caller, Command> command) {
     return Audit.change(what, () -> namespaces.change(id, command));
   }

@@ -33,8 +33,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/// Puts everything under the newest master key, once every metadata server has it: any of them may
-/// lead next, or start again.
+/// Rewraps all secrets with the newest master key. Every metadata server must have that key first,
+/// because any of them may restart or become the leader.
 final class MasterKeyRotation {
   private static final Duration PREPARED_FOR = Duration.ofMinutes(2);
 
@@ -44,8 +44,8 @@ final class MasterKeyRotation {
   private final KeyRing keys;
   private final Supplier<List<HeartbeatTracker.Voter>> servers;
 
-  /// What a key service has wrapped anew for a request that did not wait for all of it: the next
-  /// one goes on there.
+  /// Secrets already rewrapped by the key service, so that a retry resumes where a timed-out
+  /// request stopped.
   private final Map<Wish, byte[]> prepared = new ConcurrentHashMap<>();
 
   private volatile long preparedSinceNanos;
@@ -92,7 +92,7 @@ final class MasterKeyRotation {
       GroupReplica root, MasterKey present, MasterKey newest) {
     long now = System.nanoTime();
     if (prepared.isEmpty() || now - preparedSinceNanos > PREPARED_FOR.toNanos()) {
-      prepared.clear(); // the service may have forgotten the version by now
+      prepared.clear(); // the key service may have deleted that key version since
       preparedSinceNanos = now;
     }
     List<RotateMasterKey.Rewrapped> secrets = new ArrayList<>();
@@ -110,8 +110,7 @@ final class MasterKeyRotation {
       if (!server.up() || server.report().isEmpty()) {
         throw new RpcException(
             ErrorCode.INVALID_ARGUMENT,
-            ("metadata server %1$s is down, and must get the new key: start it; if it is lost:"
-                    + " skerry node remove %1$s --lost")
+            ("metadata server %1$s is down and needs the new key; start it or, if it is lost, run: skerry node remove %1$s --lost")
                 .formatted(server.name()));
       }
       String problem = held(server).problem();
@@ -123,7 +122,7 @@ final class MasterKeyRotation {
       if (!held(server).masters().contains(key)) {
         throw new RpcException(
             ErrorCode.INVALID_ARGUMENT,
-            "metadata server %s lacks the new master key %s: copy the master key file there"
+            "metadata server %s does not have the new master key %s; copy the master key file to it"
                 .formatted(server.name(), key));
       }
     }
@@ -133,7 +132,7 @@ final class MasterKeyRotation {
     return server.report().map(HeartbeatTracker.Report::keys).orElse(AvailableMasterKeys.UNKNOWN);
   }
 
-  /// Everything in group 0 that the master key wraps.
+  /// Returns all secrets in the root group that are wrapped by the master key.
   private static List<byte[]> wrapped(StateReader state) {
     List<byte[]> wrapped = new ArrayList<>();
     for (Secret.Kind kind : List.of(Secret.Kind.AUTHORITY_KEY, Secret.Kind.MAC)) {
@@ -148,7 +147,7 @@ final class MasterKeyRotation {
     return wrapped;
   }
 
-  /// The master key, and which servers have it.
+  /// Describes the active master key and the keys available on each server.
   MasterKeyInfo info(RootGroupSnapshot rows) {
     Optional<ActiveMasterKey> use = rows.masterKey();
     MasterKeyInfo.Builder info =

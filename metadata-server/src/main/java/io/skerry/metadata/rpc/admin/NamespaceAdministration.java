@@ -45,8 +45,8 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// How namespaces are made and their policies changed: group 0 decides, and the group that holds
-/// the namespace has heard of it when the caller gets his answer.
+/// Creates namespaces and changes their settings. A change is committed in the root group; the
+/// response then waits briefly for the namespace's metadata group to import it.
 final class NamespaceAdministration {
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceAdministration.class);
   private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(3);
@@ -70,7 +70,7 @@ final class NamespaceAdministration {
     this.adoption = adoption;
   }
 
-  /// @param seen who could found a group for it
+  /// @param liveness used to choose the initial voters of a dedicated group
   NamespaceReply create(CreateNamespaceRequest request, VoterLiveness seen) {
     NamespaceInfo wish = request.getNamespace();
     Namespace.Policy policy =
@@ -99,7 +99,7 @@ final class NamespaceAdministration {
         });
   }
 
-  /// All of them, and how much of each lies in fragments.
+  /// Lists all namespaces with their erasure coding progress.
   ListNamespacesReply list() {
     RootGroupSnapshot rows = access.rows();
     ListNamespacesReply.Builder reply = ListNamespacesReply.newBuilder();
@@ -125,7 +125,7 @@ final class NamespaceAdministration {
         .orElse(0L);
   }
 
-  /// A new key for a namespace, wrapped by the master key of now.
+  /// Generates a namespace key, wrapped by the active master key.
   WrappedKey newKey() {
     RootGroupSnapshot rows = access.rows();
     return keys.newNamespaceKey(rows.macSecrets(), rows.masterVersion());
@@ -168,20 +168,20 @@ final class NamespaceAdministration {
         .orElseThrow(() -> RequestMapper.invalid("invalid erasure coding scheme"));
   }
 
-  /// Gives a role; the only change that takes no administrator.
+  /// Grants a role. This is the only change that does not require an administrator.
   NamespaceReply grant(GrantRoleRequest request) {
     GroupReplica root = access.root();
     Caller caller =
         RequestResolver.identity().role() == Role.USER ? access.caller() : access.admin();
     NamespaceRole role =
         NamespaceRole.ofNumber(request.getGrant().getRole())
-            .orElseThrow(() -> RequestMapper.invalid("this server knows no such role"));
+            .orElseThrow(() -> RequestMapper.invalid("unknown namespace role"));
     Command command =
         new GrantRole(caller, request.getNamespace(), request.getGrant().getGrantee(), role);
     return reply(adopted(root, mutations.submit(root, caller, request.getId(), command).id()));
   }
 
-  /// Starts or stops recoding, as the leader of the namespace's own group.
+  /// Starts or stops transcoding. This server must lead the namespace's metadata group.
   RecodeReply transcode(RecodeRequest request) {
     Caller caller = access.admin();
     RequestResolver.Place place = access.place(request.getNamespace());
@@ -201,7 +201,7 @@ final class NamespaceAdministration {
             () ->
                 new RpcException(
                     ErrorCode.INVALID_ARGUMENT,
-                    "this server knows no compression " + Integer.toUnsignedString(number)));
+                    "unknown compression type " + Integer.toUnsignedString(number)));
   }
 
   private NamespaceReply changed(RequestId id, Function<Caller, Command> command) {
@@ -214,9 +214,10 @@ final class NamespaceAdministration {
         .build();
   }
 
-  /// Changes a namespace and answers when the group that holds it knows it as it is now.
+  /// Changes a namespace and waits, up to a timeout, until its metadata group has imported the
+  /// change.
   ///
-  /// @param command whose outcome is the namespace's id
+  /// @param command must return the namespace ID as its outcome
   Namespace change(RequestId id, Function<Caller, Command> command) {
     GroupReplica root = access.root();
     Caller caller = access.admin();
@@ -227,10 +228,10 @@ final class NamespaceAdministration {
     Namespace namespace =
         calls
             .readApplied(root, view -> view.get(Namespace.key((int) changed)))
-            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "it has been removed since"));
+            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the namespace was removed concurrently"));
     GroupReplica replica = access.groups().all().get(namespace.group());
     if (!adoption.awaitAdopted(replica, namespace, ADOPTION_TIMEOUT)) {
-      LOG.atWarn().addKeyValue("namespace", namespace.name()).log("namespace is not adopted yet");
+      LOG.atWarn().addKeyValue("namespace", namespace.name()).log("timed out waiting for namespace import");
     }
     return namespace;
   }

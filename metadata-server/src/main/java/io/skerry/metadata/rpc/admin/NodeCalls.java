@@ -30,13 +30,14 @@ import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 
-/// What administrators do with servers: drain, maintain and resume storage nodes, say which
-/// metadata servers vote, revoke certificates, remove.
+/// Node administration: drain, maintenance, resume, voter changes, certificate revocation and
+/// removal.
 final class NodeCalls {
   private static final Duration REPLICAS_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration REPLICAS_POLL = Duration.ofMillis(100);
 
-  /// More than what is on its way to last copies at any moment.
+  /// In-flight writes alone never leave this many replicas missing, so it indicates a repair
+  /// backlog.
   private static final int MAX_OWED = 1_000;
 
   private final RequestResolver access;
@@ -51,7 +52,7 @@ final class NodeCalls {
     this.peers = new PeerAdministration(access, mutations, ledger);
   }
 
-  /// The metadata servers as they are seen here.
+  /// Returns the liveness of the metadata servers as observed by this server.
   VoterLiveness electorate() {
     return peers.seen();
   }
@@ -74,8 +75,9 @@ final class NodeCalls {
     return reply(node, groupsOf(node).size());
   }
 
-  /// A node that was away itself may still fetch what it missed: without this one that would have
-  /// one copy. What has just been written has its last copy within moments, and is waited for.
+  /// Verifies that the node's chunks are also on their other members. A member that was recently
+  /// down may still be catching up, so stopping this node could leave a single replica. Waits
+  /// briefly for the last replicas of recent writes.
   private void awaitOtherReplicas(Node node) {
     List<PlacementGroup> own = groupsOf(node);
     List<PlacementGroup> shared =
@@ -86,7 +88,7 @@ final class NodeCalls {
     if (RepairState.of(data, facts -> facts.differingBeside(node.id(), shared))) {
       throw new RpcException(
           ErrorCode.NOT_PERMITTED,
-          "Other storage nodes may lack what %s has; wait until skerry health is ok"
+          "other storage nodes may be missing chunks that %s stores; wait until skerry health reports ok"
               .formatted(node.name()));
     }
     long end = System.nanoTime() + REPLICAS_TIMEOUT.toNanos();
@@ -96,7 +98,7 @@ final class NodeCalls {
       if (owed.size() == MAX_OWED || System.nanoTime() - end > 0) {
         throw new RpcException(
             ErrorCode.NOT_PERMITTED,
-            "Other storage nodes still fetch copies of what %s has; wait until skerry health is ok"
+            "other storage nodes are still replicating chunks that %s stores; wait until skerry health reports ok"
                 .formatted(node.name()));
       }
       LockSupport.parkNanos(REPLICAS_POLL.toNanos());
@@ -134,7 +136,7 @@ final class NodeCalls {
     return reply(node, groupsOf(node).size());
   }
 
-  /// @param duty empty: only tokens were taken back
+  /// @param adminState empty if only join tokens were revoked
   private static NodeReply revoked(NodeRequest request, String duty) {
     return NodeReply.newBuilder()
         .setNode(NodeInfo.newBuilder().setName(request.getName()).setDuty(duty))
@@ -173,9 +175,7 @@ final class NodeCalls {
     if (lost > 0) {
       throw new RpcException(
           ErrorCode.NOT_PERMITTED,
-          ("%d chunks would lose their last copy with node %s; start it once more, or delete files"
-                  + " and release the backups that hold them: skerry fsck --contents names these"
-                  + " (copies on nodes that health calls divergent do not count: wait for those)")
+          ("%d chunks would lose their last replica if node %s were removed; restart the node, or delete the affected files and release the backups that retain them (list them with: skerry fsck --data); replicas on nodes that skerry health reports as inconsistent count only once those are repaired")
               .formatted(lost, node.name()));
     }
   }
@@ -188,7 +188,7 @@ final class NodeCalls {
     return find(name, node -> true, "server");
   }
 
-  /// Asks the majority before it says that there is no such node.
+  /// Finds a node by name. A miss is confirmed with a linearizable read.
   private Node find(String name, Predicate<Node> which, String what) {
     return access
         .find(
@@ -200,7 +200,7 @@ final class NodeCalls {
             () ->
                 new RpcException(
                     ErrorCode.NOT_FOUND,
-                    "no %s \"%s\"; see: skerry node list".formatted(what, name)));
+                    "unknown %s \"%s\"; see: skerry node list".formatted(what, name)));
   }
 
   private List<PlacementGroup> groupsOf(Node node) {

@@ -15,7 +15,7 @@ import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.types.Role;
 import java.util.List;
 
-/// Takes a metadata server out of the cluster, or its vote, if the others can do without it.
+/// Removes a metadata server or changes its voter status, provided that a quorum remains.
 final class PeerAdministration {
   private final RequestResolver access;
   private final Mutations mutations;
@@ -50,8 +50,8 @@ final class PeerAdministration {
     return new VoterLiveness(up, votersEverywhere());
   }
 
-  /// Those that vote in every group, as far as it is known here. Groups that may have voters of
-  /// their own see to their majorities themselves.
+  /// Returns the servers known to vote in all groups. Groups that may have a custom voter set are
+  /// skipped because they protect their own quorum.
   private List<String> votersEverywhere() {
     return ledger.voters().stream()
         .map(HeartbeatTracker.Voter::peer)

@@ -16,18 +16,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// Long answers that callers fetch part by part at their own pace. They are in memory: whoever was
-/// reading begins anew when this server is gone. One that nobody goes on with is let go, since the
-/// database keeps everything that it shows.
+/// Server-side cursors over large results that clients fetch page by page. Cursors exist only in
+/// memory, so a client must start over after a failover. Idle cursors expire because each pins a
+/// database snapshot. Thread-safe.
 ///
-/// @param <P> a part
+/// @param <P> the page type
 final class ServerCursors<P> implements AutoCloseable {
-  /// Each keeps what has been deleted since from being cleaned up.
+  /// Each open cursor prevents compaction of the rows deleted since it was opened.
   private static final int MAX_READINGS = 8;
 
   private static final Duration MAX_IDLE = Duration.ofMinutes(2);
 
-  /// Of those that have ended so many keep their last part, for a reader that has missed it.
+  /// Number of finished cursors that retain their last page in case the client retries.
   private static final int MAX_ENDED = 16;
 
   private static final long VIEW_MILLIS = 4_000;
@@ -35,18 +35,18 @@ final class ServerCursors<P> implements AutoCloseable {
   private final Map<Long, Open> readings = new ConcurrentHashMap<>();
   private final Deque<Open> retired = new ArrayDeque<>();
 
-  /// What the parts come from.
+  /// Produces the pages of one cursor.
   interface Source<P> extends AutoCloseable {
     P next();
 
-    /// Whether the last part was given.
+    /// Returns whether the last page has been produced.
     boolean ended();
 
     @Override
     void close();
   }
 
-  /// One reading, and the part that it gave last.
+  /// A source and its most recent page.
   private final class Open {
     private final Source<P> source;
     private P part;
@@ -66,7 +66,7 @@ final class ServerCursors<P> implements AutoCloseable {
         throw lost();
       }
       if (wanted != number) {
-        broken = true; // unless the source gives all of the part, nobody knows where it stands
+        broken = true; // if next() throws, the source's position is unknown
         part = source.next();
         number = wanted;
         broken = false;
@@ -92,12 +92,13 @@ final class ServerCursors<P> implements AutoCloseable {
 
   private static RpcException lost() {
     return new RpcException(
-        ErrorCode.PLACE_LOST, "what was being read has been lost with its server; begin again");
+        ErrorCode.PLACE_LOST, "the cursor expired or was lost in a failover; start the operation again");
   }
 
-  /// The next part, or the last one again.
+  /// Returns the next page, or the previous page again on a retry.
   ///
-  /// @param id drawn by the reader, who begins with part 0
+  /// @param id cursor ID chosen by the client
+  /// @param number page number; 0 opens the cursor
   P part(long id, long number, Supplier<Source<P>> begin) {
     Open known = readings.get(id);
     if (known == null) {
@@ -107,7 +108,7 @@ final class ServerCursors<P> implements AutoCloseable {
       if (readings.values().stream().filter(open -> !open.ended()).count() >= MAX_READINGS) {
         throw new RpcException(
             ErrorCode.NOT_PERMITTED,
-            "too much is being read at the same time; try again in some minutes");
+            "too many backups or checks are in progress; retry in a few minutes");
       }
       Open mine = begun(begin.get());
       Open other = readings.putIfAbsent(id, mine);
@@ -115,7 +116,7 @@ final class ServerCursors<P> implements AutoCloseable {
         watch(id, mine);
         known = mine;
       } else {
-        mine.close(); // the reader has asked twice
+        mine.close(); // a concurrent retry opened the cursor first
         known = other;
       }
     }
@@ -148,7 +149,7 @@ final class ServerCursors<P> implements AutoCloseable {
     }
   }
 
-  /// Ends a reading that nobody goes on with.
+  /// Closes the cursor once it has been idle for too long.
   private void watch(long id, Open open) {
     CompletableFuture.delayedExecutor(MAX_IDLE.toSeconds() + 1, TimeUnit.SECONDS)
         .execute(
@@ -167,13 +168,13 @@ final class ServerCursors<P> implements AutoCloseable {
     readings.clear();
   }
 
-  /// The rows of a group as of now, for as long as the reading takes. Waits.
+  /// Blocks until a linearizable view of the group is available. The caller must close it.
   static View view(GroupReplica replica) {
     try {
       return replica.linearizableView().get(VIEW_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new RpcException(
-          ErrorCode.RETRY, "group " + replica.group() + " has not answered in time");
+          ErrorCode.RETRY, "metadata group " + replica.group() + " did not respond in time");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");

@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// gRPC handlers for administration: namespaces, users, nodes, jobs, keys, backups and fsck.
 @NullMarked
 package io.skerry.metadata.rpc.admin;
 

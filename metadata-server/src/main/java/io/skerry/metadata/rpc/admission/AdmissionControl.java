@@ -25,16 +25,16 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// Bounds the calls that are being answered, Raft's excepted, and the streams that stay open: what
-/// is beyond is refused with BUSY before it costs anything. Stands behind the gate that finds out
-/// who calls.
+/// Limits concurrent calls and long-lived streams. Excess calls are rejected with `BUSY` before
+/// they do any work; Raft traffic is exempt. Must run after the interceptor that authenticates the
+/// caller.
 public final class AdmissionControl implements ServerInterceptor {
   private static final int MAX_STREAMS = 20_000;
 
   private final PerUserPermits calls;
   private final PerUserPermits streams = new PerUserPermits(MAX_STREAMS);
 
-  /// What is open for as long as a client likes, or waits for a lock or for events.
+  /// Separate limits, by method name, for streams and long polls.
   private final Map<String, PerUserPermits> apart =
       Map.of(
           SessionServiceGrpc.getDelegateMethod().getFullMethodName(), streams,
@@ -47,7 +47,7 @@ public final class AdmissionControl implements ServerInterceptor {
     this.calls = new PerUserPermits(maxCalls);
   }
 
-  /// Calls that are being answered.
+  /// Returns the number of calls in progress, excluding streams and long polls.
   public int calls() {
     return (int) calls.taken();
   }
@@ -63,13 +63,14 @@ public final class AdmissionControl implements ServerInterceptor {
     Optional<String> user = user(call);
     if (!places.take(user, 1)) {
       return ErrorTrailer.refuse(
-          call, ErrorCode.BUSY, "this metadata server answers too many calls");
+          call, ErrorCode.BUSY, "this metadata server has too many requests in progress");
     }
     Counted<A, B> counted = new Counted<>(call, () -> places.giveBack(user, 1));
     return new Ending<>(next.startCall(counted, headers), counted::end);
   }
 
-  /// Whose share a call counts for; who has no certificate is known by his machine.
+  /// Returns the user that the call is charged to: empty for servers and administrators, and the
+  /// remote host for a caller without a certificate.
   private static Optional<String> user(ServerCall<?, ?> call) {
     @Nullable PeerIdentity identity = PeerIdentity.CALLER.get();
     if (identity != null) {
@@ -79,7 +80,7 @@ public final class AdmissionControl implements ServerInterceptor {
     return Optional.of(from instanceof InetSocketAddress machine ? machine.getHostString() : "");
   }
 
-  /// A call that gives back its place when it is closed.
+  /// Releases the permit when the call is closed.
   private static final class Counted<A, B> extends SimpleForwardingServerCall<A, B> {
     private final Runnable giveBack;
     private final AtomicBoolean open = new AtomicBoolean(true);
@@ -102,7 +103,7 @@ public final class AdmissionControl implements ServerInterceptor {
     }
   }
 
-  /// A listener that gives the place back when the caller has gone.
+  /// Releases the permit when the call is cancelled.
   private static final class Ending<A> extends SimpleForwardingServerCallListener<A> {
     private final Runnable end;
 

@@ -2,7 +2,8 @@ package io.skerry.metadata.rpc.admission;
 
 import java.util.concurrent.TimeUnit;
 
-/// Counts failures within the current second; beyond a number nobody is heard until the next.
+/// Counts failures in fixed one-second windows, so that callers can reject requests once a window's
+/// limit is reached. Thread-safe.
 public final class FailureRateLimiter {
   private final int perSecond;
   private long secondBegan = System.nanoTime();

@@ -10,30 +10,31 @@ import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.Optional;
 
-/// Shares out the memory that large requests and replies of users take (ADR 0086). The port must
-/// accept Raft's messages, gRPC has one limit for all, and it keeps what has come or cannot be sent
-/// before any gate hears of it. A tracer is told of every piece, and ends the stream by throwing: a
-/// client that was over its share tries again.
+/// Limits the memory used by users' large requests and responses (ADR 0086).
+///
+/// gRPC has a single message size limit per port, which must admit Raft's messages, and it buffers
+/// data out of sight of interceptors. A stream tracer sees every frame and can abort the stream by
+/// throwing. A client that exceeds its share retries.
 public final class MessageMemoryLimiter extends ServerStreamTracer.Factory {
-  /// More than the longest request that makes sense: a thousand paths of the greatest length.
+  /// Larger than the largest valid request: 1,000 paths of maximum length.
   static final long MAX_REQUEST_BYTES = 5 << 20;
 
-  /// Not counted: the number of calls bounds that.
+  /// Bytes per message that are not charged; the limit on concurrent calls already bounds them.
   private static final long FREE_BYTES = 16 << 10;
 
-  /// Requests that are longer are rare, and may be many times as large when they are decoded.
+  /// Larger requests are rare and may grow many times over when decoded.
   private static final long USUAL_BYTES = 512 << 10;
 
   private static final int DECODED_FACTOR = 16;
 
-  /// The longest request fits into one user's share.
+  /// Large enough for the largest request to fit into one user's share.
   private static final long MIN_PLACES = 112 << 20;
 
   private static final Context.Key<Meter> METER = Context.key("skerry-message-memory");
 
   private final PerUserPermits places;
 
-  /// @param heapBytes of the process; a third of it is shared out
+  /// @param heapBytes heap size of the process; one third of it is the budget for messages
   public MessageMemoryLimiter(long heapBytes) {
     this.places = new PerUserPermits(Math.max(MIN_PLACES, heapBytes / 3));
   }
@@ -43,18 +44,18 @@ public final class MessageMemoryLimiter extends ServerStreamTracer.Factory {
     return new Meter();
   }
 
-  /// Keeps the message that the current call has just received counted, beyond the end of its
-  /// stream if need be.
+  /// Keeps the message that the current call just received charged to its user, even after the
+  /// stream ends.
   ///
-  /// @return to be run once, when it is done with
+  /// @return releases the charge; must run exactly once
   public static Runnable keep() {
     Meter meter = METER.get();
     return meter == null ? () -> {} : meter.keep();
   }
 
-  /// Counts the replies of the current call, though it is a stream.
+  /// Charges the responses of the current call even though it is a stream.
   ///
-  /// @return to be run whenever all so far have been sent
+  /// @return releases the charge; run it whenever all responses so far have been sent
   public static Runnable countReplies() {
     Meter meter = METER.get();
     return meter == null ? () -> {} : meter.countReplies();
@@ -65,7 +66,8 @@ public final class MessageMemoryLimiter extends ServerStreamTracer.Factory {
         + (DECODED_FACTOR - 1) * Math.max(0, requestBytes - USUAL_BYTES);
   }
 
-  /// One stream. A request counts until the next one begins, a single reply until it has been sent.
+  /// Accounts for one stream. A request is charged until the next one starts, and a unary response
+  /// until it has been sent.
   private final class Meter extends ServerStreamTracer {
     private volatile Optional<String> user = Optional.empty();
     private MethodType type = MethodType.UNKNOWN;
@@ -102,7 +104,7 @@ public final class MessageMemoryLimiter extends ServerStreamTracer.Factory {
       arrived += bytes;
       if (user.isPresent() && arrived > MAX_REQUEST_BYTES) {
         throw refusal(
-            Status.RESOURCE_EXHAUSTED, "a request of more than " + MAX_REQUEST_BYTES + " bytes");
+            Status.RESOURCE_EXHAUSTED, "request is larger than " + MAX_REQUEST_BYTES + " bytes");
       }
       request += take(weight(arrived) - request);
     }
@@ -119,7 +121,7 @@ public final class MessageMemoryLimiter extends ServerStreamTracer.Factory {
         return 0;
       }
       if (!places.take(user, count)) {
-        throw refusal(Status.UNAVAILABLE, "too many large messages at once");
+        throw refusal(Status.UNAVAILABLE, "too many large messages in flight");
       }
       return count;
     }

@@ -4,8 +4,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// A number of places, for calls or for bytes. No user can take all of them, nor all users
-/// together: a call keeps its places for as long as its caller likes to send or read nothing.
+/// A pool of permits for calls or bytes. A stalled client can hold permits indefinitely, so one
+/// user is limited to 3/4 of the pool, and the last 1/8 is reserved for servers and administrators.
+/// Thread-safe.
 final class PerUserPermits {
   private final long max;
   private final Map<String, Long> byUser = new HashMap<>();
@@ -16,7 +17,7 @@ final class PerUserPermits {
   }
 
   /// @param user empty for servers and administrators
-  /// @return whether there were so many
+  /// @return whether the permits were acquired
   synchronized boolean take(Optional<String> user, long count) {
     boolean room =
         user.isEmpty()

@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// Overload protection: limits on concurrent calls, message memory and failed authentication
+/// attempts.
 @NullMarked
 package io.skerry.metadata.rpc.admission;
 

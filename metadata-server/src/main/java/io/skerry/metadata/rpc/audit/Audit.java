@@ -31,13 +31,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The audit log: who did what from where, and what came of it. As an interceptor, in front of all
-/// others, it writes every denied call, and calls on files as far as that is wanted; handlers write
-/// what changes the cluster.
+/// Writes the audit log. As the outermost interceptor, it records every denied call and, depending
+/// on the [AuditLevel], file operations. Handlers record administrative changes through
+/// [#recordChange].
 public final class Audit implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger("audit");
 
-  private static final String MAY_BE_DONE = "; it may be done all the same";
+  private static final String MAY_BE_DONE = "; outcome unknown";
   private static final Set<String> ON_FILES =
       Set.of(
           NamespaceServiceGrpc.SERVICE_NAME,
@@ -52,19 +52,19 @@ public final class Audit implements ServerInterceptor {
     this.level = level;
   }
 
-  /// Writes one line.
+  /// Writes one audit record.
   ///
-  /// @param what the method and its subject, never a secret
+  /// @param action the method and its arguments; must not contain secrets
   public static void record(String who, String what, String from, String result) {
     LOG.atInfo()
-        .addKeyValue("who", who)
-        .addKeyValue("what", what)
-        .addKeyValue("from", from)
+        .addKeyValue("principal", who)
+        .addKeyValue("action", what)
+        .addKeyValue("remoteAddress", from)
         .addKeyValue("result", result)
         .log("audit");
   }
 
-  /// Makes a change of the cluster for the caller, and writes what came of it.
+  /// Runs an administrative change and records its result under the current caller.
   public static <R> R change(String what, Supplier<R> body) {
     PeerIdentity identity = RequestResolver.identity();
     try {
@@ -106,32 +106,32 @@ public final class Audit implements ServerInterceptor {
 
       @Override
       public void onCancel() {
-        watched.ended("the caller did not wait" + MAY_BE_DONE);
+        watched.ended("cancelled by the caller" + MAY_BE_DONE);
         super.onCancel();
       }
     };
   }
 
-  /// Whom the caller says it acts for.
+  /// Describes the user that the caller claims to impersonate, or returns an empty string.
   private static String impersonation(Metadata headers) {
     byte @Nullable [] header = headers.get(Impersonation.HEADER);
     return header == null
         ? ""
-        : Impersonation.parse(header).map(claim -> " for uid " + claim.uid()).orElse(" for nobody");
+        : Impersonation.parse(header).map(claim -> " as uid " + claim.uid()).orElse(" with a malformed impersonation header");
   }
 
   private static String caller(ServerCall<?, ?> call) {
     return PeerCertificate.of(call.getAttributes())
         .map(it -> it.identity().map(PeerIdentity::uri).orElse("unknown certificate"))
-        .orElse("nobody");
+        .orElse("anonymous");
   }
 
-  /// A call whose end is looked at.
+  /// Records the result of a call when it is closed.
   private static final class Watched<A, B> extends SimpleForwardingServerCall<A, B> {
     private final String who;
     private final AtomicBoolean written = new AtomicBoolean();
 
-    /// Of a call that is written whatever comes of it.
+    /// Non-null if the call is audited regardless of its result.
     private volatile @Nullable String subject;
 
     private volatile String done = "done";
@@ -158,7 +158,7 @@ public final class Audit implements ServerInterceptor {
         return;
       }
       String reason = Optional.ofNullable(status.getDescription()).orElse(code.name());
-      // Writing waits for whoever reads the log.
+      // Logging can block on a slow log consumer.
       EventLoopStat.aside(
           () -> {
             write(status.isOk() ? done : (denied ? "denied: " : "failed: ") + reason);

@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// What the audit log says of a call on files. It is read off the fields of its messages, so that
-/// no new call is forgotten; only kinds of fields that are named here get there, never contents,
-/// values of attributes, handles or keys.
+/// Formats the arguments of a file operation for the audit log. Uses protobuf reflection, so new
+/// methods are covered automatically. Only allowlisted fields are logged: never file data, extended
+/// attribute values, handles or keys.
 final class AuditSubject {
-  /// Of fields that are no files, lists or flags.
+  /// String and numeric fields to log. File references, ACL entries and flags are always logged.
   private static final Set<String> TOLD =
       Set.of(
           "namespace",
@@ -30,15 +30,16 @@ final class AuditSubject {
           "number",
           "numbers");
 
-  /// Of one value; a longer one loses its middle, so that it can push nothing else out of the line.
+  /// Maximum length of one value. Longer values are truncated in the middle so that they cannot
+  /// push other fields out of the record.
   private static final int MAX_CHARACTERS = 2_048;
 
-  /// A request with more values of one field is refused.
+  /// Handlers reject requests with more values in one field.
   private static final int MAX_VALUES = 1_000;
 
   private AuditSubject() {}
 
-  /// Whether a request is numbered, as all are that change something.
+  /// Returns whether the request is a mutation, which is the case if it has a request ID.
   static boolean changes(Message request) {
     return request.getDescriptorForType().getFields().stream()
         .anyMatch(
@@ -47,7 +48,7 @@ final class AuditSubject {
                     && field.getMessageType().equals(RequestId.getDescriptor()));
   }
 
-  /// `source=/demo/a target=/demo/#17/b`, where `#17` is an inode.
+  /// Returns text such as `source=/demo/a target=/demo/#17/b`, where `#17` is an inode ID.
   static String of(Message request) {
     List<String> words = new ArrayList<>();
     for (Map.Entry<FieldDescriptor, Object> field : request.getAllFields().entrySet()) {
@@ -90,12 +91,12 @@ final class AuditSubject {
     return path.toString();
   }
 
-  /// No name can pass for another field or an inode.
+  /// Escapes a name so that it cannot be mistaken for another field or an inode ID.
   private static String escaped(String name) {
     return name.replace("%", "%25").replace(" ", "%20").replace("#", "%23");
   }
 
-  /// The inode that a reply is about, by which later calls name the file.
+  /// Returns the inode ID in a response. Later calls identify the file by this ID.
   static Optional<Long> inode(Message reply) {
     FieldDescriptor field = reply.getDescriptorForType().findFieldByName("attributes");
     return field != null && reply.getField(field) instanceof Attributes file && file.getInode() != 0

@@ -10,11 +10,11 @@ import io.grpc.ServerInterceptor;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/// Remembers for each call where it came from, for the audit log.
+/// Stores each call's remote address in the gRPC context for the audit log.
 public final class RemoteAddressInterceptor implements ServerInterceptor {
   private static final Context.Key<String> ADDRESS = Context.keyWithDefault("skerry-origin", "");
 
-  /// The caller's address; empty outside a call.
+  /// Returns the caller's address, or an empty string outside a call.
   public static String address() {
     return String.valueOf(ADDRESS.get());
   }

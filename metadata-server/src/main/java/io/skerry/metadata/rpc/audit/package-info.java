@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// The audit log of denied calls, administrative changes and, optionally, file operations.
 @NullMarked
 package io.skerry.metadata.rpc.audit;
 

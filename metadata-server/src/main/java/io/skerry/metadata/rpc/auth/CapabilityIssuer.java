@@ -24,10 +24,11 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Makes capabilities and checks receipts: the two MACs between metadata servers and storage nodes.
+/// Issues capabilities and verifies receipts, the two kinds of MAC shared by metadata servers and
+/// storage nodes. Thread-safe.
 public final class CapabilityIssuer {
-  /// A person's grant to read. It may be given by rights that are 30 s old, those of group 0 or of
-  /// a read handle, and a removed right is to be gone within 60 s (P5).
+  /// Maximum TTL of a user's read capability. It may be based on permissions that are 30 s old
+  /// (from the root group or a read handle), and a revocation must take effect within 60 s (P5).
   static final int MAX_READ_MILLIS = 25_000;
 
   private final KeyRing keys;
@@ -36,7 +37,7 @@ public final class CapabilityIssuer {
   private final int validityMillis;
   private final LongAdder receiptsRefused = new LongAdder();
 
-  /// @param clock by which the members judge expiry
+  /// @param clock the clock against which storage nodes check expiry
   public CapabilityIssuer(KeyRing keys, InstantSource clock, long incarnation, int validityMillis) {
     this.keys = keys;
     this.clock = clock;
@@ -44,25 +45,25 @@ public final class CapabilityIssuer {
     this.validityMillis = validityMillis;
   }
 
-  /// Handles under the same secrets and by the same clock.
+  /// Returns an issuer of read handles that uses the same secrets and clock.
   public ReadHandles readHandles() {
     return new ReadHandles(keys, clock, incarnation);
   }
 
-  /// How long a capability lives at most.
+  /// Returns the maximum TTL of a capability.
   public int validityMillis() {
     return validityMillis;
   }
 
-  /// Receipts that were shown and did not verify.
+  /// Returns the number of receipts that failed verification.
   public long receiptsRefused() {
     return receiptsRefused.sum();
   }
 
-  /// The right to one operation on one chunk.
+  /// Permission for one operation on one chunk.
   ///
-  /// @param principal who may use it
-  /// @param members nodes that shall accept it
+  /// @param principal the identity that may use it
+  /// @param members IDs of the storage nodes that must accept it
   public record Right(
       ChunkId chunk, ChunkOperation operation, String principal, List<Integer> members) {}
 
@@ -97,7 +98,8 @@ public final class CapabilityIssuer {
     return grant.build();
   }
 
-  /// Of a grant that is given now. Workers and storage nodes cannot ask for another one.
+  /// Returns the expiry of a grant issued now. Workers and storage nodes get the full TTL because
+  /// they cannot renew a grant.
   long expiresAtMillis(Right right) {
     String role = right.principal().substring(0, right.principal().indexOf('/'));
     boolean server = Role.ofWord(role).filter(Role::server).isPresent();
@@ -105,7 +107,7 @@ public final class CapabilityIssuer {
     return clock.millis() + (brief ? Math.min(validityMillis, MAX_READ_MILLIS) : validityMillis);
   }
 
-  /// The addresses of all members of the groups, each once.
+  /// Returns the distinct addresses of the members of these placement groups.
   public static List<NodeAddress> nodes(Collection<PlacementGroup> groups, RootGroupSnapshot rows) {
     TreeSet<Integer> ids = new TreeSet<>();
     groups.forEach(group -> ids.addAll(group.nodes()));
@@ -127,8 +129,8 @@ public final class CapabilityIssuer {
     return addresses;
   }
 
-  /// The receipts that the nodes named in them have signed, for this incarnation; the others count
-  /// as missing.
+  /// Returns the receipts that have a valid MAC from their node and belong to this incarnation. All
+  /// others are dropped.
   public List<ChunkReceipt> verified(List<Receipt> shown, RootGroupSnapshot rows) {
     List<ChunkReceipt> verified = new ArrayList<>();
     for (Receipt receipt : shown) {

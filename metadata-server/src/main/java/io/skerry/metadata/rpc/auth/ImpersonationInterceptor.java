@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/// Reads from a call on files whom it is made for. All other calls are made by callers for
-/// themselves only.
+/// Parses the impersonation header into the gRPC context. Only file operations support
+/// impersonation.
 public final class ImpersonationInterceptor implements ServerInterceptor {
   private static final Set<String> ON_FILES =
       Set.of(
@@ -33,7 +33,7 @@ public final class ImpersonationInterceptor implements ServerInterceptor {
     Optional<Impersonation> claim = Impersonation.parse(header);
     if (claim.isEmpty() || !ON_FILES.contains(call.getMethodDescriptor().getServiceName())) {
       String reason =
-          claim.isEmpty() ? "no user of a machine" : "only calls on files are for others";
+          claim.isEmpty() ? "malformed impersonation header" : "impersonation is supported only for file operations";
       return ErrorTrailer.refuse(call, ErrorCode.INVALID_ARGUMENT, reason);
     }
     Context context = Context.current().withValue(Impersonation.CLAIM, claim.get());

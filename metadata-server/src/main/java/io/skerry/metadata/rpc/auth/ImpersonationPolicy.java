@@ -10,29 +10,29 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 
-/// What becomes of a caller who acts for somebody else: that one's numbers and rights, never those
-/// of a superuser, under the caller's own name.
+/// Computes the effective identity of an impersonating caller: the impersonated user's uid and
+/// groups under the caller's own principal, never with superuser privileges.
 final class ImpersonationPolicy {
-  /// The group of who has none here, as on other systems.
+  /// The conventional `nogroup` gid, used when the user has no valid primary group.
   static final int NOBODY = 65_534;
 
   private ImpersonationPolicy() {}
 
-  /// @param own the caller, as the certificate says
-  /// @param user the caller's row
-  /// @throws Failure NOT_PERMITTED unless the caller may act for that one
+  /// @param authenticated the caller as identified by its certificate
+  /// @param user the authenticated caller's row
+  /// @throws RpcException `NOT_PERMITTED` if the caller may not impersonate the claimed uid
   static Caller of(Caller own, User user, Impersonation claim, RootGroupSnapshot rows) {
     if (claim.uid() == 0) {
-      throw refused(own, "for uid 0, the first administrator");
+      throw refused(own, "uid 0, the initial administrator");
     }
     if (!own.superuser() && !user.mayActFor(claim.uid())) {
-      throw refused(own, "for uid " + claim.uid());
+      throw refused(own, "uid " + claim.uid());
     }
     Optional<User> known = rows.userOf(claim.uid());
     TreeSet<Integer> groups = new TreeSet<>();
     known.ifPresent(row -> groups.addAll(row.groups()));
     known.ifPresent(row -> groups.add(row.gid()));
-    // Who belongs to a group of the cluster, only the cluster says.
+    // Ignore claimed membership in cluster-defined groups, for which the cluster is authoritative.
     claim.groups().stream().filter(gid -> !rows.knowsGroup(gid)).forEach(groups::add);
     boolean granted = groups.contains(claim.gid()) || !rows.knowsGroup(claim.gid());
     int gid = granted ? claim.gid() : known.map(User::gid).orElse(NOBODY);
@@ -42,6 +42,6 @@ final class ImpersonationPolicy {
   private static RpcException refused(Caller own, String whom) {
     return new RpcException(
         ErrorCode.NOT_PERMITTED,
-        own.principal() + " may not act " + whom + " (skerry user list says for whom)");
+        own.principal() + " may not impersonate " + whom + "; for the permitted uids, see: skerry user list");
   }
 }

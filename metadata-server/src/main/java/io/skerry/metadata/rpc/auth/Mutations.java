@@ -19,7 +19,8 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Optional;
 
-/// Submits what people ask for, under their session's request number, and renews that session.
+/// Submits client commands under their session's request number (P8) and renews the session's
+/// lease.
 public final class Mutations {
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
@@ -33,7 +34,9 @@ public final class Mutations {
     this.clock = clock;
   }
 
-  /// @throws Failure if the command was rejected or refused
+  /// Submits a command and blocks until it is applied.
+  ///
+  /// @throws RpcException if the command is rejected
   public GroupCalls.Applied submit(
       GroupReplica replica, Caller caller, RequestId id, Command command) {
     TokenScopeCheck.requirePermitted(replica, command);
@@ -46,7 +49,7 @@ public final class Mutations {
     return applied;
   }
 
-  /// Submits and answers the call when the command is applied, without a thread that waits.
+  /// Submits a command without blocking and responds once it is applied.
   public <R> void submit(Order order, Responses.Open<R> call, GroupCalls.Reply<R> reply) {
     TokenScopeCheck.requirePermitted(order.replica(), order.command());
     if (!TokenScopeCheck.harmless(order.command())) {
@@ -67,7 +70,8 @@ public final class Mutations {
         });
   }
 
-  /// Takes back what the sender has forgotten because of his change, and answers what he has noted.
+  /// Releases the delegations that the client returned with this request, and returns the name that
+  /// it has already invalidated in its own cache.
   private static Optional<SelfInvalidatedName> foreseen(
       GroupReplica replica, Caller caller, RequestId id) {
     Foreseen told = id.getForeseen();
@@ -87,14 +91,14 @@ public final class Mutations {
                 RequestMapper.name(told.getName())));
   }
 
-  /// What somebody asks to be done in a namespace.
+  /// A client's command on a namespace.
   public record Order(RequestResolver.Place place, Caller caller, RequestId id, Command command) {
     GroupReplica replica() {
       return place.replica();
     }
   }
 
-  /// Submits a command that no session is needed for.
+  /// Submits a command that needs no session, without deduplication.
   public GroupCalls.Applied submitFree(GroupReplica replica, Caller caller, Command command) {
     return calls.submit(replica, new Submission(caller, Optional.empty(), command));
   }

@@ -16,13 +16,13 @@ import io.skerry.transport.security.AuthorizationInterceptor;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.Optional;
 
-/// Refuses Raft's messages of metadata servers that were removed or are too old, and tells callers
-/// who came to the wrong server where all of them are. Behind the {@link AuthorizationInterceptor}.
-/// Until it knows the servers, it only requires the initial format level.
+/// Rejects Raft messages from metadata servers that were removed or do not support the cluster's
+/// format level, and attaches the server list to `UNAVAILABLE` errors. Runs after
+/// [AuthorizationInterceptor]. Until [#setPeers] is called, it only enforces the initial format
+/// level.
 public final class PeerInterceptor implements ServerInterceptor {
   private volatile Optional<Peers> peers = Optional.empty();
 
-  /// From now on the servers are known.
   public void know(Peers known) {
     peers = Optional.of(known);
   }
@@ -52,7 +52,7 @@ public final class PeerInterceptor implements ServerInterceptor {
         .map(name -> "metadata server " + name + " was removed from the cluster");
   }
 
-  /// A call that may end by sending the caller elsewhere.
+  /// Attaches the server list to `UNAVAILABLE` errors so that the client can try another server.
   private static final class Hinted<A, B> extends SimpleForwardingServerCall<A, B> {
     private final Peers peers;
 

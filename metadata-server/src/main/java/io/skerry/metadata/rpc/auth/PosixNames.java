@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
-/// Names of users and groups as POSIX ids: a name of group 0, or a plain number.
+/// Resolves user and group names, or decimal IDs, to POSIX IDs.
 public final class PosixNames {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
@@ -26,13 +26,14 @@ public final class PosixNames {
     return id(name, "group", rows -> rows.userGroup(name).map(UserGroup::gid));
   }
 
-  /// No name begins with a digit, and to miss one costs a question to the leader of group 0.
+  /// Tries the numeric form first: names never start with a digit, and a lookup miss costs a round
+  /// trip to the root group's leader.
   private int id(String name, String what, Function<RootGroupSnapshot, Optional<Integer>> lookup) {
     if (NUMBER.matcher(name).matches()) {
       return Integer.parseInt(name);
     }
     return access
         .find(lookup)
-        .orElseThrow(() -> RequestMapper.invalid("no " + what + " \"" + name + '"'));
+        .orElseThrow(() -> RequestMapper.invalid("unknown " + what + " \"" + name + '"'));
   }
 }

@@ -5,12 +5,12 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-/// What an open leaves in its reader's hand: proof that this principal was let in to this version
-/// of the file, to read on without walking the path again. Only metadata servers look inside.
+/// Proof that a principal has opened one version of a file, which lets it continue reading without
+/// another path lookup. Opaque to clients.
 ///
-/// @param keyVersion of the MAC secret that it is signed under
-/// @param expiresAtMillis by the metadata leader's clock
-/// @param writes whether it was opened for writing
+/// @param keyVersion version of the MAC secret that signs the handle
+/// @param expiresAtMillis expiry according to the metadata leader's clock
+/// @param writable whether the file was opened for writing
 record ReadHandle(
     int keyVersion,
     long incarnation,
@@ -25,8 +25,8 @@ record ReadHandle(
   private static final int FIXED_BYTES = 1 + 4 + 8 + 4 + 8 + 8 + 8;
   private static final int MAX_PRINCIPAL_BYTES = 512;
 
-  /// Format 3, or 5 of writers: tag, key version, incarnation, namespace, inode, version, expiry,
-  /// principal; big-endian.
+  /// Encodes, big-endian: format tag (3, or 5 if writable), key version, incarnation, namespace,
+  /// inode, version, expiry, principal.
   byte[] canonicalBytes() {
     byte[] name = principal.getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(FIXED_BYTES + name.length)
@@ -41,7 +41,7 @@ record ReadHandle(
         .array();
   }
 
-  /// Empty if the bytes are no handle.
+  /// Decodes a handle. Returns empty if it is malformed.
   static Optional<ReadHandle> parse(byte[] canonical) {
     int name = canonical.length - FIXED_BYTES;
     if (name < 1 || name > MAX_PRINCIPAL_BYTES) {

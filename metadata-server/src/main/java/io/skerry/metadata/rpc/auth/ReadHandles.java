@@ -19,10 +19,10 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-/// Gives read handles to who was let in, and checks those that are shown.
+/// Issues and verifies signed [ReadHandle]s.
 public final class ReadHandles {
-  /// A door that is closed above an open file is closed for its readers after this time and the
-  /// life of a grant.
+  /// When access to an ancestor directory is revoked, readers of an open file lose access after at
+  /// most this time plus the capability TTL.
   public static final long VALIDITY_MILLIS = 30_000;
 
   private static final int MAC_BYTES = 32;
@@ -39,22 +39,22 @@ public final class ReadHandles {
     this.incarnation = incarnation;
   }
 
-  /// The life of a handle for somebody who may have come by another handle, or by repeating a
-  /// request: behind a door that has been closed none follows from another.
+  /// Returns the TTL for a handle obtained through another handle or a retried request. It is 0 if
+  /// the caller can no longer reach the file, so that chaining handles cannot outlast a revocation.
   public static long lifeMillis(StateReader state, Caller caller, Inode file) {
     return new PathWalk(state, caller).admits(file) ? VALIDITY_MILLIS : 0;
   }
 
-  /// A handle for the version of the file that the principal has just been let in to.
+  /// Issues a handle for the version of the file that the principal just opened.
   ///
-  /// @param lifeMillis 0 for one that says no more than that he has it open
+  /// @param ttlMillis 0 for an expired handle, which only proves that the principal opened the file
   public ByteString give(Inode file, String principal, List<Secret> macs, long lifeMillis) {
-    return give(file, principal, macs, lifeMillis, /* writes= */ false);
+    return give(file, principal, macs, lifeMillis, /* writable= */ false);
   }
 
-  /// The same for who was let in to write.
+  /// Like [#issue], for a file opened for writing.
   public ByteString giveWriter(Inode file, String principal, List<Secret> macs, long lifeMillis) {
-    return give(file, principal, macs, lifeMillis, /* writes= */ true);
+    return give(file, principal, macs, lifeMillis, /* writable= */ true);
   }
 
   private ByteString give(
@@ -75,7 +75,8 @@ public final class ReadHandles {
     return ByteString.copyFrom(bytes).concat(ByteString.copyFrom(mac));
   }
 
-  /// Proof that the chunks are those of one stretch of a version, whoever shows it.
+  /// Returns a MAC proving that the chunks belong to this version of the file. It is not bound to a
+  /// principal.
   public ByteString proof(Inode file, List<ChunkId> chunks, List<Secret> macs) {
     Secret secret = KeyRing.newest(macs);
     byte[] mac =
@@ -85,25 +86,27 @@ public final class ReadHandles {
     return ByteString.copyFrom(mac);
   }
 
-  /// What somebody had open once, by a handle that may have expired.
+  /// The contents of an authentic handle, which may have expired.
   ///
-  /// @param lately whether the handle has not expired
-  /// @param writes whether it was opened for writing
+  /// @param writable whether the file was opened for writing
   public record Opened(
       int namespace, InodeId inode, long version, boolean lately, boolean writes) {}
 
-  /// @throws Failure CAPABILITY_REFUSED unless the handle was given by this cluster to the
+  /// Verifies a handle, accepting expired ones.
+  ///
+  /// @throws RpcException `CAPABILITY_REFUSED` unless this cluster issued the handle to the
   ///   principal
   public Opened opened(ByteString handle, String principal, List<Secret> macs) {
     ReadHandle valid = valid(handle.toByteArray(), macs);
     if (valid.incarnation() != incarnation || !valid.principal().equals(principal)) {
-      throw refused("is for somebody or something else");
+      throw refused("was issued to another principal or before a restore");
     }
     boolean lately = valid.expiresAtMillis() > clock.millis();
     return new Opened(valid.namespace(), valid.inode(), valid.version(), lately, valid.writes());
   }
 
-  /// @throws Failure CAPABILITY_REFUSED unless the chunks are of what was opened
+  /// @throws RpcException `CAPABILITY_REFUSED` unless the proof ties the chunks to the opened
+  ///   version
   public void requireProven(
       Opened opened, List<ChunkId> chunks, ByteString proof, List<Secret> macs) {
     byte[] bytes = proven(opened.namespace(), opened.inode(), opened.version(), chunks);
@@ -111,11 +114,11 @@ public final class ReadHandles {
         macs.stream()
             .anyMatch(mac -> Macs.valid(keys.readHandleKey(mac), bytes, proof.toByteArray()));
     if (!valid) {
-      throw refused("is for other chunks");
+      throw refused("does not cover these chunks");
     }
   }
 
-  /// Format 4: tag, incarnation, namespace, inode, version, chunk ids; big-endian.
+  /// Encodes, big-endian: format tag (4), incarnation, namespace, inode, version, chunk IDs.
   private byte[] proven(int namespace, InodeId inode, long version, List<ChunkId> chunks) {
     ByteBuffer bytes =
         ByteBuffer.allocate(PROOF_FIXED_BYTES + chunks.size() * ChunkId.BYTES)
@@ -128,12 +131,13 @@ public final class ReadHandles {
     return bytes.array();
   }
 
-  /// What the principal asks to read.
+  /// The principal and file that a handle must match.
   public record Shown(String principal, int namespace, InodeId inode) {}
 
-  /// The version that a handle opens.
+  /// Verifies a handle and returns the file version that it grants access to.
   ///
-  /// @throws Failure CAPABILITY_REFUSED unless it is valid, the principal's, and for this file
+  /// @throws RpcException `CAPABILITY_REFUSED` unless the handle is authentic, unexpired, and for
+  ///   this principal and file
   public long version(ByteString handle, Shown shown, List<Secret> macs) {
     ReadHandle valid = valid(handle.toByteArray(), macs);
     boolean fits =
@@ -142,7 +146,7 @@ public final class ReadHandles {
             && valid.namespace() == shown.namespace()
             && valid.inode().equals(shown.inode());
     if (!fits) {
-      throw refused("is for somebody or something else");
+      throw refused("was issued for another principal or file, or before a restore");
     }
     if (valid.expiresAtMillis() <= clock.millis()) {
       throw refused("has expired; open the file again");
@@ -162,7 +166,7 @@ public final class ReadHandles {
       EventLoopStat.notHere();
     }
     if (secret.isEmpty() || !Macs.valid(keys.readHandleKey(secret.get()), bytes, mac)) {
-      throw refused("was not given by this cluster");
+      throw refused("was not issued by this cluster");
     }
     return claim.get();
   }

@@ -29,12 +29,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
-/// Says of a call who makes it, where its namespace lives, and whether this server leads there.
+/// Resolves a call's user, namespace and metadata group, and checks that this server may serve it.
 public final class RequestResolver {
   private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(3);
 
-  /// Contents that a group keeps itself, some four million small files: a server that joins the
-  /// group has to fetch them all.
+  /// Maximum inline data per metadata group (about four million small files). A server that joins
+  /// the group must copy all of it.
   private static final long MAX_INLINE_BYTES = 16L << 30;
 
   private final LocalGroups groups;
@@ -48,9 +48,10 @@ public final class RequestResolver {
     this.adoption = adoption;
   }
 
-  /// A namespace and the replica here of the group that holds it.
+  /// A namespace and the local replica of its metadata group.
   public record Place(Namespace namespace, GroupReplica replica) {
-    /// @throws Failure PERMISSION_DENIED unless the caller has at least this role here
+    /// @throws RpcException `PERMISSION_DENIED` unless the caller has at least this role in the
+    ///   namespace
     public void require(Caller caller, NamespaceRole needed) {
       try {
         Permissions.requireRole(caller, namespace, needed);
@@ -59,8 +60,8 @@ public final class RequestResolver {
       }
     }
 
-    /// What the group's servers can take of contents now. Never more than is left free beside them,
-    /// for names need room, too.
+    /// Returns the group's capacity for inline data. It never exceeds the remaining free disk
+    /// space, because other metadata needs space too.
     public InlineCapacity inlineRoom() {
       int voters = replica.members().size();
       long bytes = Math.min(MAX_INLINE_BYTES, replica.disk().freeBytes());
@@ -68,29 +69,29 @@ public final class RequestResolver {
     }
   }
 
-  /// Whether a background job rests at this moment.
   public boolean paused(Job job) {
     return directory.paused(job);
   }
 
-  /// The identity that the call's certificate shows.
+  /// Returns the identity in the current call's certificate.
   public static PeerIdentity identity() {
     return Optional.ofNullable(PeerIdentity.CALLER.get())
         .orElseThrow(() -> new RpcException(ErrorCode.UNAUTHENTICATED, "no certificate"));
   }
 
-  /// Who calls, with the ids that the root group gives them; or whom the call is made for.
+  /// Returns the effective caller, with uid and groups from the root group and impersonation
+  /// applied.
   public Caller caller() {
     refuseStale();
     PeerIdentity identity = identity();
     if (identity.role() == Role.WORKER) {
       if (Impersonation.CLAIM.get() != null) {
-        throw new RpcException(ErrorCode.ROLE_REFUSED, "a worker acts for nobody");
+        throw new RpcException(ErrorCode.ROLE_REFUSED, "a worker cannot impersonate users");
       }
       if (find(rows -> rows.nodeEver(Role.WORKER, identity.name())).isEmpty()) {
-        // No list would show it while it is given keys.
+        // An unregistered worker would receive keys without appearing in the node list.
         throw new RpcException(
-            ErrorCode.RETRY, "worker " + identity.name() + " has not reported yet");
+            ErrorCode.RETRY, "worker " + identity.name() + " has not registered yet");
       }
       refuseGone();
       return new Caller(identity.principal(), 0, 0, List.of(), true);
@@ -100,7 +101,7 @@ public final class RequestResolver {
             .orElseThrow(
                 () ->
                     new RpcException(
-                        ErrorCode.UNAUTHENTICATED, "user " + identity.name() + " is not known"));
+                        ErrorCode.UNAUTHENTICATED, "user " + identity.name() + " does not exist"));
     refuseGone();
     boolean superuser = identity.role() == Role.ADMIN;
     Caller own =
@@ -116,7 +117,7 @@ public final class RequestResolver {
         .orElse(own);
   }
 
-  /// Refuses a storage node or worker that was removed, and certificates from before a revocation.
+  /// Rejects revoked certificates and those of removed storage nodes and workers.
   public void refuseGone() {
     Optional<RpcException> reason = RevocationCheck.why(rows(), PeerCertificate.SHOWN.get());
     if (reason.isPresent()) {
@@ -124,31 +125,31 @@ public final class RequestResolver {
     }
   }
 
-  /// The caller, who must be an administrator.
+  /// Returns the caller, rejecting the call unless it has the admin role.
   public Caller admin() {
     PeerIdentity identity = identity();
     if (identity.role() != Role.ADMIN) {
       throw new RpcException(
-          ErrorCode.ROLE_REFUSED, identity.principal() + " is no administrator of this cluster");
+          ErrorCode.ROLE_REFUSED, identity.principal() + " is not an administrator of this cluster");
     }
     return caller();
   }
 
-  /// Finds a namespace by its name. The caller has a role there, this server leads its group, and
-  /// the group has adopted it.
+  /// Locates a namespace. Verifies that the caller has a role in it, that this server leads its
+  /// metadata group, and that the group has imported it.
   public Place place(String name) {
     return place(name, Optional.empty());
   }
 
-  /// The same, or a replica that follows if the answer may be a little old.
+  /// Like [#locate(String)], but accepts a follower if the caller allows stale reads.
   ///
-  /// @param staleness how old it may be, if any age is allowed
+  /// @param staleness maximum age of the result; empty requires the leader
   public Place place(String name, Optional<Duration> staleness) {
     TokenScopeCheck.requireNamespace(name);
     Namespace namespace =
         find(rows -> rows.namespace(name))
             .orElseThrow(
-                () -> new RpcException(ErrorCode.NOT_FOUND, "no namespace \"" + name + "\""));
+                () -> new RpcException(ErrorCode.NOT_FOUND, "unknown namespace \"" + name + "\""));
     GroupReplica replica =
         staleness.isPresent() ? replica(namespace.group()) : leader(namespace.group());
     refuseStale();
@@ -169,7 +170,7 @@ public final class RequestResolver {
     return place;
   }
 
-  /// The replica here of a group, which may have been made a moment ago.
+  /// Returns the local replica of a group. Fails with `RETRY` if the group is new and not open yet.
   private GroupReplica replica(int group) {
     Optional<GroupReplica> open = groups.group(group);
     if (open.isPresent()) {
@@ -177,20 +178,20 @@ public final class RequestResolver {
     }
     if (group < 0
         || find(rows -> Optional.of(rows.lastGroup()).filter(last -> last >= group)).isEmpty()) {
-      throw new RpcException(ErrorCode.INVALID_ARGUMENT, "no group " + group);
+      throw new RpcException(ErrorCode.INVALID_ARGUMENT, "unknown metadata group " + group);
     }
-    throw new RpcException(ErrorCode.RETRY, "group " + group + " is being opened here");
+    throw new RpcException(ErrorCode.RETRY, "metadata group " + group + " is still starting on this server");
   }
 
-  /// The replica here of a group. While its leader changes the call waits, to be served here or
-  /// sent to the right server at once.
+  /// Returns the local replica of a group that this server leads. During a leader change, waits so
+  /// that the call is either served or redirected straight to the new leader.
   ///
-  /// @throws Failure NOT_LEADER if another server leads it
+  /// @throws RpcException `NOT_LEADER` if this server is not the leader
   public GroupReplica leader(int group) {
     GroupReplica replica = replica(group);
     if (!replica.leading()) {
-      EventLoopStat
-          .notHere(); // who leads is told under a lock that Raft holds while it writes a vote
+      // Looking up the leader takes a lock that Raft holds while it persists a vote.
+      EventLoopStat.notHere(); 
     }
     if (replica.succession().pending()) {
       BlockingPolicy.here();
@@ -199,13 +200,13 @@ public final class RequestResolver {
     if (!replica.leading()) {
       throw new RpcException(
           ErrorCode.NOT_LEADER,
-          "this server does not lead group " + group,
+          "this server is not the leader of group " + group,
           replica.leaderAddress().orElse(""));
     }
     return replica;
   }
 
-  /// Group 0, which this server must lead.
+  /// Returns the root group, which this server must lead.
   public GroupReplica root() {
     return leader(groups.root().group());
   }
@@ -214,7 +215,7 @@ public final class RequestResolver {
     return groups;
   }
 
-  /// The rows of group 0 as known here.
+  /// Returns the local snapshot of the root group, which may be stale.
   public RootGroupSnapshot rows() {
     Optional<RootGroupSnapshot> ready = directory.ready();
     if (ready.isPresent()) {
@@ -224,23 +225,23 @@ public final class RequestResolver {
     return directory.current();
   }
 
-  /// Looks up a row of group 0; asks the majority before it says that there is none.
+  /// Looks up a root group row. A miss is confirmed with a linearizable read.
   public <R> Optional<R> find(Function<RootGroupSnapshot, Optional<R>> lookup) {
     Optional<R> here = lookup.apply(rows());
     return here.isPresent() ? here : lookup.apply(confirmed());
   }
 
-  /// The rows of group 0 with all that was committed before now.
+  /// Returns a linearizable snapshot of the root group. Requires a thread that may block.
   public RootGroupSnapshot confirmed() {
     BlockingPolicy.here();
     try {
       RootGroupSnapshot rows = directory.confirmed();
       if (rows.cluster().isEmpty()) {
-        throw new RpcException(ErrorCode.RETRY, "the first leader has not set the cluster up yet");
+        throw new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping");
       }
       return rows;
     } catch (TimeoutException e) {
-      throw new RpcException(ErrorCode.RETRY, "group 0 has not answered in time");
+      throw new RpcException(ErrorCode.RETRY, "the root group did not respond in time");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");
@@ -253,7 +254,7 @@ public final class RequestResolver {
     if (!directory.fresh()) {
       throw new RpcException(
           ErrorCode.UNAVAILABLE,
-          "this metadata server has lost contact with the majority and cannot check rights");
+          "this metadata server has lost contact with the quorum and cannot check permissions");
     }
   }
 }

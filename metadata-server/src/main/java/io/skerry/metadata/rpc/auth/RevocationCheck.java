@@ -11,12 +11,13 @@ import io.skerry.transport.security.PresentedToken;
 import io.skerry.transport.security.Revocations;
 import java.util.Optional;
 
-/// Which certificates count no more, by the rows of group 0. None ever counts again, so rows of any
-/// age refuse nobody wrongly.
+/// Checks certificates against the revocations in the root group. Revocation is permanent, so a
+/// stale snapshot never rejects a valid certificate.
 final class RevocationCheck {
   private RevocationCheck() {}
 
-  /// The refusal for a certificate that was revoked, or whose node was removed.
+  /// Returns the error for a certificate that was revoked or whose node was removed; otherwise
+  /// empty.
   static Optional<RpcException> why(RootGroupSnapshot rows, PeerCertificate shown) {
     PeerIdentity who = shown.identity().orElseThrow();
     return who.role().server()
@@ -34,7 +35,7 @@ final class RevocationCheck {
     if (Revocations.revoked(shown.since(), node.revokedAtMillis())) {
       return refusal(
           ErrorCode.UNAUTHENTICATED,
-          "the certificate of %s was revoked; it gets another one with: skerry token create %s %s"
+          "the certificate of %s was revoked; rejoin with a token from: skerry token create %s %s"
               .formatted(node.name(), node.role().word(), node.name()));
     }
     return Optional.empty();
@@ -51,7 +52,7 @@ final class RevocationCheck {
           ErrorCode.UNAUTHENTICATED,
           "the certificate of "
               + user.name()
-              + " was revoked; an administrator makes a new token with: skerry token create user "
+              + " was revoked; ask an administrator for a new token: skerry token create user "
               + user.name());
     }
     return Optional.empty();

@@ -18,22 +18,23 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Leaves no place to a certificate that counts no more. Handlers refuse it, too, but hear nothing
-/// of a call that says nothing. Behind the {@link AdmissionControl}, which so learns of what is
-/// ended here.
+/// Rejects new calls with a revoked certificate and aborts open calls whose certificate is revoked
+/// or expires. Handlers also check revocation, but never see an idle call, which would keep its
+/// permit. Runs after [AdmissionControl], so that aborting a call releases the permit.
 public final class RevocationInterceptor implements ServerInterceptor {
-  /// So long a call may wait for its answer still: it may be the one that has revoked.
+  /// Number of sweeps before a call is aborted, so that a call that revokes its own certificate
+  /// still gets its response.
   private static final int GRACE_SWEEPS = 5;
 
   private final Set<Watched<?, ?>> open = ConcurrentHashMap.newKeySet();
 
-  /// Of the last sweep: a connection's thread must not read them.
+  /// The snapshot from the last sweep, cached because the event loop must not read the database.
   private volatile Optional<RootGroupSnapshot> rows = Optional.empty();
 
   @Override
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
-    // Of calls that share a stream that is watched; their own contexts never end.
+    // Multiplexed calls are tracked through their stream; their own contexts are never cancelled.
     if (MultiplexedCall.begins() || RequestResolver.identity().role() == Role.METADATA) {
       return next.startCall(call, headers);
     }
@@ -45,13 +46,13 @@ public final class RevocationInterceptor implements ServerInterceptor {
     }
     Watched<A, B> watched = new Watched<>(call, shown);
     open.add(watched);
-    // The context of a call is cancelled however that ends.
+    // gRPC cancels the context when the call ends, whatever the outcome.
     Context.current().addListener(_ -> open.remove(watched), Runnable::run);
     return next.startCall(watched, headers);
   }
 
-  /// Ends the calls whose certificates have ended or were revoked since they began. For one thread,
-  /// once a second.
+  /// Aborts calls whose certificates have expired or been revoked. Must be called once per second
+  /// from a single thread.
   public void sweep(RootGroupSnapshot present) {
     rows = Optional.of(present);
     Instant now = Instant.now();
@@ -64,7 +65,7 @@ public final class RevocationInterceptor implements ServerInterceptor {
     }
   }
 
-  /// A call that may be ended behind the back of its handler.
+  /// A call that can be aborted without involving its handler.
   private static final class Watched<A, B> extends SimpleForwardingServerCall<A, B> {
     private final PeerCertificate shown;
     private int sweepsSinceEnd;
@@ -75,11 +76,11 @@ public final class RevocationInterceptor implements ServerInterceptor {
       this.shown = shown;
     }
 
-    /// As if the connection had broken: a change may have been made, and the client may have a
-    /// newer certificate by now.
+    /// Fails the call like a dropped connection: a mutation may have been applied, and the client
+    /// may be able to retry with a newer certificate.
     void cut() {
       close(
-          Status.UNAVAILABLE.withDescription("the call's certificate counts no more"),
+          Status.UNAVAILABLE.withDescription("the client certificate has expired or was revoked"),
           new Metadata());
     }
 

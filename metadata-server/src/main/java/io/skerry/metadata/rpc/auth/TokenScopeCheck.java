@@ -14,10 +14,9 @@ import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PresentedToken;
 import java.util.Optional;
 
-/// Keeps a caller within what his access token permits of what its user may. Everybody who came
-/// with a certificate of his own may do all.
+/// Enforces the scope of the caller's access token. Certificates that were not obtained with an
+/// access token have full scope.
 final class TokenScopeCheck {
-  /// The group that has users, tokens and the cluster itself.
   private static final int ROOT = 0;
 
   private TokenScopeCheck() {}
@@ -29,7 +28,7 @@ final class TokenScopeCheck {
         .orElse(TokenScope.FULL);
   }
 
-  /// What limits the caller; empty if nothing does.
+  /// Describes the caller's scope. Returns an empty string for full scope.
   static String words() {
     TokenScope scope = shown();
     return scope.equals(TokenScope.FULL) ? "" : scope.toString();
@@ -40,11 +39,11 @@ final class TokenScopeCheck {
     if (!scope.covers(name)) {
       throw new RpcException(
           ErrorCode.PERMISSION_DENIED,
-          "the access token is for namespace \"" + scope.namespace() + "\" only");
+          "the access token is restricted to namespace \"" + scope.namespace() + "\"");
     }
   }
 
-  /// Called for every command that somebody asks for.
+  /// Rejects a command outside the token's scope. Called for every client command.
   static void requirePermitted(GroupReplica replica, Command command) {
     TokenScope scope = shown();
     if (scope.equals(TokenScope.FULL)) {
@@ -52,15 +51,16 @@ final class TokenScopeCheck {
     }
     boolean permitted =
         replica.group() == ROOT
-            ? command instanceof RevokeAccessToken // which takes only this one back
+            ? command instanceof RevokeAccessToken // a scoped token can revoke only itself
             : !scope.readOnly() || harmless(command);
     if (!permitted) {
       throw new RpcException(
-          ErrorCode.PERMISSION_DENIED, "the access token does not permit this: " + scope);
+          ErrorCode.PERMISSION_DENIED, "the operation is outside the access token's scope: " + scope);
     }
   }
 
-  /// Whether who only reads needs it, or who may write no longer.
+  /// Returns whether the command is allowed without write access: shared locks, and cleanup by a
+  /// client that has lost write access.
   static boolean harmless(Command command) {
     return command instanceof ReleaseLocks
         || command instanceof CloseForWrite

@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// Per-call authorization: caller resolution, revocation, impersonation, token scopes, capabilities
+/// and read handles.
 @NullMarked
 package io.skerry.metadata.rpc.auth;
 

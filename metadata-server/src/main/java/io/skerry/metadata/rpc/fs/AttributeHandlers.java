@@ -37,14 +37,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Extended attributes and access control lists over the wire.
+/// gRPC handlers for extended attributes and ACLs.
 public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServiceImplBase {
   private final RequestResolver access;
   private final DelegatedReads reads;
   private final Mutations mutations;
   private final FileCalls files;
 
-  /// @param grants for the handles of open files
+  /// @param capabilities verifies the handles of open files
   public AttributeHandlers(
       RequestResolver access, GroupCalls calls, Mutations mutations, CapabilityIssuer grants) {
     this.access = access;
@@ -122,7 +122,7 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
 
   private static SetExtendedAttribute.When when(SetExtendedAttributeRequest request) {
     if (request.getCreate() && request.getReplace()) {
-      throw RequestMapper.invalid("an attribute cannot be both created and replaced");
+      throw RequestMapper.invalid("the create and replace flags are mutually exclusive");
     }
     return request.getCreate()
         ? SetExtendedAttribute.When.ABSENT
@@ -200,7 +200,7 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
 
   private List<Acl.Entry> entries(List<AclEntry> messages) {
     if (messages.size() > AclRules.MAX_ENTRIES) {
-      throw RequestMapper.invalid("an ACL has at most " + AclRules.MAX_ENTRIES + " entries");
+      throw RequestMapper.invalid("an ACL can have at most " + AclRules.MAX_ENTRIES + " entries");
     }
     PosixNames names = new PosixNames(access);
     List<Acl.Entry> entries = new ArrayList<>(messages.size());
@@ -221,7 +221,7 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
     try {
       return Acl.Tag.ofNumber(number);
     } catch (IllegalArgumentException e) {
-      throw RequestMapper.invalid("no kind of ACL entry " + number);
+      throw RequestMapper.invalid("unknown ACL entry tag " + number);
     }
   }
 }

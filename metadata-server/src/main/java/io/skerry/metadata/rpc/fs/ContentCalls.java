@@ -49,10 +49,10 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.stream.Stream;
 
-/// The calls behind writing a file: handles with keys and write grants, more chunks, and the commit
-/// that makes them visible.
+/// Implements the calls that write file data: create, open for writing, chunk allocation, commit,
+/// clone and concatenate.
 public final class ContentCalls {
-  /// Chunks of one commit; a larger file is committed in pieces.
+  /// Maximum number of chunks per commit. Larger files need several commits.
   private static final int MAX_COMMIT_CHUNKS = 2_048;
 
   private final RequestResolver access;
@@ -92,7 +92,7 @@ public final class ContentCalls {
           keys.newFileKey(place.namespace()), demand(id, request.getChunks()));
     }
     if (request.getChunks() != 0) {
-      throw RequestMapper.invalid("a file that is made with its content gets no chunks");
+      throw RequestMapper.invalid("cannot allocate chunks when creating a file with initial data");
     }
     FirstContent content = request.getContent();
     return new CreateFile.Content(
@@ -198,7 +198,7 @@ public final class ContentCalls {
   private static void requireName(StateReader view, CommitFile command) {
     PathWalk walk = new PathWalk(view, command.caller());
     if (view.get(Inode.key(command.namespace(), command.inode())).filter(walk::named).isEmpty()) {
-      throw new RpcException(ErrorCode.STALE, "it was removed while it was written");
+      throw new RpcException(ErrorCode.STALE, "the file was deleted while it was being written");
     }
   }
 
@@ -236,9 +236,10 @@ public final class ContentCalls {
   void cloneTree(CloneTreeRequest request, Responses.Open<CloneTreeReply> call) {
     FileCalls.Ask ask = files.resolve(request.getSource());
     Namespace namespace = ask.place().namespace();
-    // The first one is made here, where it can be said why there are none.
+    // Generate the first key eagerly, outside the commit loop, so that a key error reaches the
+    // caller.
     Iterator<WrappedKey> newKeys =
-        Stream.iterate(keys.newFileKey(namespace), made -> keys.newFileKey(namespace)).iterator();
+        Stream.iterate(keys.newFileKey(namespace), _ -> keys.newFileKey(namespace)).iterator();
     CloneTree command =
         new CloneTree(
             mutations.nowNanos(),
@@ -282,7 +283,7 @@ public final class ContentCalls {
   void concatenate(ConcatenateRequest request, Responses.Open<StatReply> call) {
     FileCalls.Ask ask = files.resolve(request.getFile());
     if (request.getSourcesCount() > Concatenate.MAX_SOURCES) {
-      throw RequestMapper.invalid("at most " + Concatenate.MAX_SOURCES + " files at once");
+      throw RequestMapper.invalid("cannot concatenate more than " + Concatenate.MAX_SOURCES + " files at once");
     }
     List<FileTarget> sources = new ArrayList<>(request.getSourcesCount());
     for (FileRef source : request.getSourcesList()) {
@@ -300,7 +301,7 @@ public final class ContentCalls {
   public List<NewChunk> newChunks(
       List<io.skerry.proto.rpc.NewChunk> shown, RequestResolver.Place place) {
     if (shown.size() > MAX_COMMIT_CHUNKS) {
-      throw RequestMapper.invalid("a commit has at most " + MAX_COMMIT_CHUNKS + " chunks");
+      throw RequestMapper.invalid("a commit can have at most " + MAX_COMMIT_CHUNKS + " chunks");
     }
     List<NewChunk> chunks = new ArrayList<>(shown.size());
     for (io.skerry.proto.rpc.NewChunk chunk : shown) {
@@ -326,13 +327,14 @@ public final class ContentCalls {
   private static NewChunk.Inline inline(
       io.skerry.proto.rpc.NewChunk chunk, RequestResolver.Place place) {
     if (chunk.getReceiptsCount() > 0) {
-      throw RequestMapper.invalid("a chunk comes with its bytes or with receipts, not with both");
+      throw RequestMapper.invalid("a chunk cannot have both inline data and receipts");
     }
     return new NewChunk.Inline(
         chunk.getSealed().toByteArray(), chunk.getChecksum(), place.inlineRoom());
   }
 
-  /// Of who opens a file: nobody knows yet how large it becomes.
+  /// Builds the allocation for an open, which assumes a small file because the size is not known
+  /// yet.
   private AllocationRequest demand(RequestId id, int chunks) {
     return demand(id, chunks, List.of(), /* small= */ true);
   }

@@ -23,8 +23,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/// Reads whose answers the caller may keep, if it asks for that and nothing speaks against it (ADR
-/// 0032).
+/// Performs reads and, if the client asks and no change conflicts, grants a delegation that lets it
+/// cache the result (ADR 0032).
 final class DelegatedReads {
   private final GroupCalls calls;
 
@@ -32,10 +32,10 @@ final class DelegatedReads {
     this.calls = calls;
   }
 
-  /// Who asks.
+  /// The caller and consistency options of a read.
   ///
-  /// @param lease under which the answer would be kept; 0 for none
-  /// @param staleness how old the answer may be; such a one is not delegated
+  /// @param lease the delegation lease under which the result would be cached, or 0 for none
+  /// @param staleness maximum age of the result; stale reads are never delegated
   record Asked(GroupReplica replica, String principal, long lease, Optional<Duration> staleness) {
     static Asked of(FileCalls.Ask ask, long lease, Optional<Duration> staleness) {
       return new Asked(ask.place().replica(), ask.caller().sessionOwner(), lease, staleness);
@@ -46,18 +46,19 @@ final class DelegatedReads {
     }
   }
 
-  /// A question about one group's rows as of an index.
+  /// A query on a metadata group's rows at a Raft index.
   @FunctionalInterface
   interface Query<R> {
     R answer(StateReader rows, long index) throws RejectedException;
   }
 
-  /// How a reply says what of it may be kept.
+  /// Attaches a granted delegation to a response.
   @FunctionalInterface
   interface Keeping<R> {
     R whole(R reply, Delegated granted);
 
-    /// The directory that it is about, if it is worth knowing only where that lies.
+    /// Returns the directory for which to try a dentry delegation if the full result cannot be
+    /// delegated.
     default Optional<InodeId> directory(R reply) {
       return Optional.empty();
     }
@@ -91,8 +92,9 @@ final class DelegatedReads {
         });
   }
 
-  /// A page whose entries may be kept one by one: each hangs on the way there and on its own inode
-  /// (ADR 0123). If the page cannot be kept, those that are at rest can.
+  /// Lists a page whose entries can be cached individually: each depends only on the directory's
+  /// path and its own inode (ADR 0123). If the whole page cannot be delegated, the entries that are
+  /// not being modified still can.
   ListReply entries(Asked asked, ListDirectory listing, Query<ListReply> query) {
     DelegationTable table = asked.replica().delegations();
     long before = table.nanos();
@@ -121,7 +123,7 @@ final class DelegatedReads {
         });
   }
 
-  /// The names beside one that is missing, if the caller may keep them.
+  /// Returns digests of the siblings of a missing name, if they can be delegated.
   Optional<Siblings> siblings(Asked asked, Lookup query) {
     DelegationTable table = asked.replica().delegations();
     long before = table.nanos();

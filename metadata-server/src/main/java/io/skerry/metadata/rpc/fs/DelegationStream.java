@@ -35,9 +35,9 @@ import java.util.OptionalLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// One client that keeps answers in memory: begins and renews its lease, and passes on what is
-/// asked back. The client's messages come one after the other; recalls go out at any time. Who the
-/// caller is gets checked with each renewal, as with every other call.
+/// Server side of one client's delegation stream: starts and renews its lease and delivers recalls.
+/// Client messages arrive sequentially, while recalls may be sent from any thread. Every renewal
+/// authenticates and authorizes the caller again.
 final class DelegationStream implements StreamObserver<DelegateRequest>, RecallChannel {
   private static final Logger LOG = LoggerFactory.getLogger(DelegationStream.class);
 
@@ -47,7 +47,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
   private boolean closed;
   private volatile Optional<Begun> begun = Optional.empty();
 
-  /// Group 0 as of the last renewal.
+  /// The root group snapshot against which the lease was last authorized.
   private volatile Optional<RootGroupSnapshot> judged = Optional.empty();
 
   private record Begun(GroupReplica replica, String namespace, long lease) {
@@ -80,17 +80,17 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
       case BEGIN -> begin(message.getBegin());
       case RENEW -> renew(message.getRenew(), must());
       case GIVEN_BACK -> must().table().givenBack(must().lease(), message.getGivenBack());
-      case WHAT_NOT_SET -> throw RequestMapper.invalid("a message of Delegate says nothing");
+      case WHAT_NOT_SET -> throw RequestMapper.invalid("empty delegation request");
     }
   }
 
   private Begun must() {
-    return begun.orElseThrow(() -> RequestMapper.invalid("Delegate begins with a session"));
+    return begun.orElseThrow(() -> RequestMapper.invalid("the delegation lease has not been started"));
   }
 
   private void begin(DelegationBegin message) {
     if (begun.isPresent()) {
-      throw RequestMapper.invalid("Delegate begins once");
+      throw RequestMapper.invalid("the delegation lease has already been started");
     }
     RequestResolver.Place place = access.place(message.getNamespace());
     Caller caller = access.caller();
@@ -103,7 +103,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
     OptionalLong lease = place.replica().delegations().begin(holder);
     if (lease.isEmpty()) {
       throw new RpcException(
-          ErrorCode.BUSY, "no lease now: too many clients, or the session has one or is ending");
+          ErrorCode.BUSY, "cannot grant a delegation lease: too many clients, or the session already has one or is closing");
     }
     begun = Optional.of(new Begun(place.replica(), place.namespace().name(), lease.getAsLong()));
     try {
@@ -132,16 +132,17 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
                     .isPresent());
     if (!own) {
       throw new RpcException(
-          ErrorCode.SESSION_LOST, "session " + session + " has ended or is not for delegations");
+          ErrorCode.SESSION_LOST, "session " + session + " has expired or does not have delegations enabled");
     }
   }
 
-  /// Another leader changes nothing before a lease that began now has run out (ADR 0083).
+  /// Requires the leader lease, which guarantees that no other leader commits a change before a
+  /// delegation lease starting now expires (ADR 0083).
   private static void requireLease(GroupReplica replica) {
     if (!replica.vouches()) {
       throw new RpcException(
           ErrorCode.NOT_LEADER,
-          "this server does not lead group " + replica.group() + " under a lease now",
+          "this server does not hold the leader lease of group " + replica.group(),
           replica.leaderAddress().orElse(""));
     }
   }
@@ -155,10 +156,10 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
     new RequestResolver.Place(now, lease.replica()).require(caller, NamespaceRole.READER);
     requireSameRights(caller, lease.namespace());
     if (responses instanceof ServerCallStreamObserver<?> stream && !stream.isReady()) {
-      return; // answers would pile up here for a client that reads none
+      return; // responses would accumulate for a client that is not reading
     }
     if (!lease.replica().vouches()) {
-      return; // the next renewal may find a lease again
+      return; // the leader lease may be valid again by the next renewal
     }
     switch (lease.table().renew(lease.lease())) {
       case RENEWED ->
@@ -166,13 +167,14 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
               DelegateReply.newBuilder()
                   .setRenewed(DelegationRenewed.newBuilder().setClock(message.getClock()))
                   .build());
-      case LATER -> LOG.debug("a client renews before it has given back what was asked for");
+      case LATER -> LOG.debug("delegation lease not renewed: a recall is unacknowledged");
       case OVER -> over();
     }
   }
 
-  /// Nobody knows here for whom a client keeps answers. So one that may act for others begins anew
-  /// when anybody's rights change in group 0, where no inode shows it (ADR 0124).
+  /// Ends the stream of a client that can impersonate whenever users or roles change in the root
+  /// group. Such a change modifies no inode, and the server does not know for which users the
+  /// client has cached results (ADR 0124).
   private void requireSameRights(Caller caller, String namespace) {
     RootGroupSnapshot before = judged.orElseThrow();
     RootGroupSnapshot now = access.rows();
@@ -181,7 +183,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
             || before.userOf(caller.uid()).filter(it -> !it.actsFor().isEmpty()).isPresent();
     if (acts
         && !(now.sameUsers(before) && roles(now, namespace).equals(roles(before, namespace)))) {
-      throw new RpcException(ErrorCode.RETRY, "rights of users have changed");
+      throw new RpcException(ErrorCode.RETRY, "user permissions have changed");
     }
     judged = Optional.of(now);
   }
@@ -200,16 +202,17 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
 
   @Override
   public void over() {
-    fail(new RpcException(ErrorCode.RETRY, "the lease for answers in memory is over"));
+    fail(new RpcException(ErrorCode.RETRY, "the delegation lease has expired"));
   }
 
-  /// The connection is gone. What the client has in memory it may use until its lease runs out.
+  /// The lease stays in force after a disconnect, because the client may use its cache until it
+  /// expires.
   @Override
   public synchronized void onError(Throwable cause) {
     closed = true;
   }
 
-  /// The client has forgotten everything.
+  /// Ends the lease: a client completes the stream only after clearing its cache.
   @Override
   public void onCompleted() {
     begun.ifPresent(it -> it.table().end(it.lease()));
@@ -223,7 +226,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
     try {
       responses.onNext(message);
     } catch (StatusRuntimeException | IllegalStateException e) {
-      LOG.debug("a client that keeps answers has gone", e);
+      LOG.debug("delegation client disconnected", e);
       closed = true;
     }
   }
@@ -244,7 +247,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
         responses.onCompleted();
       }
     } catch (StatusRuntimeException | IllegalStateException e) {
-      LOG.debug("a client that keeps answers has gone", e);
+      LOG.debug("delegation client disconnected", e);
     }
   }
 }

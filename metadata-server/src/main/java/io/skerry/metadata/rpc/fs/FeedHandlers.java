@@ -29,14 +29,15 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.util.concurrent.TimeUnit;
 
-/// Change feeds over the wire. Whoever waits for events does so on a thread of its own, and who may
-/// know what is asked again whenever there is something to tell.
+/// gRPC handlers for change feeds. Each long poll blocks its own virtual thread, and permissions
+/// are checked again before every read.
 public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
-  /// Less than a client gives an attempt: it hears of a leader that sleeps.
+  /// Shorter than the client's per-attempt timeout, so that the client can tell an idle feed from a
+  /// hung leader.
   private static final int MAX_WAIT_MILLIS = 2_000;
 
-  /// Events that follow each other closely are told together: a reader of a busy namespace asks no
-  /// more than a hundred times a second.
+  /// Delay that batches closely spaced events, limiting a reader of a busy namespace to about 100
+  /// requests per second.
   private static final int GATHER_MILLIS = 10;
 
   private final RequestResolver access;
@@ -47,7 +48,7 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
     this.calls = calls;
   }
 
-  /// What is watched, and from where on.
+  /// The watched inode and the event number after which to read.
   private record Start(InodeId root, long after) {}
 
   @Override
@@ -81,7 +82,7 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
     int limit = request.getLimit() <= 0 ? FollowFeed.MAX_LIMIT : request.getLimit();
     long after = start.after();
     while (true) {
-      // Anew each time: somebody else may lead, and the caller may be somebody less.
+      // Resolve again each time: the leader or the caller's permissions may have changed.
       RequestResolver.Place now = access.place(request.getFile().getNamespace());
       FollowFeed query =
           new FollowFeed(access.caller(), now.namespace().id(), start.root(), after, limit);
@@ -105,7 +106,7 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
       throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");
     }
     if (Context.current().isCancelled()) {
-      throw new RpcException(ErrorCode.RETRY, "the caller has gone");
+      throw new RpcException(ErrorCode.RETRY, "the call was cancelled");
     }
   }
 
@@ -126,8 +127,9 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
         });
   }
 
-  /// Who begins to watch a directory must be able to list it, so that nobody waits in vain. The
-  /// root of a namespace needs only to be entered: there is something below it for everybody.
+  /// Resolves the inode to watch. A directory requires list permission, since the caller would
+  /// otherwise wait for events that it cannot see. The namespace root is exempt, because subtrees
+  /// may still be visible.
   private static InodeId find(View view, Caller caller, FileTarget target)
       throws RejectedException {
     Inode found = new PathWalk(view, caller).resolve(target);
@@ -137,22 +139,22 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
     return found.id();
   }
 
-  private long after(FeedPlace place, int namespace) {
-    if (place.getIncarnation() != incarnation()) {
+  private long after(FeedPlace cursor, int namespace) {
+    if (cursor.getIncarnation() != incarnation()) {
       throw new RpcException(
-          ErrorCode.PLACE_LOST, "the cluster was restored since, or the place is of another one");
+          ErrorCode.PLACE_LOST, "the cursor predates a restore or belongs to another cluster");
     }
-    if (place.getNamespace() != namespace || place.getNumber() < 0) {
-      throw RequestMapper.invalid("the place is one in the feed of another namespace");
+    if (cursor.getNamespace() != namespace || cursor.getNumber() < 0) {
+      throw RequestMapper.invalid("the cursor is not valid for this namespace");
     }
-    return place.getNumber();
+    return cursor.getNumber();
   }
 
   private long incarnation() {
     return access
         .rows()
         .cluster()
-        .orElseThrow(() -> new RpcException(ErrorCode.RETRY, "the cluster is not set up yet"))
+        .orElseThrow(() -> new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping"))
         .incarnation();
   }
 

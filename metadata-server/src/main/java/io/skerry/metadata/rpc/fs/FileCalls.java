@@ -22,8 +22,8 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// What every call that changes a namespace has in common: find who, where and what, submit, and
-/// make the answer from a fresh read.
+/// The steps shared by file operations: resolve the caller and target, submit the command, and
+/// build the response from the applied state.
 final class FileCalls {
   private final RequestResolver access;
   private final Mutations mutations;
@@ -35,34 +35,34 @@ final class FileCalls {
     this.targets = new TargetResolver(access, handles);
   }
 
-  /// What a mutation of a named file begins with.
+  /// The request ID and target file of a mutation, as received.
   record Asked(RequestId id, FileRef file) {}
 
-  /// The same, resolved: who, where and what.
+  /// The resolved caller, namespace and target of a request.
   record Ask(Caller caller, RequestResolver.Place place, FileTarget target) {}
 
   Ask resolve(FileRef file) {
     return resolve(file, Optional.empty());
   }
 
-  /// @param staleness how old the answer may be, if any age is allowed
+  /// @param staleness maximum age of the result; empty for a linearizable read
   Ask resolve(FileRef file, Optional<Duration> staleness) {
     RequestResolver.Place place = access.place(file.getNamespace(), staleness);
     Caller caller = access.caller();
     return new Ask(caller, place, targets.of(file, place, caller));
   }
 
-  /// The other file of a mutation, which must be in the namespace of the first.
+  /// Resolves the second file of a mutation, which must be in the same namespace as the first.
   FileTarget second(FileRef other, FileRef first, Ask ask) {
     if (!other.getNamespace().equals(first.getNamespace())) {
       throw new RpcException(
           ErrorCode.CROSS_NAMESPACE,
-          "namespaces " + first.getNamespace() + " and " + other.getNamespace() + " are apart");
+          "the files are in different namespaces: " + first.getNamespace() + " and " + other.getNamespace());
     }
     return targets.of(other, ask.place(), ask.caller());
   }
 
-  /// A mutation whose answer is the inode as it is now.
+  /// Runs a mutation and responds with the inode's current attributes.
   void changed(
       StreamObserver<StatReply> observer,
       String method,
@@ -81,7 +81,7 @@ final class FileCalls {
         });
   }
 
-  /// A mutation whose answer is only that it is done.
+  /// Runs a mutation and responds with its Raft index only.
   void removed(
       StreamObserver<MutationReply> observer,
       String method,
@@ -100,7 +100,7 @@ final class FileCalls {
         });
   }
 
-  /// A command and the number of the request that wants it.
+  /// A command and the request ID that deduplicates it.
   record Wanted(RequestId id, Command command) {}
 
   <R> void submit(Ask ask, Wanted wanted, Responses.Open<R> call, GroupCalls.Reply<R> reply) {
@@ -108,8 +108,8 @@ final class FileCalls {
         new Mutations.Order(ask.place(), ask.caller(), wanted.id(), wanted.command()), call, reply);
   }
 
-  /// The inode that a command has changed, its first id, as it is now. Somebody may have removed it
-  /// before the answer was repeated: the change was made all the same.
+  /// Returns the current attributes of the inode named by the outcome's first ID. If the inode was
+  /// deleted before a retry, the response still reports success.
   StatReply stat(RequestResolver.Place place, GroupCalls.Applied applied, StateReader state) {
     InodeId id = new InodeId(applied.id());
     return state

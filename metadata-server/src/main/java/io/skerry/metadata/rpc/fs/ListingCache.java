@@ -14,26 +14,26 @@ import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
 
-/// Pages of large directories that are asked for again and again, as by all tasks of a job, kept as
-/// replies until something in them changes (ADR 0114). The way there and the caller's rights are
-/// looked at every time.
+/// Caches pages of large directories that are listed repeatedly, for example by every task of a
+/// job, until an entry changes (ADR 0114). Path resolution and permission checks still run on every
+/// request.
 final class ListingCache {
-  /// Shorter pages cost less than the rest of their call.
+  /// Smaller pages are not cached: building them costs less than the rest of the call.
   static final int MIN_ENTRIES = 64;
 
-  /// What an entry takes in the heap beside its texts.
+  /// Estimated heap size of an entry, excluding its strings.
   private static final int ENTRY_BYTES = 200;
 
-  /// With the longest name.
+  /// Estimated heap size of a key with a name of maximum length.
   private static final int QUESTION_BYTES = 800;
 
-  /// Empty for a page that was asked for once: who walks through a tree shall push nothing out.
+  /// A page requested only once maps to empty, so that a tree traversal does not evict hot pages.
   private final Cache<Question, Optional<Kept>> pages;
 
   private record Question(
       int namespace, InodeId directory, Optional<Name> after, int limit, boolean namesOnly) {}
 
-  /// @param rootIndex of the rows that have named owners and groups
+  /// @param rootIndex index of the root group snapshot that supplied the user and group names
   private record Kept(ListReply reply, ListingDependencies listed, long rootIndex) {
     int bytes() {
       return listed.children().size() * ENTRY_BYTES + 2 * reply.getSerializedSize();
@@ -51,7 +51,7 @@ final class ListingCache {
             .build();
   }
 
-  /// @param index of the last entry that the rows show
+  /// @param index the Raft index that `rows` reflects
   ListReply answer(ListDirectory query, StateReader rows, long index, RootGroupSnapshot root)
       throws RejectedException {
     Inode directory = query.directory(rows);

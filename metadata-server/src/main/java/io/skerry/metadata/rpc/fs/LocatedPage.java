@@ -16,9 +16,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/// One reply to a listing that asks where contents are: the nodes that an open would name.
+/// Builds one listing page that includes data locations: the storage nodes that opening each file
+/// would return.
 final class LocatedPage {
-  /// As many as one open may ask for.
+  /// The same limit as for one open.
   private static final int MAX_EXTENTS = OpenForRead.MAX_EXTENTS;
 
   private final View view;

@@ -32,11 +32,12 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Advisory locks over the wire. Who waits for one holds no thread.
+/// gRPC handlers for advisory locks. Waiting for a lock does not occupy a thread.
 public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(LockHandlers.class);
 
-  /// Less than a client gives an attempt: it hears of a leader that sleeps.
+  /// Shorter than the client's per-attempt timeout, so that the client can tell a contended lock
+  /// from a hung leader.
   private static final int MAX_WAIT_MILLIS = 2_000;
 
   private final RequestResolver access;
@@ -158,7 +159,7 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
     place.complete(wait.place());
     int millis = Math.clamp(request.getWaitMillis(), 0, MAX_WAIT_MILLIS);
     CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(() -> waits.end(wait));
-    // When the caller goes away, too.
+    // Also stop waiting if the call is cancelled.
     Context.current().addListener(context -> waits.end(wait), Runnable::run);
     look(replica, wait);
   }
@@ -172,7 +173,7 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
             return true;
           });
     } catch (RuntimeException e) {
-      LOG.warn("who waits for a lock is sent to ask again", e);
+      LOG.warn("lock availability check failed; the client will retry", e);
       replica.lockWaits().end(wait);
     }
   }
@@ -180,8 +181,8 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
   private static AwaitLockReply reply(LockWaiters.Answer response, long place) {
     return switch (response) {
       case DEADLOCK ->
-          throw new RpcException(ErrorCode.DEADLOCK, "those who have the lock wait for the caller");
-      case CROWDED -> throw new RpcException(ErrorCode.BUSY, "too many wait for locks already");
+          throw new RpcException(ErrorCode.DEADLOCK, "the lock's holder is waiting for a lock held by the caller");
+      case CROWDED -> throw new RpcException(ErrorCode.BUSY, "too many lock waiters");
       case FREE -> AwaitLockReply.newBuilder().setFree(true).setPlace(place).build();
       case HELD -> AwaitLockReply.newBuilder().setPlace(place).build();
     };

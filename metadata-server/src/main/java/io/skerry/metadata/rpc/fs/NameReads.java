@@ -33,12 +33,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// The calls that look at names.
+/// Implements the read-only namespace calls: stat, list, tree summary and quota lookup.
 final class NameReads {
   private static final int ENTRIES_DEFAULT = 1_024;
   private static final int ENTRIES_SUMMED = 10_000;
 
-  /// Some 90,000 entries with a heap of 512 MiB.
+  /// The listing cache gets 1/16 of the heap: about 90,000 entries with 512 MiB.
   private static final int HEAP_PER_PAGES = 16;
 
   private final RequestResolver access;
@@ -71,7 +71,8 @@ final class NameReads {
             (rows, index) -> {
               StatReply seen = lease == 0 ? found(query, rows, index) : look(query, rows, index);
               if (seen.getAbsent() && request.getSiblings()) {
-                EventLoopStat.notHere(); // they are scanned; before anything is granted
+                // siblings need a scan; restart before any delegation is granted
+                EventLoopStat.notHere(); 
               }
               return seen;
             },
@@ -88,7 +89,7 @@ final class NameReads {
     return reply;
   }
 
-  /// @param wanted whether the client has a use for it
+  /// @param dentryRequested whether the client accepts a dentry delegation
   private record Places(boolean wanted) implements DelegatedReads.Keeping<StatReply> {
     @Override
     public StatReply whole(StatReply reply, Delegated granted) {
@@ -112,7 +113,7 @@ final class NameReads {
     return Replies.stat(query.answer(rows), access.rows(), index);
   }
 
-  /// That there is nothing is an answer, too.
+  /// Reports a missing file as a result instead of an error, so that the client can cache it.
   private StatReply look(Lookup query, StateReader rows, long index) throws RejectedException {
     try {
       return found(query, rows, index);
@@ -172,7 +173,7 @@ final class NameReads {
     ListDirectory query = new ListDirectory(ask.caller(), ask.target(), after, limit, namesOnly);
     if (request.getLocated()) {
       if (namesOnly || staleness.isPresent()) {
-        throw RequestMapper.invalid("locations are listed as they are now, and with attributes");
+        throw RequestMapper.invalid("a listing with locations cannot be stale or names-only");
       }
       BlockingPolicy.here();
       return calls.read(

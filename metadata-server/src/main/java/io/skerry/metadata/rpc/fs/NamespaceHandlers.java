@@ -67,7 +67,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/// Files and directories over the wire.
+/// gRPC handlers for file and directory operations.
 public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServiceImplBase {
   private final RequestResolver access;
   private final GroupCalls calls;
@@ -284,7 +284,7 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
 
   private static Rename.Over over(RenameRequest request) {
     if (request.getNoReplace() && request.getExchange()) {
-      throw RequestMapper.invalid("a rename cannot both exchange and replace nothing");
+      throw RequestMapper.invalid("the exchange and no-replace flags are mutually exclusive");
     }
     return request.getExchange()
         ? Rename.Over.EXCHANGE

@@ -29,8 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The calls by which clients say what they have open, so that it stays: files, and chunks of
-/// versions that are gone. Nothing is written.
+/// Renews the leases that protect open files, and the chunks of superseded versions, from garbage
+/// collection. Leases exist only in the leader's memory.
 final class OpenFileLeaseCalls {
   private static final int MAX_HANDLES = 1_000;
   private static final int MAX_CHUNKS = 4_096;
@@ -50,7 +50,7 @@ final class OpenFileLeaseCalls {
 
   HoldFilesReply files(HoldFilesRequest request) {
     if (request.getHandlesCount() > MAX_HANDLES || request.getClosedCount() > MAX_HANDLES) {
-      throw RequestMapper.invalid("at most " + MAX_HANDLES + " files at once");
+      throw RequestMapper.invalid("a request can name at most " + MAX_HANDLES + " files");
     }
     RequestResolver.Place place = access.place(request.getNamespace());
     Caller caller = access.caller();
@@ -80,7 +80,8 @@ final class OpenFileLeaseCalls {
 
   record Holder(Caller caller, long session) {}
 
-  /// A handle that is refused, of a secret that is no more for example, spoils no other.
+  /// Returns empty for an invalid handle, such as one signed with an unknown secret, so that it
+  /// does not fail the whole request.
   private Optional<ReadHandles.Opened> ifOpened(
       ByteString handle, RequestResolver.Place place, Caller caller) {
     try {
@@ -94,13 +95,13 @@ final class OpenFileLeaseCalls {
     ReadHandles.Opened opened =
         handles.opened(handle, caller.principal(), access.rows().macSecrets());
     if (opened.namespace() != place.namespace().id()) {
-      throw new RpcException(ErrorCode.CAPABILITY_REFUSED, "the read handle is for something else");
+      throw new RpcException(ErrorCode.CAPABILITY_REFUSED, "the read handle is for another namespace");
     }
     return opened;
   }
 
-  /// A file to which no name leads any more is held on only by who held it until now: whoever was
-  /// away for too long finds it purged, or about to be.
+  /// Renews the lease on one file. An unlinked file whose leases have all expired cannot be leased
+  /// again, because it may already be partly purged.
   private HeldFile hold(View view, ReadHandles.Opened opened, OpenFileTable book, Holder holder) {
     Optional<Inode> file =
         view.get(Inode.key(opened.namespace(), opened.inode())).filter(Inode::usable);
@@ -125,7 +126,7 @@ final class OpenFileLeaseCalls {
 
   HoldChunksReply chunks(HoldChunksRequest request) {
     if (request.getChunksCount() > MAX_CHUNKS) {
-      throw RequestMapper.invalid("at most " + MAX_CHUNKS + " chunks at once");
+      throw RequestMapper.invalid("a request can name at most " + MAX_CHUNKS + " chunks");
     }
     RequestResolver.Place place = access.place(request.getNamespace());
     Caller caller = access.caller();
@@ -148,8 +149,8 @@ final class OpenFileLeaseCalls {
         });
   }
 
-  /// Of the version that a file has now, grants are to be had by opening it, where every right is
-  /// checked. Who may not read the file any more does not read what it was either.
+  /// Requires that the opened version has been superseded and that the caller may still read the
+  /// file. Grants for the current version must come from an open, which checks all permissions.
   private static void requireGone(View view, ReadHandles.Opened opened, Caller caller)
       throws RejectedException {
     Optional<Inode> file =
@@ -160,15 +161,15 @@ final class OpenFileLeaseCalls {
     Permissions.require(view, caller, file.get(), Permissions.READ);
     if (file.get().version() == opened.version()) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "the file still has that version; open it");
+          ErrorCode.INVALID_ARGUMENT, "that version is still current; reopen the file");
     }
   }
 
-  /// Refuses unless the session is open and the caller's own.
+  /// Rejects the call unless the session is open and belongs to the caller.
   static void requireOwn(StateReader view, long session, Caller caller) {
     boolean own = view.get(Session.key(session)).filter(caller::owns).isPresent();
     if (!own) {
-      throw new RpcException(ErrorCode.SESSION_LOST, "session " + session + " has ended");
+      throw new RpcException(ErrorCode.SESSION_LOST, "session " + session + " has expired or was closed");
     }
   }
 }

@@ -20,8 +20,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/// The call behind reading a file: the first time by its path, then, with the handle that this
-/// gives, by its number.
+/// Implements `OpenFile`. The first call opens a file by path and returns a read handle; later
+/// calls use the inode ID and that handle.
 final class ReadCalls {
   private static final int EXTENTS_DEFAULT = 1_024;
 
@@ -61,7 +61,7 @@ final class ReadCalls {
         (rows, index) -> {
           OpenForRead.Content content = query.answer(rows);
           hold(rows, place, content, holder);
-          // Handle and proof stay those of the version that is open, whatever was appended.
+          // The handle and proof refer to the opened version, even if data was appended since.
           long version = query.expectedVersion();
           Inode opened = version == 0 ? content.inode() : content.inode().withVersion(version);
           OpenFileReply reply =
@@ -72,7 +72,7 @@ final class ReadCalls {
           if (held) {
             return reply;
           }
-          // The way was open when the rows were new, which may be a while ago.
+          // A stale read checks old permissions, so its staleness counts against the handle's TTL.
           long lifeMillis =
               request.getFile().getHandle().isEmpty()
                   ? ReadHandles.VALIDITY_MILLIS - staleness.orElse(Duration.ZERO).toMillis()
@@ -82,7 +82,8 @@ final class ReadCalls {
         (reply, granted) -> reply.toBuilder().setDelegated(granted).build());
   }
 
-  /// Only the leader knows what is held and by whom.
+  /// Allows stale reads only for a plain open by path, because only the leader tracks open-file
+  /// leases.
   private static Optional<Duration> staleness(OpenFileRequest request) {
     Optional<Duration> staleness =
         RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
@@ -91,12 +92,12 @@ final class ReadCalls {
             && request.getReadHandle().isEmpty()
             && request.getFile().getHandle().isEmpty();
     if (staleness.isPresent() && !named) {
-      throw RequestMapper.invalid("what is open already is read as it is now, not a little older");
+      throw RequestMapper.invalid("a stale read cannot use a session or a handle");
     }
     return staleness;
   }
 
-  /// Of a session that is named the file is held from now on.
+  /// Starts an open-file lease if the request names a session.
   private static void hold(
       StateReader view,
       RequestResolver.Place place,
@@ -109,10 +110,10 @@ final class ReadCalls {
     }
   }
 
-  /// The version that the shown handle opens, which must be the expected one.
+  /// Returns the version in the request's read handle, which must match the expected version.
   private long heldVersion(OpenFileRequest request, FileTarget target, Caller caller) {
     if (!target.names().isEmpty()) {
-      throw RequestMapper.invalid("with a read handle a file is named by its inode alone");
+      throw RequestMapper.invalid("a request with a read handle must identify the file by inode, not by path");
     }
     long version =
         handles.version(

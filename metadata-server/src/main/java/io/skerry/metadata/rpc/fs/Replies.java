@@ -48,11 +48,11 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// From rows to replies, after the fact: ids of an outcome and a fresh read make the body, so that
-/// the answer to a repeated request needs nothing that was not stored. Keys and capabilities exist
-/// from here to the socket only.
+/// Builds protobuf responses from rows. A mutation's response is derived from the IDs in its stored
+/// outcome and a fresh read, so it can be rebuilt for a retry (P8). Plaintext keys and capabilities
+/// are produced here and never persisted.
 public final class Replies {
-  /// Bytes of a listing's page; far below what a message may hold.
+  /// Maximum size of a listing page, well below the message size limit.
   private static final int MAX_PAGE_BYTES = 1 << 20;
 
   private final KeyRing keys;
@@ -65,7 +65,7 @@ public final class Replies {
     this.handles = grants.readHandles();
   }
 
-  /// The chunks that a session may write into now.
+  /// Chunk grants and the addresses of the storage nodes that they refer to.
   public record Handout(List<ChunkGrant> grants, List<NodeAddress> nodes) {}
 
   static Attributes attributes(Inode inode, RootGroupSnapshot rows) {
@@ -102,20 +102,20 @@ public final class Replies {
     return StatReply.newBuilder().setAttributes(attributes(inode, rows)).setIndex(index).build();
   }
 
-  /// Of something that was there and has been removed since.
+  /// Returns a placeholder response for an inode that was deleted after the command was applied.
   static StatReply gone(InodeId id, long index) {
     Attributes number =
         Attributes.newBuilder().setInode(id.value()).setType(FileType.REGULAR).build();
     return StatReply.newBuilder().setAttributes(number).setIndex(index).build();
   }
 
-  /// The inode that a command has made or changed.
+  /// Returns the inode that a command created or changed.
   ///
-  /// @throws Failure STALE if somebody has removed it since
+  /// @throws RpcException `STALE` if it has been deleted since
   static Inode inode(StateReader state, int namespace, long id) {
     return state
         .get(Inode.key(namespace, new InodeId(id)))
-        .orElseThrow(() -> new RpcException(ErrorCode.STALE, "it has been removed since"));
+        .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the file was deleted concurrently"));
   }
 
   static ListReply page(
@@ -181,7 +181,7 @@ public final class Replies {
         .build();
   }
 
-  /// Names a chunk that no storage node has, or is to have.
+  /// Returns a grant without members, for an inline or erasure-coded chunk that has no replicas.
   private static ChunkGrant placeless(ChunkId chunk, ChunkOperation operation) {
     return ChunkGrant.newBuilder()
         .setChunk(RequestMapper.chunk(chunk))
@@ -190,10 +190,10 @@ public final class Replies {
         .build();
   }
 
-  /// A row that must be there: an extent left out would read as zeros.
+  /// Fails on a missing row, because an omitted extent would silently read as zeros.
   private static <R> R present(@Nullable R row, Row of) {
     if (row == null) {
-      throw new IllegalStateException("a row is missing beside " + of);
+      throw new IllegalStateException("missing row referenced by " + of);
     }
     return row;
   }
@@ -207,7 +207,8 @@ public final class Replies {
         rows);
   }
 
-  /// Where a chunk is read: at the members that surely have it, or, if none of these is up, at all.
+  /// Returns the nodes to read a chunk from: the members known to have it, or all members if none
+  /// of those is up.
   static List<Integer> readers(Chunk chunk, PlacementGroup group, RootGroupSnapshot rows) {
     List<Integer> likely = group.having(chunk.epoch());
     boolean up = likely.stream().anyMatch(node -> rows.node(node).filter(Node::up).isPresent());
@@ -232,8 +233,8 @@ public final class Replies {
         .build();
   }
 
-  /// What a writer needs: the file, the key that seals new chunks, and where they go. The outcome's
-  /// ids are those of inode and file key.
+  /// Builds the response for a writer: attributes, the file key for new chunks, and write grants.
+  /// The outcome's first two IDs are the inode and the file key.
   WriteHandleReply writeHandle(
       View view,
       RequestResolver.Place place,
@@ -245,7 +246,7 @@ public final class Replies {
     Inode inode = inode(view, namespace.id(), ids.get(0));
     io.skerry.metadata.model.FileKey key =
         view.get(io.skerry.metadata.model.FileKey.key(namespace.id(), ids.get(1)))
-            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "it has been removed since"));
+            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the file was deleted concurrently"));
     Handout handout = handout(view, applied.outcome().chunks(), caller, writer);
     long lifeMillis = ReadHandles.lifeMillis(view, caller, inode);
     return WriteHandleReply.newBuilder()
@@ -266,12 +267,13 @@ public final class Replies {
         .build();
   }
 
-  /// Read grants for those of the chunks that are there, whether something refers to them or not.
+  /// Returns read grants for the chunks that still exist, including those awaiting garbage
+  /// collection.
   Handout kept(StateReader state, List<ChunkId> chunks, Caller caller, RootGroupSnapshot rows) {
     List<ChunkGrant> made = new ArrayList<>(chunks.size());
     Map<Integer, PlacementGroup> groups = new HashMap<>();
     for (ChunkId id : chunks) {
-      // Copies of one that lies in fragments now are garbage, and kept while they are read.
+      // The replicas of an erasure-coded chunk are garbage, but are retained while leased.
       Optional<Chunk> chunk = state.get(Chunk.key(id)).filter(row -> !row.placeless());
       Optional<Garbage> garbage = state.get(Garbage.key(id));
       Optional<PlacementGroup> found =
@@ -296,7 +298,7 @@ public final class Replies {
     return new Handout(made, CapabilityIssuer.nodes(groups.values(), rows));
   }
 
-  /// File keys in clear, those that are still there.
+  /// Returns the plaintext file keys with these IDs, skipping deleted ones.
   public List<FileKey> keys(View view, Namespace namespace, List<Long> ids) {
     List<FileKey> found = new ArrayList<>(ids.size());
     for (long id : ids) {
@@ -306,15 +308,16 @@ public final class Replies {
     return found;
   }
 
-  /// The session that writes, and group 0's rows at the time of the reply.
+  /// The writing session and the root group snapshot at the time of the response.
   public record Writer(long session, RootGroupSnapshot rows) {}
 
-  /// Write grants for the chunks that are still the session's; a chunk committed since has none.
+  /// Returns write grants for the chunks still allocated to the session. Committed chunks are
+  /// skipped.
   public Handout handout(StateReader state, List<ChunkId> chunks, Caller caller, Writer writer) {
     return handout(state, chunks, new Right(ChunkOperation.WRITE, caller), writer);
   }
 
-  /// What somebody may do with chunks that are not yet committed.
+  /// The operation to grant on uncommitted chunks, and the grantee.
   public record Right(ChunkOperation operation, Caller caller) {}
 
   public Handout handout(StateReader state, List<ChunkId> chunks, Right right, Writer writer) {

@@ -47,8 +47,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Leases of clients over the wire. Renewing writes nothing, but for when members of placement
-/// groups begin or cease to wait for the session.
+/// gRPC handlers for client sessions and their leases. A renewal writes to the Raft log only when
+/// the set of placement groups whose leaving members must wait for the session changes.
 public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImplBase {
   private static final int MAX_CLOSED = 1_000;
   private static final int MAX_RELEASED = 1_000;
@@ -58,13 +58,14 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
   private final GroupCalls calls;
   private final Mutations mutations;
 
-  /// Whose AwaitSession is under way. One each: no call keeps a place for it.
+  /// Principals with an [AwaitSession] command in flight. Limited to one each, because these
+  /// commands bypass admission control.
   private final Set<String> noting = ConcurrentHashMap.newKeySet();
 
   private final OpenFileLeaseCalls holds;
   private final Peers peers;
 
-  /// @param keys and grants for those who read what is gone
+  /// @param capabilities issues read grants for superseded file versions
   public SessionHandlers(
       RequestResolver access,
       GroupCalls calls,
@@ -113,7 +114,7 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
   private GroupReplica replica(OpenSessionRequest request) {
     if (request.getGroup() != 0) {
       if (RequestResolver.identity().role() != Role.WORKER) {
-        throw RequestMapper.invalid("a session is opened for a namespace, or for group 0");
+        throw RequestMapper.invalid("only workers can open a session by metadata group; specify a namespace");
       }
       return access.leader(request.getGroup());
     }
@@ -137,7 +138,7 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
     boolean rests = request.getIdle() && own.filter(SessionLeases::mayRest).isPresent();
     SessionLeases leases = mutations.leases(replica);
     if (own.isEmpty() || !(rests ? leases.rest(id) : leases.renew(id))) {
-      throw new RpcException(ErrorCode.SESSION_LOST, "session " + id + " has ended");
+      throw new RpcException(ErrorCode.SESSION_LOST, "session " + id + " has expired or was closed");
     }
     leases.bearWith(id, Duration.ofMillis(request.getPatienceMillis()));
     noteAwaited(replica, caller, own.get(), request.getUncommittedList());
@@ -147,8 +148,8 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
         .build();
   }
 
-  /// The renewal does not depend on the command: if that fails, the next one finds the row as it
-  /// was.
+  /// Asynchronously records the placement groups in which the session's uncommitted chunks rely on
+  /// a leaving member. If the command fails, the next renewal submits it again.
   private void noteAwaited(
       GroupReplica replica, Caller caller, Session session, List<UncommittedCopies> uncommitted) {
     RootGroupSnapshot rows = access.rows();
@@ -192,7 +193,7 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
 
   private void close(CloseForWriteRequest request, Responses.Open<MutationReply> call) {
     if (request.getInodesCount() > MAX_CLOSED) {
-      throw RequestMapper.invalid("at most " + MAX_CLOSED + " files at once");
+      throw RequestMapper.invalid("a request can close at most " + MAX_CLOSED + " files");
     }
     RequestResolver.Place place = access.place(request.getNamespace());
     Caller caller = access.caller();
@@ -213,7 +214,7 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
 
   private void release(ReleaseAllocationsRequest request, Responses.Open<MutationReply> call) {
     if (Math.max(request.getChunksCount(), request.getKeysCount()) > MAX_RELEASED) {
-      throw RequestMapper.invalid("at most " + MAX_RELEASED + " chunks and as many keys at once");
+      throw RequestMapper.invalid("a request can release at most " + MAX_RELEASED + " chunks and the same number of keys");
     }
     RequestResolver.Place place = access.place(request.getNamespace());
     Caller caller = access.caller();

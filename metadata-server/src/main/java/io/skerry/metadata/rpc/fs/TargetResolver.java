@@ -12,7 +12,7 @@ import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
-/// Files as requests name them: by the way there, or by the handle of an open.
+/// Converts a request's file reference, either a path or an open handle, to a [FileTarget].
 final class TargetResolver {
   private final RequestResolver access;
   private final ReadHandles handles;
@@ -28,12 +28,12 @@ final class TargetResolver {
       return target;
     }
     if (!target.names().isEmpty()) {
-      throw RequestMapper.invalid("with a handle a file is named by its inode alone");
+      throw RequestMapper.invalid("a request with a handle must identify the file by inode, not by path");
     }
     ReadHandles.Opened opened =
         handles.opened(file.getHandle(), caller.principal(), access.rows().macSecrets());
     if (opened.namespace() != target.namespace() || !opened.inode().equals(target.base())) {
-      throw new RpcException(ErrorCode.CAPABILITY_REFUSED, "the handle is for something else");
+      throw new RpcException(ErrorCode.CAPABILITY_REFUSED, "the handle is for another file");
     }
     return new FileTarget(
         target.namespace(),
@@ -43,7 +43,8 @@ final class TargetResolver {
         worth(opened, place.replica().holds()));
   }
 
-  /// A handle that nobody has kept alive is worth nothing.
+  /// Returns the access that a handle confers. An expired handle confers none unless the file has
+  /// an open-file lease.
   private static Opened worth(ReadHandles.Opened opened, OpenFileTable book) {
     if (!opened.lately() && !book.held(opened.namespace(), opened.inode())) {
       return Opened.NO;

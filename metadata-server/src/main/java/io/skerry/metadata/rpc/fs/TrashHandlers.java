@@ -26,14 +26,14 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Optional;
 
-/// The trash over the wire.
+/// gRPC handlers that list, restore and empty the trash.
 public final class TrashHandlers extends TrashServiceGrpc.TrashServiceImplBase {
   private final RequestResolver access;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final FileCalls files;
 
-  /// @param grants for the handles of open files
+  /// @param capabilities verifies the handles of open files
   public TrashHandlers(
       RequestResolver access, GroupCalls calls, Mutations mutations, CapabilityIssuer grants) {
     this.access = access;

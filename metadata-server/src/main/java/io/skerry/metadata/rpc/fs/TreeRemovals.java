@@ -16,15 +16,15 @@ import io.skerry.proto.types.NamespaceRole;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Inspects large trees outside of the commit loop before they are removed (ADR 0081). A call that
-/// runs out of time is repeated by its client, and goes on where it was.
+/// Checks the permissions of large trees outside the commit loop before a recursive delete
+/// (ADR 0081). Progress is cached, so the retry of a timed-out call resumes the check.
 final class TreeRemovals {
   private static final int MAX_INSPECTIONS = 256;
 
-  /// Longer than a client pauses between two attempts.
+  /// Longer than a client's backoff between attempts.
   private static final Duration MAX_PAUSE = Duration.ofSeconds(20);
 
-  /// Of a call's time, for the command itself.
+  /// Time reserved before the call's deadline for the delete command itself.
   private static final long SPARED_MILLIS = 500;
 
   private final GroupCalls calls;
@@ -39,9 +39,9 @@ final class TreeRemovals {
     this.mutations = mutations;
   }
 
-  /// The command that removes a tree, with no more left to look at than it can.
+  /// Returns the delete command once the remaining checks are few enough for the commit loop.
   ///
-  /// @throws Failure RETRY if that takes longer than this call may
+  /// @throws RpcException `RETRY` if the checks do not finish before the call's deadline
   DeleteTree command(FileCalls.Ask ask, boolean forGood) {
     GroupReplica replica = ask.place().replica();
     DeleteTree command = new DeleteTree(mutations.nowNanos(), ask.caller(), ask.target(), forGood);
@@ -59,7 +59,7 @@ final class TreeRemovals {
         inspections.invalidate(wish);
         return command;
       }
-      // Also when it is finished: the command may find that too much has happened since.
+      // Cache a finished check too: the command may need a retry if the tree has changed too much.
       inspections.put(wish, step.get().inspected());
       known = Optional.of(step.get().inspected());
       if (step.get().finished()) {
@@ -67,7 +67,7 @@ final class TreeRemovals {
       }
       if (GroupCalls.timeoutMillis() < SPARED_MILLIS) {
         throw new RpcException(
-            ErrorCode.RETRY, "the tree is still being inspected; it takes a longer timeout");
+            ErrorCode.RETRY, "permissions in the tree are still being checked; retry with a longer timeout");
       }
     }
   }

@@ -39,8 +39,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// Access tokens over the wire (ADR 0040). Who came with a token himself may only give that one
-/// back: a stolen token makes no others.
+/// gRPC handlers for access tokens (ADR 0040). A caller authenticated by a token can only list and
+/// revoke that token, so a stolen token cannot be used to create others.
 public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessTokenServiceImplBase {
   private static final Duration VALID_DEFAULT = Duration.ofDays(1);
   private static final Duration MAX_VALID = Duration.ofDays(30);
@@ -77,7 +77,7 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
       CreateAccessTokenRequest request, GroupReplica root, Caller caller) {
     if (shownToken().isPresent()) {
       throw new RpcException(
-          ErrorCode.ROLE_REFUSED, "an access token makes no others; use a certificate of your own");
+          ErrorCode.ROLE_REFUSED, "an access token cannot create other tokens; authenticate with a user certificate");
     }
     User user = user(request.getUser());
     RequestKey key = RequestMapper.request(request.getId());
@@ -90,23 +90,23 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
             : Duration.ofSeconds(Integer.toUnsignedLong(request.getValidSeconds()));
     if (valid.compareTo(MAX_VALID) > 0) {
       throw RequestMapper.invalid(
-          "an access token is valid for at most " + MAX_VALID.toDays() + " days");
+          "the TTL of an access token must not exceed " + MAX_VALID.toDays() + " days");
     }
     TokenScope scope = new TokenScope(request.getReadOnly(), request.getNamespace());
     if (!scope.namespace().isEmpty()
         && access.find(rows -> rows.namespace(scope.namespace())).isEmpty()) {
-      throw new RpcException(ErrorCode.NOT_FOUND, "no namespace \"" + scope.namespace() + '"');
+      throw new RpcException(ErrorCode.NOT_FOUND, "unknown namespace \"" + scope.namespace() + '"');
     }
     long now = mutations.nowMillis();
     AccessToken token =
         new AccessToken(user.uid(), hash, now, now + valid.toMillis(), request.getNote(), scope);
     mutations.submit(
         root, caller, request.getId(), new CreateAccessToken(caller, user.name(), token));
-    // Of a repeated request the first one counts.
+    // Read the token back: on a retry, the row from the first attempt is authoritative.
     AccessToken made =
         calls
             .readApplied(root, view -> view.get(token.key()))
-            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the token was revoked since"));
+            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the token was revoked concurrently"));
     record("CreateAccessToken", user, made.id());
     JoinToken place =
         new JoinToken(
@@ -151,10 +151,10 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
       RevokeAccessTokenRequest request, GroupReplica root, Caller caller) {
     String id = request.getToken();
     if (!ID.matcher(id).matches()) {
-      throw RequestMapper.invalid("not the id of an access token: \"" + id + '"');
+      throw RequestMapper.invalid("invalid access token ID: \"" + id + '"');
     }
     if (shownToken().filter(own -> !own.equals(id)).isPresent()) {
-      throw new RpcException(ErrorCode.ROLE_REFUSED, "an access token revokes no others");
+      throw new RpcException(ErrorCode.ROLE_REFUSED, "an access token cannot revoke other tokens");
     }
     User user = user(request.getUser());
     mutations.submit(
@@ -166,7 +166,7 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
     return RevokeAccessTokenReply.getDefaultInstance();
   }
 
-  /// The refusals are written by the interceptor.
+  /// Audits a successful call. The [Audit] interceptor records denied ones.
   private static void record(String what, User user, String id) {
     Audit.record(
         RequestResolver.identity().principal(),
@@ -175,27 +175,27 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
         "done");
   }
 
-  /// The id of the token that the caller's certificate was given for.
+  /// Returns the ID of the access token for which the caller's certificate was issued, if any.
   private static Optional<String> shownToken() {
     return Optional.ofNullable(PeerCertificate.SHOWN.get())
         .flatMap(PeerCertificate::token)
         .map(PresentedToken::id);
   }
 
-  /// Whose tokens are meant: the caller's, or for an administrator anybody's.
+  /// Resolves the user whose tokens are managed. Only an administrator may name another user.
   private User user(String wanted) {
     String own = RequestResolver.identity().name();
     String name = wanted.isEmpty() ? own : wanted;
     if (RequestResolver.identity().role() == Role.WORKER || Impersonation.CLAIM.get() != null) {
       throw new RpcException(
-          ErrorCode.ROLE_REFUSED, "only a user himself has to do with his tokens");
+          ErrorCode.ROLE_REFUSED, "workers and impersonating callers cannot manage access tokens");
     }
     if (!name.equals(own)) {
       access.admin();
     }
     return access
         .find(rows -> rows.user(name))
-        .orElseThrow(() -> new RpcException(ErrorCode.NOT_FOUND, "no user \"" + name + '"'));
+        .orElseThrow(() -> new RpcException(ErrorCode.NOT_FOUND, "unknown user \"" + name + '"'));
   }
 
   private static AccessTokenInfo info(AccessToken token, User user) {

@@ -43,8 +43,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// Joining: a one-time token and a proof of the new key in, a certificate out. The only service
-/// that a caller without a certificate reaches, so failures are few a second.
+/// Issues a certificate in exchange for a token and proof of possession of a new key. This is the
+/// only service reachable without a certificate, so failed joins are rate-limited.
 public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
   private static final String PROOF_PREFIX = "skerry-join-v1";
   private static final int SECRET_BYTES = 32;
@@ -60,7 +60,7 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
   private final TokenExchange exchange;
   private final FailureRateLimiter budget = new FailureRateLimiter(FAILURES_PER_SECOND);
 
-  /// Refused exchanges that the audit log names; nobody is kept out by them.
+  /// Limits the audit records of failed exchanges. Never rejects a request.
   private final FailureRateLimiter audited = new FailureRateLimiter(FAILURES_PER_SECOND);
 
   public JoinHandlers(
@@ -84,7 +84,7 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
         () -> {
           if (budget.exhausted()) {
             throw new RpcException(
-                ErrorCode.BUSY, "too many failed attempts to join; wait a second");
+                ErrorCode.BUSY, "too many failed join attempts; retry in a second");
           }
           try {
             JoinReply reply = admit(request);
@@ -108,8 +108,8 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
         });
   }
 
-  /// Not under the budget of failures: a job of a thousand tasks whose token has ended must keep
-  /// nobody else out.
+  /// Exempt from the failure rate limit, so that a job with a thousand tasks and an expired token
+  /// cannot lock out other users.
   @Override
   public void exchange(JoinRequest request, StreamObserver<JoinReply> observer) {
     Responses.send(
@@ -160,7 +160,8 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
     return certify(root, used, key, request.getHostsList());
   }
 
-  /// This is where a theft shows, and asking for another token is the wrong answer to it.
+  /// Explains why a token was rejected. A server token redeemed with another key may have been
+  /// stolen, and creating a new token would not revoke the resulting certificate.
   private static RpcException refusal(Optional<Token> token, byte[] applicant) {
     String reason =
         token
@@ -168,37 +169,36 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
             .filter(row -> row.use().filter(use -> !use.by(applicant)).isPresent())
             .map(
                 row ->
-                    "the token is used up; if not by you, a new one does not shut the thief out:"
-                        + " first skerry node revoke "
+                    "the token has already been used; if you did not use it, it may have been stolen, so before creating a new one run: skerry node revoke "
                         + row.name())
-            .orElse("the token is unknown, used up or expired");
+            .orElse("the token is unknown, already used or expired");
     return new RpcException(ErrorCode.TOKEN_REFUSED, reason);
   }
 
   private GroupReplica root(JoinRequest request) {
     if (!request.getCluster().equals(voters.cluster())) {
-      throw new RpcException(ErrorCode.WRONG_CLUSTER, "this is cluster " + voters.cluster());
+      throw new RpcException(ErrorCode.WRONG_CLUSTER, "this server belongs to cluster " + voters.cluster());
     }
     GroupReplica root = access.groups().root();
     if (!root.leading()) {
       String join = root.leaderAddress().flatMap(voters::joinOf).orElse("");
-      throw new RpcException(ErrorCode.NOT_LEADER, "this server does not lead group 0", join);
+      throw new RpcException(ErrorCode.NOT_LEADER, "this server is not the leader of the root group", join);
     }
     return root;
   }
 
-  /// The key that the caller has shown to hold.
+  /// Verifies the caller's proof of possession and returns its public key.
   private static PublicKey provenKey(JoinRequest request) {
     if (request.getPublicKey().size() > MAX_KEY_BYTES
         || request.getSecret().size() != SECRET_BYTES) {
-      throw RequestMapper.invalid("no token secret or no public key of curve P-256");
+      throw RequestMapper.invalid("the token secret or the P-256 public key has an invalid length");
     }
     try {
       byte[] encoded = request.getPublicKey().toByteArray();
       PublicKey key = KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(encoded));
       if (!(key instanceof ECPublicKey ec)
           || ec.getParams().getCurve().getField().getFieldSize() != CURVE_BITS) {
-        throw RequestMapper.invalid("the public key is not of curve P-256");
+        throw RequestMapper.invalid("the public key is not a P-256 key");
       }
       Signature signature = Signature.getInstance("SHA256withECDSA");
       signature.initVerify(key);
@@ -206,11 +206,11 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
       signature.update(request.getSecret().toByteArray());
       signature.update(encoded);
       if (!signature.verify(request.getProof().toByteArray())) {
-        throw new RpcException(ErrorCode.TOKEN_REFUSED, "the proof is not of the key shown");
+        throw new RpcException(ErrorCode.TOKEN_REFUSED, "the proof of possession does not match the public key");
       }
       return key;
     } catch (GeneralSecurityException e) {
-      throw RequestMapper.invalid("public key or proof cannot be read");
+      throw RequestMapper.invalid("cannot parse the public key or the proof of possession");
     }
   }
 
@@ -224,8 +224,8 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
     }
   }
 
-  /// Whoever asks again gets the same certificate: number and time of issue follow from the row and
-  /// the question.
+  /// Issues the certificate. Serial number and issue time are derived from the token row and the
+  /// request, so a retry gets the same certificate.
   private JoinReply certify(GroupReplica root, Token token, PublicKey key, List<String> hosts) {
     try {
       CertificateAuthority authority = exchange.authority(root);
@@ -248,11 +248,11 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
           .setServerTimeMillis(mutations.nowMillis())
           .build();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the certificate authority cannot sign", e);
+      throw new IllegalStateException("cannot sign the certificate", e);
     }
   }
 
-  /// Who joins again after a revocation gets a certificate of after it.
+  /// Returns an issue time later than any revocation of this identity, so that it can rejoin.
   private Instant issued(Token token) {
     long asked = token.use().orElseThrow().atMillis();
     long revoked =
@@ -266,13 +266,13 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
     return Revocations.issue(asked, revoked);
   }
 
-  /// What a new metadata server must know besides.
+  /// Adds the cluster configuration that a joining metadata server needs.
   private void tellCluster(JoinReply.Builder reply) {
     ClusterIdentity cluster =
         access
             .rows()
             .cluster()
-            .orElseThrow(() -> new RpcException(ErrorCode.RETRY, "the cluster is being set up"));
+            .orElseThrow(() -> new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping"));
     reply
         .setIncarnation(cluster.incarnation())
         .setDataGroups(cluster.dataGroups())
@@ -298,7 +298,7 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
     try {
       return MessageDigest.getInstance("SHA-256").digest(secret);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java has no SHA-256", e);
+      throw new IllegalStateException("this JVM does not support SHA-256", e);
     }
   }
 }

@@ -20,7 +20,7 @@ import io.skerry.transport.security.JoinToken;
 import java.time.Duration;
 import java.util.Base64;
 
-/// Makes join tokens. Group 0 learns only the hash of a token's secret.
+/// Creates join tokens. The root group stores only a hash of each token's secret.
 public final class JoinTokenIssuer {
   private static final Duration VALID_DEFAULT = Duration.ofHours(1);
   private static final Duration MAX_VALID = Duration.ofDays(30);
@@ -50,7 +50,7 @@ public final class JoinTokenIssuer {
             ? VALID_DEFAULT
             : Duration.ofSeconds(Integer.toUnsignedLong(request.getValidSeconds()));
     if (valid.compareTo(MAX_VALID) > 0) {
-      throw RequestMapper.invalid("a token is valid for at most " + MAX_VALID.toDays() + " days");
+      throw RequestMapper.invalid("the TTL of a join token must not exceed " + MAX_VALID.toDays() + " days");
     }
     long expiresAtMillis = mutations.nowMillis() + valid.toMillis();
     Node.Place place =
@@ -79,16 +79,16 @@ public final class JoinTokenIssuer {
             .orElseThrow(
                 () ->
                     RequestMapper.invalid(
-                        "role \""
+                        "unknown role \""
                             + request.getRole()
-                            + "\" cannot join; metadata, storage, worker, user and admin can"));
+                            + "\"; expected metadata, storage, worker, user or admin"));
     if (role.server() && !CertificateAuthority.label(request.getName())) {
       throw RequestMapper.invalid(
-          "a server's name is of a-z, 0-9 and '-': \"" + request.getName() + '"');
+          "a server name may contain only a-z, 0-9 and '-': \"" + request.getName() + '"');
     }
     if (!role.server() && access.rows().user(request.getName()).isEmpty()) {
       throw new RpcException(
-          ErrorCode.NOT_FOUND, "no user \"" + request.getName() + "\"; create it first");
+          ErrorCode.NOT_FOUND, "unknown user \"" + request.getName() + "\"; create it first");
     }
     return role;
   }
@@ -98,7 +98,7 @@ public final class JoinTokenIssuer {
       return preset;
     }
     if (!CertificateAuthority.label(text)) {
-      throw RequestMapper.invalid("site and rack are of a-z, 0-9 and '-': \"" + text + '"');
+      throw RequestMapper.invalid("site and rack names may contain only a-z, 0-9 and '-': \"" + text + '"');
     }
     return text;
   }

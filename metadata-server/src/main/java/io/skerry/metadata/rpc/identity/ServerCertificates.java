@@ -21,12 +21,12 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Gives servers their next certificates, with the answers to their heartbeats (ADR 0048).
+/// Renews server certificates through heartbeat responses (ADR 0048).
 public final class ServerCertificates {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCertificates.class);
 
-  /// The next one is dated back by so much: a revocation that has its moment, and is not committed
-  /// yet, must hit it, too.
+  /// Renewed certificates are backdated so that a revocation that is timestamped but not yet
+  /// committed covers them too.
   private static final Duration EARLIER = Duration.ofMinutes(10);
 
   private final GroupCalls calls;
@@ -37,8 +37,8 @@ public final class ServerCertificates {
     this.keys = keys;
   }
 
-  /// The answer with the next certificate if the caller has sent his present one. One that cannot
-  /// be renewed costs no heartbeat.
+  /// Adds a renewed certificate to the response if the request contains the current one. A failed
+  /// renewal is logged and does not fail the heartbeat.
   public HeartbeatReply with(
       GroupReplica root, HeartbeatRequest request, PeerIdentity caller, HeartbeatReply reply) {
     if (request.getCertificate().isEmpty() || reply.getRemoved()) {
@@ -47,13 +47,13 @@ public final class ServerCertificates {
     try {
       X509Certificate present = Pem.certificates(request.getCertificate()).get(0);
       if (!PeerIdentity.of(present).equals(Optional.of(caller))) {
-        throw new GeneralSecurityException("the certificate is not the caller's");
+        throw new GeneralSecurityException("the certificate does not belong to the caller");
       }
       Instant now = Instant.ofEpochMilli(reply.getTimeMillis());
       if (Optional.ofNullable(PeerCertificate.SHOWN.get())
           .filter(shown -> CertificateRenewal.old(shown.since(), shown.until(), now))
           .isEmpty()) {
-        throw new GeneralSecurityException("by the leader's clock it is too early for that");
+        throw new GeneralSecurityException("renewal is not due yet according to the leader's clock");
       }
       X509Certificate next = authority(root).renew(present, now.minus(EARLIER));
       Audit.record(
@@ -64,13 +64,13 @@ public final class ServerCertificates {
     } catch (GeneralSecurityException e) {
       LOG.atWarn()
           .addKeyValue("server", caller.principal())
-          .addKeyValue("why", e.getMessage())
-          .log("certificate not renewed");
+          .addKeyValue("error", e.getMessage())
+          .log("certificate renewal rejected");
       return reply;
     }
   }
 
-  /// The cluster's authority, with its key.
+  /// Loads the cluster's CA, including its private key.
   CertificateAuthority authority(GroupReplica root) throws GeneralSecurityException {
     Optional<Secret> key =
         calls.readApplied(root, view -> view.get(Secret.key(Secret.Kind.AUTHORITY_KEY, 1)));

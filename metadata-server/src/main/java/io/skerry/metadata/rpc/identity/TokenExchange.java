@@ -26,13 +26,14 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/// Gives certificates for access tokens (ADR 0040). Nothing is written, so asking again is harmless
-/// and every leader can answer.
+/// Issues short-lived certificates in exchange for access tokens (ADR 0040). Nothing is written, so
+/// retries are safe, even across a leader change.
 final class TokenExchange {
-  /// Long enough for a client to notice that a certificate ends, and to ask for the next.
+  /// Long enough for a client to renew the certificate before it expires.
   private static final Duration MIN_LIFE = Duration.ofSeconds(10);
 
-  /// Certificates within the life of a token; that of a short one is looked at again sooner.
+  /// Target number of certificates per token lifetime, so that short-lived tokens are revalidated
+  /// sooner.
   private static final int CERTIFICATES = 4;
 
   private final GroupCalls calls;
@@ -47,12 +48,12 @@ final class TokenExchange {
     this.voters = voters;
   }
 
-  /// A token that lives, with its user, as of one moment.
+  /// A token and its user, read from the same view.
   private record Holder(User user, AccessToken token) {}
 
-  /// @param key the caller has shown to hold it
+  /// @param key a public key whose possession the caller has proved
   JoinReply certificate(GroupReplica root, JoinRequest request, PublicKey key) {
-    // Before the token is looked at: a revocation of the user that comes in between is later.
+    // Read the clock before the token, so that a concurrent revocation postdates the certificate.
     long now = mutations.nowMillis();
     String hash = HexFormat.of().formatHex(JoinHandlers.sha256(request.getSecret().toByteArray()));
     Holder holder =
@@ -63,8 +64,7 @@ final class TokenExchange {
                 () ->
                     new RpcException(
                         ErrorCode.TOKEN_REFUSED,
-                        "the access token is unknown, revoked or expired; make a new one with:"
-                            + " skerry token create access"));
+                        "the access token is unknown, revoked or expired; create a new one with: skerry token create access"));
     Instant at = Revocations.issue(now, holder.user().revokedAtMillis());
     Instant until = at.plus(life(holder.token(), now));
     try {
@@ -87,7 +87,7 @@ final class TokenExchange {
           .setTokenExpiresAtMillis(holder.token().expiresAtMillis())
           .build();
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("the certificate authority cannot sign", e);
+      throw new IllegalStateException("cannot sign the certificate", e);
     }
   }
 

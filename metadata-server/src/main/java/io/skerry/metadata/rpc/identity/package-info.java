@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// Issues credentials: join tokens, access tokens, and new and renewed certificates.
 @NullMarked
 package io.skerry.metadata.rpc.identity;
 

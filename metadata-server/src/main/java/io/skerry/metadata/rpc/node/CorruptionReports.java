@@ -12,8 +12,8 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What storage nodes say of copies that they have found damaged. They repeat it while it is so;
-/// only what is new costs an entry of the log.
+/// Handles storage nodes' reports of corrupt replicas. A node repeats a report until the replica is
+/// repaired; only new reports are written to the Raft log.
 final class CorruptionReports {
   private static final Logger LOG = LoggerFactory.getLogger(CorruptionReports.class);
 
@@ -25,15 +25,15 @@ final class CorruptionReports {
     this.mutations = mutations;
   }
 
-  /// Has the copies replaced, as far as others have better ones. When it returns, that is
-  /// committed.
+  /// Schedules the replacement of the reported replicas for which a healthy source exists. Blocks
+  /// until that is committed.
   void take(GroupReplica replica, Node node, GroupHeartbeatRequest request) {
     if (request.getDamagedCount() == 0) {
       return;
     }
     if (request.getDamagedCount() > ReplaceCorruptReplicas.MAX_REPLICAS) {
       throw RequestMapper.invalid(
-          "a heartbeat names at most " + ReplaceCorruptReplicas.MAX_REPLICAS + " damaged copies");
+          "a heartbeat can report at most " + ReplaceCorruptReplicas.MAX_REPLICAS + " corrupt replicas");
     }
     List<ReplaceCorruptReplicas.Copy> named =
         request.getDamagedList().stream()
@@ -54,9 +54,9 @@ final class CorruptionReports {
       LOG.atWarn()
           .addKeyValue("group", replica.group())
           .addKeyValue("node", node.name())
-          .addKeyValue("copies", news.size())
-          .addKeyValue("first", news.get(0).chunk())
-          .log("a node has found copies damaged");
+          .addKeyValue("replicas", news.size())
+          .addKeyValue("firstChunk", news.get(0).chunk())
+          .log("node reported corrupt replicas");
     }
   }
 }

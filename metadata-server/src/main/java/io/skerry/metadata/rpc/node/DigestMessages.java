@@ -12,9 +12,9 @@ import io.skerry.proto.types.ChunkId;
 import java.util.List;
 import java.util.Optional;
 
-/// What storage nodes are asked about their chunks, and what they say, on the wire.
+/// Converts anti-entropy digest requests and responses to and from protobuf.
 final class DigestMessages {
-  /// Answers, named chunks and placement groups that a heartbeat brings at most.
+  /// Maximum number of digests per heartbeat. The following limits also apply per heartbeat.
   private static final int MAX_RESPONSES = 256;
 
   private static final int MAX_CHUNKS = 8 * DigestResult.MAX_LISTED;
@@ -22,14 +22,15 @@ final class DigestMessages {
 
   private DigestMessages() {}
 
-  /// Hands over what a heartbeat says; answers what shall be asked next.
+  /// Passes a heartbeat's digests to anti-entropy and returns the next digest requests for the
+  /// node.
   static List<DigestQuestion> exchange(
       AntiEntropy convergence, int node, GroupHeartbeatRequest request) {
     long chunks = request.getDigestsList().stream().mapToLong(DigestAnswer::getChunksCount).sum();
     if (request.getDigestsCount() > MAX_RESPONSES
         || chunks > MAX_CHUNKS
         || request.getPlacementGroupsCount() > MAX_PLACEMENT_GROUPS) {
-      convergence.malformed(node, "it said more than it was asked");
+      convergence.malformed(node, "its digest response exceeds the size limits");
       return List.of();
     }
     List<DigestResult> responses =

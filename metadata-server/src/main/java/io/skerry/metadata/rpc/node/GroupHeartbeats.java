@@ -23,12 +23,13 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// What a storage node tells the leader of a data group, and what it is told.
+/// Handles a storage node's heartbeat to the leader of a data group: accepts task results,
+/// corruption reports and digests, and responds with new tasks.
 final class GroupHeartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(GroupHeartbeats.class);
   private static final int MAX_REPORTS = 4_096;
 
-  /// While there is more to do than fits into one answer.
+  /// Heartbeat interval while anti-entropy is narrowing down a difference.
   private static final int NEXT_MILLIS_BUSY = 100;
 
   private final RequestResolver access;
@@ -87,7 +88,7 @@ final class GroupHeartbeats {
   private Node checkNode(GroupHeartbeatRequest request, PeerIdentity identity) {
     if (request.getIncarnation() != leader.incarnation()) {
       throw new RpcException(
-          ErrorCode.WRONG_CLUSTER, "this is incarnation " + leader.incarnation());
+          ErrorCode.WRONG_CLUSTER, "incarnation mismatch: the cluster is at incarnation " + leader.incarnation());
     }
     return access
         .find(rows -> rows.node(request.getNode()))
@@ -103,14 +104,14 @@ final class GroupHeartbeats {
   private void confirm(GroupReplica replica, Node node, GroupHeartbeatRequest request) {
     int reports = request.getDeletedCount() + request.getFetchedCount();
     if (reports > MAX_REPORTS || request.getFailedCount() > MAX_REPORTS) {
-      throw RequestMapper.invalid("a heartbeat reports at most " + MAX_REPORTS + " tasks");
+      throw RequestMapper.invalid("a heartbeat can report at most " + MAX_REPORTS + " tasks");
     }
     if (request.getFailedCount() > 0) {
       LOG.atWarn()
           .addKeyValue("node", node.name())
           .addKeyValue("failed", request.getFailedCount())
-          .addKeyValue("first", request.getFailed(0).getReason())
-          .log("node could not do its tasks");
+          .addKeyValue("firstError", request.getFailed(0).getReason())
+          .log("node reported failed tasks");
     }
     if (reports > 0) {
       List<ChunkReceipt> fetched =

@@ -25,7 +25,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
-/// Heartbeats of a metadata server to the leader of group 0, over the connections that Raft uses.
+/// Sends a metadata server's heartbeats to the root group's leader over the Raft connections.
 public final class LeaderHeartbeat implements PeerHeartbeatSender.Line {
   private static final long TIMEOUT_MILLIS = 2_000;
 
@@ -33,9 +33,9 @@ public final class LeaderHeartbeat implements PeerHeartbeatSender.Line {
   private final Function<String, Channel> channels;
   private final HeartbeatSource source;
 
-  /// Who this server is.
+  /// The identity and addresses of this server.
   ///
-  /// @param learner whether it asks to be taken in without a vote
+  /// @param learner whether it asks to join as a non-voting member
   public record Self(
       String cluster,
       String node,
@@ -45,7 +45,7 @@ public final class LeaderHeartbeat implements PeerHeartbeatSender.Line {
       String joinAddress,
       boolean learner) {}
 
-  /// @param channels by address
+  /// @param channels returns the channel for an address
   public LeaderHeartbeat(
       Self self,
       Function<String, Channel> channels,

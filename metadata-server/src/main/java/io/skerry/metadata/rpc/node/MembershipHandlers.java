@@ -44,13 +44,13 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Heartbeats of storage nodes and workers, and the instructions in their answers.
+/// gRPC handlers for the heartbeats of storage nodes, workers and metadata servers.
 public final class MembershipHandlers
     extends StorageMembershipServiceGrpc.StorageMembershipServiceImplBase {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipHandlers.class);
 
-  /// A node whose clock differs by more is not let in. One that runs is, since rights are judged by
-  /// the leader's time; but who starts it is there to set the clock.
+  /// A starting node with more clock skew is rejected, since an operator is present to fix the
+  /// clock. A running node is tolerated, because capabilities expire by the leader's clock.
   private static final Duration MAX_SKEW = Duration.ofSeconds(30);
 
   private static final int MAX_LINE_CHARS = 2_000;
@@ -64,10 +64,11 @@ public final class MembershipHandlers
   private final ServerCertificates certificates;
   private final GroupHeartbeats groups;
 
-  /// What the leader of group 0 tells nodes about itself.
+  /// The server state needed to respond to heartbeats.
   ///
-  /// @param convergences of the data groups, each with its own leader
-  /// @param setBack told why the data of this server is known to be older than it once was
+  /// @param antiEntropy anti-entropy of the data groups, each of which has its own leader
+  /// @param onRollback called with the evidence if this server's data turns out to have been rolled
+  ///   back
   public record Leader(
       String cluster,
       long incarnation,
@@ -110,7 +111,7 @@ public final class MembershipHandlers
                   identity.principal(), request.getProcess(), RemoteAddressInterceptor.address());
           Node.Space space = new Node.Space(request.getCapacityBytes(), request.getFreeBytes());
           boolean metadata = identity.role() == Role.METADATA;
-          // A metadata server of this cluster may be the one that is right: it must be heard.
+          // Never reject an existing metadata server for skew: its clock may be the correct one.
           boolean refusable =
               request.getStarting() && (!metadata || peers.newcomer(request.getName()));
           HeartbeatTracker.Report report =
@@ -132,7 +133,7 @@ public final class MembershipHandlers
                 : certificates.with(root, request, identity, reply);
           }
           if (access.rows().cluster().isEmpty()) {
-            throw new RpcException(ErrorCode.RETRY, "the cluster is being set up");
+            throw new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping");
           }
           int node = note(root, request, identity.role(), space);
           leader.ledger().heard(node, report);
@@ -149,7 +150,7 @@ public final class MembershipHandlers
         || Long.compareUnsigned(request.getIncarnation(), leader.incarnation()) > 0) {
       throw new RpcException(
           ErrorCode.WRONG_CLUSTER,
-          "this is incarnation %d of cluster %s, the node is of %d of %s"
+          "this is incarnation %d of cluster %s, but the node belongs to incarnation %d of cluster %s"
               .formatted(
                   leader.incarnation(),
                   leader.cluster(),
@@ -160,13 +161,13 @@ public final class MembershipHandlers
         || !request.getRole().equals(identity.role().word())) {
       throw new RpcException(
           ErrorCode.ROLE_REFUSED,
-          "the certificate is of %s, the heartbeat of %s/%s"
+          "the certificate identifies %s, but the heartbeat claims to be from %s/%s"
               .formatted(identity.principal(), request.getRole(), request.getName()));
     }
     access.refuseGone();
   }
 
-  /// What a server supports, if that is enough.
+  /// Returns the format level that the server supports, rejecting the heartbeat if it is too low.
   private int formatLevel(HeartbeatRequest request) {
     int supported = request.getFormatLevel();
     Optional<String> reason = FormatLevel.incompatibility(access.rows().formatLevel(), supported);
@@ -176,7 +177,7 @@ public final class MembershipHandlers
     return supported;
   }
 
-  /// As one line of bounded length, whatever a node sends.
+  /// Reduces untrusted text to a single line of bounded length.
   private static String oneLine(String all) {
     String told = all.length() > MAX_LINE_CHARS ? all.substring(0, MAX_LINE_CHARS) + "..." : all;
     return told.replaceAll("\\p{Cntrl}", " ");
@@ -189,21 +190,21 @@ public final class MembershipHandlers
         : Optional.of(Duration.ofMillis(ends - mutations.nowMillis()));
   }
 
-  /// How far the node's clock is ahead of the own.
+  /// Returns how far the node's clock is ahead of this server's.
   private long skewMillis(HeartbeatRequest request, boolean refusable) {
     long now = mutations.nowMillis();
     long skewMillis = request.getClockMillis() - now;
     if (refusable && Math.abs(skewMillis) > MAX_SKEW.toMillis()) {
       throw new RpcException(
           ErrorCode.CLOCK_SKEW,
-          "the node's clock says %s, the metadata leader's %s; set one of them right"
+          "the node's clock reads %s, but the metadata leader's reads %s; synchronize the clocks"
               .formatted(
                   Instant.ofEpochMilli(request.getClockMillis()), Instant.ofEpochMilli(now)));
     }
     return skewMillis;
   }
 
-  /// Commits what has changed of the node; answers its id.
+  /// Registers the node or commits changes to its state. Returns its ID.
   private int note(GroupReplica root, HeartbeatRequest request, Role role, Node.Space space) {
     Optional<Node> known =
         access.rows().nodes().stream()
@@ -228,24 +229,26 @@ public final class MembershipHandlers
       if (up && !node.up()) {
         leader.ledger().arrived();
       }
-      LOG.atInfo().addKeyValue("node", node.name()).addKeyValue("up", up).log("node state");
+      LOG.atInfo().addKeyValue("node", node.name()).addKeyValue("up", up).log("node state changed");
       submit(root, new SetNodeState(node.id(), up, request.getAddress(), space));
     }
     return node.id();
   }
 
-  /// Two disks would count as one member, and neither be whole. One that has moved waits a lease.
+  /// Rejects a second process with the same node name, which would split one member's chunks over
+  /// two disks. A node whose address has changed must wait for its old lease to expire.
   private void refuseTwin(Node node, HeartbeatRequest request) {
     if (node.up()
         && !node.address().equals(request.getAddress())
         && leader.ledger().leased(node.id(), leader.nodeLease())) {
       throw new RpcException(
           ErrorCode.RETRY,
-          "a node %s runs at %s; stop one of the two".formatted(node.name(), node.address()));
+          "node %s is already running at %s; stop one of the two processes".formatted(node.name(), node.address()));
     }
   }
 
-  /// Contents may be bound to a storage node's site, so only its rack can change.
+  /// Records a changed location. A storage node may change only its rack, because its data may have
+  /// a site constraint.
   private void notePlace(GroupReplica root, Node node, HeartbeatRequest request) {
     Node.Place place = new Node.Place(request.getSite(), request.getRack());
     if (!request.getStarting() || place.equals(node.place())) {
@@ -309,7 +312,8 @@ public final class MembershipHandlers
     return reply;
   }
 
-  /// Takes note of a storage node's last probe, and answers whom it shall try next.
+  /// Records the result of a storage node's last connectivity probe and returns the next peer to
+  /// probe.
   private Optional<NodeAddress> probe(HeartbeatRequest request) {
     NodeProbes probes = leader.ledger().probes();
     if (request.hasProbed()) {
@@ -327,7 +331,8 @@ public final class MembershipHandlers
                     .build());
   }
 
-  /// Whether a capability may still live that was given before the revocation; no new one is given.
+  /// Returns whether a capability issued before the revocation may still be valid. None is issued
+  /// afterwards.
   private boolean recent(long revokedAtMillis) {
     long age = mutations.nowMillis() - revokedAtMillis;
     return age < 2L * grants.validityMillis() + MAX_SKEW.toMillis();

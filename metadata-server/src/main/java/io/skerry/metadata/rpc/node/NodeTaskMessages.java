@@ -29,8 +29,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What the leader of a group tells storage nodes to do: chunks to delete, copies to fetch, and
-/// fragments to make of others.
+/// Builds the tasks that a data group's leader sends to storage nodes: delete chunks, fetch
+/// replicas and rebuild shards.
 final class NodeTaskMessages {
   private static final int NEXT_MILLIS = 1_000;
   private static final int NEXT_MILLIS_BUSY = 100;
@@ -42,7 +42,7 @@ final class NodeTaskMessages {
   private final AntiEntropyGroups convergences;
   private final Map<Integer, NodeTasks> tasks = new ConcurrentHashMap<>();
 
-  /// @param cluster name that the nodes have in their certificates
+  /// @param cluster the cluster name in the nodes' certificates
   NodeTaskMessages(
       RequestResolver access,
       Mutations mutations,
@@ -56,7 +56,7 @@ final class NodeTaskMessages {
     this.convergences = convergences;
   }
 
-  /// What the node shall do now.
+  /// Returns a heartbeat response with the node's pending tasks.
   GroupHeartbeatReply of(View view, GroupReplica replica, Node node) {
     NodeTasks own = tasks.computeIfAbsent(replica.group(), group -> new NodeTasks());
     RootGroupSnapshot rows = access.rows();
@@ -108,7 +108,7 @@ final class NodeTaskMessages {
         .build();
   }
 
-  /// What the node makes a fragment of that it lacks.
+  /// Describes the source shards from which the node rebuilds a missing shard.
   private Rebuild.Builder rebuild(
       NodeTasks.Rebuild from, String principal, RootGroupSnapshot rows) {
     Chunk.Coded coded = from.coded();

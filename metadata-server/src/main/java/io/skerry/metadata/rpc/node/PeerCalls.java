@@ -21,8 +21,8 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Heartbeats of metadata servers, as the leader of group 0 answers them. A new one first shows
-/// that its master key is the cluster's: once it votes, it may have to lead.
+/// Handles metadata servers' heartbeats on the root group's leader. A joining server must first
+/// confirm that it has the cluster's master key, because any voter may become the leader.
 final class PeerCalls {
   private static final Logger LOG = LoggerFactory.getLogger(PeerCalls.class);
 
@@ -36,7 +36,7 @@ final class PeerCalls {
     this.leader = leader;
   }
 
-  /// Whether a metadata server of this name is none of the cluster yet.
+  /// Returns whether the cluster is bootstrapped and has no metadata server with this name.
   boolean newcomer(String name) {
     return !access.rows().peersEver().isEmpty() && access.rows().peer(name).isEmpty();
   }
@@ -73,7 +73,7 @@ final class PeerCalls {
         new PeerReachability(
             Set.copyOf(request.getReachedList()), Set.copyOf(request.getMissedList()));
     if (!leader.ledger().voterReported(request.getName(), report, reach)) {
-      throw new RpcException(ErrorCode.RETRY, "the cluster is being set up");
+      throw new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping");
     }
     return reply
         .addAllUnfitServers(LeaderEligibility.unfit(leader.ledger()))
@@ -90,7 +90,8 @@ final class PeerCalls {
         Peer.State.SERVING);
   }
 
-  /// Wrapped, as it will be in the new server's log in any case.
+  /// Returns a wrapped secret for the joining server to test its master key on. The Raft log would
+  /// give it the same bytes anyway.
   private ByteString keyCheck() {
     return ByteString.copyFrom(KeyRing.newest(access.rows().macSecrets()).wrapped());
   }

@@ -13,9 +13,9 @@ import java.security.MessageDigest;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
-/// Leaves with storage nodes how far each group has come, and so notices when its servers were
-/// started from older copies of their disks (ADR 0133). A mark is an index of the log and its MAC:
-/// no node can make one up, and none outlives a restore, which changes the secret.
+/// Detects a metadata group that was restarted from old disk images by storing its progress on
+/// storage nodes (ADR 0133). A progress token is a Raft index and its MAC. Nodes cannot forge
+/// tokens, and a restore invalidates them by changing the secret.
 final class ProgressTokens {
   private final RequestResolver access;
   private final GroupCalls calls;
@@ -23,7 +23,7 @@ final class ProgressTokens {
   private final Consumer<String> setBack;
   private final AtomicBoolean noticed = new AtomicBoolean();
 
-  /// @param setBack ends this server for good, for that reason
+  /// @param onRollback stops this server permanently with the given reason
   ProgressTokens(RequestResolver access, GroupCalls calls, KeyRing keys, Consumer<String> setBack) {
     this.access = access;
     this.calls = calls;
@@ -31,10 +31,10 @@ final class ProgressTokens {
     this.setBack = setBack;
   }
 
-  /// Takes a node's mark and answers the next one; none while this server has no lease. Both are
-  /// linearizable reads, so a later one is never lower.
+  /// Checks a node's token and returns a new one, or an empty one while this server has no leader
+  /// lease. Both steps use linearizable reads, so the index never decreases in a healthy group.
   ///
-  /// @throws Failure if the group was further than it is
+  /// @throws RpcException if a rollback has been detected
   ByteString exchange(GroupReplica replica, ByteString shown) {
     if (access.rows().macSecrets().isEmpty()) {
       return ByteString.EMPTY;
@@ -45,12 +45,12 @@ final class ProgressTokens {
       long now = calls.confirmedIndex(replica);
       if (once > now && !noticed.getAndSet(true)) {
         setBack.accept(
-            "group %s is at entry %s, and %s proves that it was at %s"
+            "group %s is at index %s, but node %s has proof that it had reached index %s"
                 .formatted(replica.group(), now, RequestResolver.identity().name(), once));
       }
     }
     if (noticed.get()) {
-      throw new RpcException(ErrorCode.RETRY, "the metadata was set back; this server is stopping");
+      throw new RpcException(ErrorCode.RETRY, "metadata rollback detected; this server is stopping");
     }
     return replica
         .leasedView()
@@ -68,7 +68,7 @@ final class ProgressTokens {
     return ByteString.copyFrom(signed).concat(ByteString.copyFrom(Macs.sign(key, signed)));
   }
 
-  /// What a mark proves; 0 if it is not of this key.
+  /// Returns the index in a token, or 0 if its MAC is invalid.
   static long index(byte[] key, ByteString mark) {
     long index = mark.size() < Long.BYTES ? 0 : mark.asReadOnlyByteBuffer().getLong();
     return MessageDigest.isEqual(mark(key, index).toByteArray(), mark.toByteArray()) ? index : 0;

@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// Server heartbeats: registration, liveness, repair and deletion tasks, anti-entropy digests and
+/// rollback detection.
 @NullMarked
 package io.skerry.metadata.rpc.node;
 

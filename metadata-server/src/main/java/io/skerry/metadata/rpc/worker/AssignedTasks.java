@@ -8,12 +8,12 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 
-/// What each worker was given last by this server. Nobody here can compare bytes, so a worker could
-/// put nonsense in the place of any content whose numbers it guesses (P5).
+/// Tracks the tasks recently assigned to each worker. The metadata server cannot verify file data,
+/// so without this check a worker could overwrite any data whose IDs it guesses (P5). Thread-safe.
 ///
-/// @param <T> says what a task may replace
+/// @param <T> identifies the data that a task may replace
 final class AssignedTasks<T> {
-  /// A worker does one at a time, but several processes may have its name.
+  /// A worker runs one task at a time, but several processes may share its name.
   private static final int REMEMBERED = 16;
 
   private final Map<String, Deque<T>> byWorker = new HashMap<>();
@@ -26,11 +26,12 @@ final class AssignedTasks<T> {
     }
   }
 
-  /// @throws Failure STALE, as an honest worker gets it of a new leader
+  /// @throws RpcException `STALE` if the task was not assigned, which is normal after a leader
+  ///   change
   synchronized void require(Caller worker, T task) {
     Deque<T> tasks = byWorker.get(worker.principal());
     if (tasks == null || !tasks.contains(task)) {
-      throw new RpcException(ErrorCode.STALE, "this server has given the worker no such task");
+      throw new RpcException(ErrorCode.STALE, "this server did not assign the task to this worker");
     }
   }
 }

@@ -34,10 +34,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Chunks that workers cut into fragments: see docs/adr/0057-erasure-coding.md.
+/// Assigns erasure coding tasks to workers and commits their results (ADR 0057).
 final class ErasureCodingTasks {
-  /// Copies stay for so long beside the fragments, since somebody may have opened the file just
-  /// before; or as long as a chunk must be old, if that is less.
+  /// How long replicas are retained after encoding, for readers that opened the file just before.
+  /// Capped at the namespace's minimum chunk age for erasure coding.
   private static final Duration REPLICAS_STAY = Duration.ofMinutes(10);
 
   private final RequestResolver access;
@@ -66,7 +66,7 @@ final class ErasureCodingTasks {
     return desks.computeIfAbsent(replica.group(), group -> new ErasureCodingScheduler());
   }
 
-  /// Whether there is something to do. Copies that were kept for backups go on the way.
+  /// Returns whether a chunk is due for encoding. Also drops replicas that backups no longer need.
   boolean waiting(GroupReplica replica) {
     if (access.paused(Job.CODING)) {
       return false;
@@ -81,7 +81,7 @@ final class ErasureCodingTasks {
     return waiting;
   }
 
-  /// The next chunk, with a place for each of its fragments.
+  /// Assigns the next due chunk and allocates its shards.
   Optional<TakeTaskReply> take(GroupReplica replica, Caller caller, TakeTaskRequest request) {
     Optional<ErasureCodingScheduler.Due> due =
         access.paused(Job.CODING)
@@ -108,7 +108,7 @@ final class ErasureCodingTasks {
         throw e;
       }
       desk(replica).giveBack(due.get(), mutations.nowMillis());
-      return Optional.empty(); // health says that nodes are missing
+      return Optional.empty(); // the health check reports the shortage of nodes
     }
     given.give(caller, due.get().chunk().id());
     List<ChunkId> shards = applied.outcome().chunks();
@@ -130,7 +130,7 @@ final class ErasureCodingTasks {
                             .build()));
   }
 
-  /// Empty if the chunk is gone or moves.
+  /// Builds the task. Returns empty if the chunk was deleted or is being moved.
   private Optional<CodeTask.Builder> task(
       View view, ErasureCodingScheduler.Due due, Caller caller, Replies.Handout shards) {
     Optional<Chunk> chunk =
@@ -156,7 +156,7 @@ final class ErasureCodingTasks {
             .addAllNodes(CapabilityIssuer.nodes(List.of(group.get()), access.rows())));
   }
 
-  /// The fragments are there: from now on they are the chunk.
+  /// Commits the uploaded shards, which replace the chunk's replicas.
   MutationReply code(CodeChunkRequest request) {
     GroupReplica replica = access.leader(request.getGroup());
     Caller caller = access.caller();
@@ -169,7 +169,7 @@ final class ErasureCodingTasks {
                 view.get(Chunk.key(id)).flatMap(row -> view.get(Namespace.key(row.namespace()))));
     Optional<Namespace.CodingRule> rule = namespace.flatMap(row -> row.policy().coding());
     if (rule.isEmpty()) {
-      throw new RpcException(ErrorCode.STALE, "the chunk is gone, or is to stay in copies");
+      throw new RpcException(ErrorCode.STALE, "the chunk was deleted, or erasure coding was disabled");
     }
     long stay = Math.min(REPLICAS_STAY.toSeconds(), rule.get().afterSeconds());
     CommitErasureCoding command =

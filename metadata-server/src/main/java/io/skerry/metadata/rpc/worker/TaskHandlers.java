@@ -45,15 +45,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// What workers are given to do, and what they have done. The answer to a task holds the keys and
-/// rights for just this task; nothing of it is written anywhere.
+/// gRPC handlers that assign tasks to workers and commit their results. An assignment contains the
+/// keys and capabilities for that task only, and is never persisted.
 public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
   private static final int NEXT_MILLIS = 2_000;
 
-  /// Marked areas in which nothing is found to do, for one call.
+  /// Maximum number of compaction candidates examined per call.
   private static final int MAX_LOOKS = 16;
 
-  /// Compaction goes first, but may never be done: databases make pieces all the time.
+  /// Compaction has priority, but random writes can keep it busy indefinitely. Erasure coding goes
+  /// first in one of this many calls so that it does not starve.
   private static final int CODING_FIRST_ONE_IN = 4;
 
   private final RequestResolver access;
@@ -88,7 +89,7 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
   }
 
   private TakeTaskReply take(TakeTaskRequest request) {
-    BlockingPolicy.here(); // before anything is given away
+    BlockingPolicy.here(); // restart before any task is assigned
     GroupReplica replica = access.leader(request.getGroup());
     Caller caller = access.caller();
     CompactionScheduler scheduler = desk(replica);
@@ -108,7 +109,7 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
         return task.get();
       }
     }
-    for (int look = 0; look < MAX_LOOKS; look++) {
+    for (int i = 0; i < MAX_LOOKS; i++) {
       Optional<CompactionCandidate> area =
           access.paused(Job.COMPACTION)
               ? Optional.empty()
@@ -130,7 +131,7 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
     return TakeTaskReply.newBuilder().setWaiting(true).build();
   }
 
-  /// Cutting goes before recoding, whose copies would pile up otherwise.
+  /// Prefers erasure coding to transcoding, whose replicated output would otherwise accumulate.
   private Optional<TakeTaskReply> code(
       GroupReplica replica, Caller caller, TakeTaskRequest request) {
     Optional<TakeTaskReply> cutting = coding.take(replica, caller, request);
@@ -146,7 +147,7 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
     return desks.computeIfAbsent(replica.group(), group -> new CompactionScheduler());
   }
 
-  /// What is to be done in an area; if it is nothing the mark is settled.
+  /// Finds a range to compact in a candidate. If there is none, advances the candidate.
   private Optional<CompactionRange> look(GroupReplica replica, CompactionCandidate area) {
     CompactionRange.Look look =
         calls.readApplied(
@@ -196,11 +197,11 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
       content =
           new OpenForRead(caller, file, /* held= */ true, first.offset(), extents, 0).answer(view);
     } catch (RejectedException e) {
-      return TakeTaskReply.newBuilder().setWaiting(true).build(); // it is gone
+      return TakeTaskReply.newBuilder().setWaiting(true).build(); // the file was deleted
     }
     int count = content.extents().size();
     if (!content.extents().equals(stretch.extents().subList(0, count))) {
-      return TakeTaskReply.newBuilder().setWaiting(true).build(); // somebody has written
+      return TakeTaskReply.newBuilder().setWaiting(true).build(); // concurrent write
     }
     given.give(caller, content.extents());
     Namespace namespace = content.namespace();
@@ -253,7 +254,7 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
     RequestResolver.Place place = access.place(request.getNamespace());
     if (request.getExtentsCount() == 0 || request.getExtentsCount() > CompactionRange.MAX_EXTENTS) {
       throw RequestMapper.invalid(
-          "1 to " + CompactionRange.MAX_EXTENTS + " extents are replaced at once");
+          "a request must replace between 1 and " + CompactionRange.MAX_EXTENTS + " extents");
     }
     InodeId inode = RequestMapper.inode(request.getInode());
     List<Extent> extents =
@@ -293,7 +294,7 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
       if (e.code() == ErrorCode.VERSION_CONFLICT) {
         scheduler.finished(area, /* changed= */ true, mutations.nowMillis());
       }
-      throw e; // whatever else went wrong, nobody tries again before the lease has ended
+      throw e; // after other errors, the range is not retried until the task's lease expires
     }
   }
 }

@@ -16,8 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Stretches of files that workers write anew since they lie in fragments of a former coding. To a
-/// worker they are compactions: see docs/adr/0145-recoding.md.
+/// Selects file ranges to rewrite because they use a previous erasure scheme (ADR 0145). Workers
+/// receive them as ordinary compaction tasks.
 final class TranscodeTasks {
   private final RequestResolver access;
   private final GroupCalls calls;
@@ -39,7 +39,7 @@ final class TranscodeTasks {
         && calls.readApplied(replica, view -> desk(replica).waiting(view, mutations.nowMillis()));
   }
 
-  /// The next one, no longer than a worker can hold.
+  /// Returns the next range, first splitting an extent that is too large for a worker's memory.
   Optional<CompactionRange> take(GroupReplica replica) {
     Optional<CompactionRange> found = access.paused(Job.CODING) ? Optional.empty() : next(replica);
     if (found.isEmpty() || fits(found.get())) {
@@ -59,7 +59,7 @@ final class TranscodeTasks {
     return stretch.bytes() <= TranscodeScheduler.MAX_BYTES;
   }
 
-  /// The request of a worker, who is to avoid nodes without spare room, too.
+  /// Adds the nodes that are low on free space to the request's nodes to avoid.
   TakeTaskRequest sparing(GroupReplica replica, TakeTaskRequest request) {
     return request.toBuilder()
         .addAllAvoidNodes(

@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// Assigns compaction, erasure coding and transcoding tasks to workers and commits their results.
 @NullMarked
 package io.skerry.metadata.rpc.worker;
 

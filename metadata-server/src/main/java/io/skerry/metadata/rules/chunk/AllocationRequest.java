@@ -2,14 +2,14 @@ package io.skerry.metadata.rules.chunk;
 
 import java.util.List;
 
-/// How many chunks a writer wants, and who it is.
+/// A writer's request for chunk IDs.
 ///
-/// @param session that will own them
-/// @param seed drawn by the leader; decides which placement groups they go to
-/// @param avoidNodes that the writer could not reach
-/// @param mapVersion of group 0's map as the leader has it; where the group's own is older, want of
-///   nodes is not final
-/// @param maybeSmall whether the writer can do with chunks that no storage node takes
+/// @param session the session that will own the chunks
+/// @param seed random value from the leader that selects the placement groups
+/// @param avoidNodes nodes that the writer could not reach
+/// @param mapVersion the root group's cluster map version as known to the leader; a lack of nodes
+///   is retryable while the data group's map is older
+/// @param allowInline whether the writer accepts chunks that can only be stored inline
 public record AllocationRequest(
     long session,
     int count,
@@ -21,9 +21,9 @@ public record AllocationRequest(
     avoidNodes = List.copyOf(avoidNodes);
   }
 
-  /// One for storage nodes.
+  /// Creates a request for chunks on storage nodes.
   public AllocationRequest(
       long session, int count, long seed, List<Integer> avoidNodes, long mapVersion) {
-    this(session, count, seed, avoidNodes, mapVersion, /* maybeSmall= */ false);
+    this(session, count, seed, avoidNodes, mapVersion, /* allowInline= */ false);
   }
 }

@@ -23,9 +23,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Gives chunk ids and write holds to sessions.
+/// Allocates chunk IDs and write handles to sessions.
 public final class ChunkAllocation {
-  /// Chunks that one command gives out.
+  /// Maximum number of chunks allocated per command.
   static final int MAX_COUNT = 1_024;
 
   private final Overlay state;
@@ -36,12 +36,12 @@ public final class ChunkAllocation {
     this.caller = caller;
   }
 
-  /// New chunks of the namespace, each in a placement group that can take it now. If there is none,
-  /// the chunks for what may be small have no place: the metadata group can keep their bytes.
+  /// Allocates chunks in writable placement groups. If there is none and inlining is allowed,
+  /// allocates chunks that can only be stored inline.
   public List<ChunkId> allocate(int namespace, AllocationRequest demand) throws RejectedException {
     if (demand.count() < 0 || demand.count() > MAX_COUNT) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, demand.count() + " chunks are not 0 to " + MAX_COUNT);
+          ErrorCode.INVALID_ARGUMENT, demand.count() + " chunks requested; the count must be between 0 and " + MAX_COUNT);
     }
     if (demand.count() == 0) {
       return List.of();
@@ -72,7 +72,7 @@ public final class ChunkAllocation {
     return chunks;
   }
 
-  /// Ids for the fragments of a chunk, one of them in each placement group of a stripe.
+  /// Allocates the shard IDs for one chunk, one in each placement group of a stripe.
   public List<ChunkId> allocateStripe(int namespace, ErasureScheme coding, AllocationRequest demand)
       throws RejectedException {
     requireSession(state, caller, demand.session());
@@ -90,7 +90,7 @@ public final class ChunkAllocation {
     if (stripe.isEmpty()) {
       throw new RejectedException(
           ErrorCode.NO_SPACE,
-          coding + " takes " + coding.shards() + " storage nodes that are up and have space");
+          coding + " requires " + coding.shards() + " storage nodes that are up and have free space");
     }
     List<ChunkId> chunks = new ArrayList<>(stripe.size());
     for (PlacementGroup group : stripe) {
@@ -103,7 +103,7 @@ public final class ChunkAllocation {
     return chunks;
   }
 
-  /// The session may write the file until it has closed it, even if its mode changes.
+  /// Lets the session write the file until it closes it, even if the mode changes.
   public void hold(long session, Inode file) throws RejectedException {
     requireSession(state, caller, session);
     Allocation handle = Allocation.handle(session, file.namespace(), file.id());
@@ -115,7 +115,7 @@ public final class ChunkAllocation {
     }
   }
 
-  /// Refuses unless the session is open and the caller's own.
+  /// Fails with SESSION_LOST unless the session exists and belongs to the caller.
   public static void requireSession(StateReader state, Caller caller, long session)
       throws RejectedException {
     boolean own = state.get(Session.key(session)).filter(caller::owns).isPresent();
@@ -124,12 +124,12 @@ public final class ChunkAllocation {
     }
   }
 
-  /// Nodes that have just come may not be in this group's map yet.
+  /// Builds the error for a failed placement. It is retryable if a cluster map change is pending.
   private RejectedException noneFor(Namespace.Policy policy, AllocationRequest demand) {
     long known = state.get(MapVersion.only()).map(MapVersion::version).orElse(0L);
     if (known < demand.mapVersion()) {
       return new RejectedException(
-          ErrorCode.RETRY, "the cluster's map is still on its way to the group of the namespace");
+          ErrorCode.RETRY, "the namespace's metadata group has not received the latest cluster map yet");
     }
     if (awaitsNewMembers(policy)) {
       return new RejectedException(
@@ -138,7 +138,7 @@ public final class ChunkAllocation {
     if (SiteRules.awaitsGroups(state, policy)) {
       return new RejectedException(
           ErrorCode.RETRY,
-          "placement groups at " + policy.sites() + " are not formed yet; see skerry health");
+          "placement groups at " + policy.sites() + " have not been created yet; see skerry health");
     }
     return new RejectedException(
         Placement.hasRoom(state.clusterMap(), policy)
@@ -146,8 +146,7 @@ public final class ChunkAllocation {
             : ErrorCode.NO_SPACE,
         "No placement group has "
             + policy.minReplicas()
-            + " storage nodes that are up and have space; skerry health says which are full or"
-            + " down");
+            + " storage nodes that are up and have free space; see skerry health");
   }
 
   /// Whether the replica count was just raised and repair has not yet enlarged any group.

@@ -12,11 +12,11 @@ import io.skerry.proto.types.ChunkId;
 import java.util.List;
 import java.util.Optional;
 
-/// Chunks that lie in fragments: who has them, and how they go.
+/// Availability checks and deletion for erasure-coded chunks.
 public final class ErasureCodedChunks {
   private ErasureCodedChunks() {}
 
-  /// Whoever holds something of a chunk, whole or in part, is told to delete it after a while.
+  /// Schedules the deletion of all replicas and shards of a chunk.
   public static void discard(Overlay state, Chunk chunk, long notBeforeMillis) {
     if (!chunk.placeless()) {
       GarbageRows.discard(state, chunk, notBeforeMillis);
@@ -27,7 +27,7 @@ public final class ErasureCodedChunks {
     }
   }
 
-  /// The rows of a chunk's fragments, data first; none if it lies in copies.
+  /// Returns a chunk's shards, data shards first; empty if it is not erasure-coded.
   public static List<Chunk> shards(StateReader state, Chunk chunk) {
     return chunk.coded().stream()
         .flatMap(coded -> coded.shards().stream())
@@ -35,7 +35,7 @@ public final class ErasureCodedChunks {
         .toList();
   }
 
-  /// Whether every fragment is on a node that is up, as long as the cluster knows.
+  /// Returns whether, according to the metadata, every shard is on a node that is up.
   public static boolean whole(StateReader state, Chunk chunk) {
     return chunk
         .coded()
@@ -43,7 +43,8 @@ public final class ErasureCodedChunks {
         .isPresent();
   }
 
-  /// Of a chunk that has both: whether all fragments are to be had, or enough of them and no copy.
+  /// For a chunk with both replicas and shards, returns whether all shards are available, or enough
+  /// to decode while no replica is.
   public static boolean betterThanReplicas(StateReader state, Chunk chunk) {
     return chunk.coded().isPresent()
         && (whole(state, chunk)
@@ -61,15 +62,14 @@ public final class ErasureCodedChunks {
         .anyMatch(node -> state.get(Node.key(node)).filter(Node::up).isPresent());
   }
 
-  /// Whether copies of a chunk were kept for a backup when it was cut into fragments. That backup
-  /// knows nothing but them.
+  /// Returns whether the replicas were retained for a backup that predates the shards.
   public static boolean keptForBackup(Chunk chunk) {
     return chunk.coded().filter(coded -> coded.backup() != 0).isPresent();
   }
 
-  /// Whether a fragment can be made of others, without a node.
+  /// Returns whether a shard can be reconstructed from the other shards.
   ///
-  /// @param without a node that is lost
+  /// @param lostNode a node to exclude as a source
   public static boolean recoverable(StateReader state, Chunk shard, int without) {
     Optional<Chunk> chunk = shard.partOf().flatMap(of -> state.get(Chunk.key(of)));
     return chunk.isPresent()
@@ -84,8 +84,8 @@ public final class ErasureCodedChunks {
             >= chunk.get().coded().orElseThrow().coding().data();
   }
 
-  /// Nodes that surely have a fragment. One that leaves may have been filled before, and not with
-  /// everything.
+  /// Returns the nodes that are certain to store the chunk. A leaving member is excluded because it
+  /// may never have finished backfilling.
   public static List<Integer> holders(StateReader state, Chunk chunk) {
     List<Integer> deleting =
         state.get(Garbage.key(chunk.id())).map(Garbage::nodes).orElse(List.of());
@@ -108,8 +108,8 @@ public final class ErasureCodedChunks {
     return state.get(MissingReplica.key(node, chunk.pg(), id)).isPresent();
   }
 
-  /// Whether a member is known not to hold what the rows say. Until it is found out in what, it
-  /// vouches for no chunk.
+  /// Returns whether anti-entropy found a mismatch on the member. Until it is resolved, none of the
+  /// member's replicas can be relied on.
   public static boolean mayLackChunks(StateReader state, int pg, int node) {
     return state.get(Inconsistency.key(pg, node)).filter(Inconsistency::mayLack).isPresent();
   }

@@ -10,13 +10,13 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 
-/// How file keys come in, and whether they can still be opened.
+/// Rules for adding and replacing file keys.
 public final class FileKeys {
   private static final int ANY_READ = 0444;
 
   private FileKeys() {}
 
-  /// Whether nobody can open a file key any more, since the key of its namespace was destroyed.
+  /// Returns whether a file key is unusable because the namespace key that wraps it was destroyed.
   public static boolean lost(StateReader state, int namespace, long id) {
     Namespace row = state.get(Namespace.key(namespace)).orElseThrow();
     if (row.keyVersion() == 1 && !row.erased()) {
@@ -29,8 +29,8 @@ public final class FileKeys {
         .isEmpty();
   }
 
-  /// A file whose rights have changed, with a note if somebody who could read it no longer can: he
-  /// may know its key, which must not seal what is written from now on.
+  /// Marks the file's key as exposed if the change may have revoked a user's read access. That user
+  /// may know the key, so it must not encrypt new data.
   public static Inode guarded(Inode before, Inode after) {
     Inode.Ownership old = before.ownership();
     Inode.Ownership now = after.ownership();
@@ -44,14 +44,15 @@ public final class FileKeys {
         : after;
   }
 
-  /// Whether new content needs another key, and nobody writes under the present one now.
+  /// Returns whether new data needs a new key: the current one is destroyed, or it is exposed and
+  /// the file is not open.
   public static boolean spent(StateReader state, Inode file, boolean held) {
     return FileKeys.lost(state, file.namespace(), file.fileKey())
         || (file.extras().keyKnown() && !held);
   }
 
-  /// One that was wrapped before the namespace got another key would be overlooked when all are
-  /// wrapped anew, and lost with the old version: it is asked for again.
+  /// Stores a new file key. Fails with RETRY if it is wrapped by an outdated namespace key, because
+  /// rewrapping could miss it and it would be lost with that version.
   public static void add(Overlay state, int namespace, long id, WrappedKey wrapped)
       throws RejectedException {
     boolean present =
@@ -60,12 +61,12 @@ public final class FileKeys {
             .filter(row -> row.keyVersion() == wrapped.version() && !row.erased())
             .isPresent();
     if (!present) {
-      throw new RejectedException(ErrorCode.RETRY, "The namespace has got another key");
+      throw new RejectedException(ErrorCode.RETRY, "The namespace key changed during the request");
     }
     state.put(new FileKey(namespace, id, wrapped, 0, true));
   }
 
-  /// The oldest version of a namespace's key that may wrap a file key which can still be opened.
+  /// Returns the oldest namespace key version that may still wrap a usable file key.
   public static int oldestKeyVersion(StateReader state, int namespace) {
     long version =
         state.get(Counter.key(Counter.Kind.KEYS_UNDER, namespace)).map(Counter::last).orElse(0L);

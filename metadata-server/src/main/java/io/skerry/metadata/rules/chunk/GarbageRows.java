@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// Who still has to delete a chunk.
+/// Tracks which nodes still have to delete a chunk.
 public final class GarbageRows {
   private GarbageRows() {}
 
-  /// The nodes that hold a chunk which is gone are told after a while, and owe it no more.
+  /// Schedules the deletion of a chunk's replicas and clears its missing-replica rows.
   public static void discard(Overlay state, Chunk chunk, long notBeforeMillis) {
     PlacementGroup group = state.get(PlacementGroup.key(chunk.pg())).orElseThrow();
     note(state, chunk.id(), group, notBeforeMillis, member -> emptied(state, chunk, member));
@@ -29,7 +29,7 @@ public final class GarbageRows {
     }
   }
 
-  /// The same for a chunk that was never committed.
+  /// Schedules the deletion of a chunk that was never committed.
   public static void discard(Overlay state, Allocation allocation, long notBeforeMillis) {
     PlacementGroup group = state.get(PlacementGroup.key(allocation.pg())).orElseThrow();
     note(
@@ -40,7 +40,8 @@ public final class GarbageRows {
         member -> member.since() <= allocation.epoch());
   }
 
-  /// Whether a surplus member has been told of all that it had, and this is not waited for.
+  /// Returns whether a surplus member's sweep is done and no deletion of this chunk is pending on
+  /// it.
   private static boolean emptied(Overlay state, Chunk chunk, Member member) {
     return state
             .get(Sweep.key(chunk.pg(), member.node()))
@@ -52,10 +53,10 @@ public final class GarbageRows {
             .isEmpty();
   }
 
-  /// The members of a group are to delete a chunk. Nobody would ever confirm that of a group which
-  /// has lost all of them.
+  /// Writes the garbage row, unless no member is left that could confirm the deletion.
   ///
-  /// @param lacksIt of surplus members, which are forgotten only when no row names them
+  /// @param lacksChunk selects surplus members to omit, since a member cannot be dropped while a
+  ///   row references it
   private static void note(
       Overlay state,
       ChunkId chunk,
@@ -72,9 +73,9 @@ public final class GarbageRows {
     }
   }
 
-  /// Nothing of the chunk is left on a node.
+  /// Records that a node has deleted the chunk.
   ///
-  /// @return whether anybody waited for that
+  /// @return whether that deletion was pending
   public static boolean confirm(Overlay state, ChunkId chunk, int node) {
     Optional<Garbage> row = state.get(Garbage.key(chunk));
     if (row.isEmpty() || !row.get().nodes().contains(node)) {

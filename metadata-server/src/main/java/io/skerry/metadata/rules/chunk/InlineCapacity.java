@@ -4,16 +4,16 @@ import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.state.StateReader;
 
-/// What the servers of a metadata group can take of contents that the group keeps itself.
+/// A metadata group's capacity for inline file data.
 ///
-/// @param replicas servers that have an entry on their disks when it is committed
-/// @param bytes of all such contents together
+/// @param replicas number of servers that have persisted a log entry when it commits
+/// @param bytes maximum total size of inline data
 public record InlineCapacity(int replicas, long bytes) {
-  /// For a group that takes none.
+  /// Disables inlining.
   public static final InlineCapacity NONE = new InlineCapacity(0, 0);
 
-  /// Size up to which files of the namespace are kept by the group now; 0: none are. The policy
-  /// wants a number of copies before a write is acknowledged, here as on storage nodes.
+  /// Returns the current size limit for inline files, or 0 if inlining is unavailable. The policy's
+  /// `minReplicas` applies to metadata servers as it does to storage nodes.
   public int maxFileBytes(StateReader state, Namespace.Policy policy) {
     return replicas >= policy.minReplicas() && used(state) + policy.inlineBytes() <= bytes
         ? policy.inlineBytes()

@@ -6,30 +6,30 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
 
-/// Whether the group keeps a new chunk itself: its file is small enough, there is room, and the
-/// bytes are what the writer says. Whether they can be opened only readers know.
+/// Validates a new inline chunk: file size limit, capacity, length and checksum. Only readers can
+/// verify that it decrypts.
 public record InlineCheck(StateReader state, Namespace.Policy policy) {
-  /// @param fileBytes size of the file with the chunk
+  /// @param fileBytes the file size including this chunk
   public void verify(NewChunk chunk, NewChunk.Inline inline, long fileBytes)
       throws RejectedException {
     int max = inline.room().maxFileBytes(state, policy);
     if (fileBytes > max) {
       throw new RejectedException(
           ErrorCode.NOT_INLINE,
-          "A file of " + fileBytes + " bytes is not kept with the metadata, now up to " + max);
+          "A file of " + fileBytes + " bytes cannot be stored inline; the current limit is " + max);
     }
     if (!possible(inline.encrypted().length, chunk.length())) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "Chunk of " + chunk.length() + " bytes came as " + inline.encrypted().length + " sealed");
+          "Chunk of " + chunk.length() + " bytes has an invalid encrypted length of " + inline.encrypted().length + " bytes");
     }
     if (BlockLayout.checksum(inline.encrypted()) != inline.checksum()) {
       throw new RejectedException(
-          ErrorCode.CHECKSUM_MISMATCH, "Chunk " + chunk.chunk() + " was damaged on its way");
+          ErrorCode.CHECKSUM_MISMATCH, "Chunk " + chunk.chunk() + " was corrupted in transit");
     }
   }
 
-  /// Only a single block may have been compressed: where several begin nothing says.
+  /// Only a single-block chunk may be compressed, because block boundaries are not stored.
   private boolean possible(int encryptedBytes, int length) {
     return encryptedBytes == BlockLayout.encryptedBytes(length, policy.blockBytes())
         || (length <= policy.blockBytes() && BlockLayout.possible(encryptedBytes, length));

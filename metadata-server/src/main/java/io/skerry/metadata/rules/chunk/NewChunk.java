@@ -8,13 +8,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A chunk that a commit makes part of a file.
+/// A chunk that a commit adds to a file.
 ///
-/// @param offset of its first byte in the file
-/// @param length bytes of plaintext
-/// @param receipts of storage nodes, their MACs verified
-/// @param inline the bytes themselves, if the metadata group is to keep them; no node has them
-/// @param jumps where its bytes go on elsewhere in the file (ADR 0138)
+/// @param offset file offset of its first byte
+/// @param length plaintext length in bytes
+/// @param receipts storage node receipts whose MACs have been verified
+/// @param inline the data, if it is to be stored in the metadata group instead of on storage nodes
+/// @param mappings additional file ranges stored in the same chunk (ADR 0138)
 public record NewChunk(
     long offset,
     ChunkId chunk,
@@ -27,21 +27,21 @@ public record NewChunk(
     jumps = List.copyOf(jumps);
   }
 
-  /// One that storage nodes hold.
+  /// Creates a chunk stored on storage nodes.
   public NewChunk(long offset, ChunkId chunk, int length, List<ChunkReceipt> receipts) {
     this(offset, chunk, length, receipts, Optional.empty(), List.of());
   }
 
-  /// One that the metadata group is to keep.
+  /// Creates an inline chunk.
   public NewChunk(long offset, ChunkId chunk, int length, Inline inline) {
     this(offset, chunk, length, List.of(), Optional.of(inline), List.of());
   }
 
-  /// The bytes of a chunk as they come with a commit.
+  /// Chunk data sent with a commit.
   ///
-  /// @param encrypted all blocks, one behind the other
-  /// @param checksum CRC-32C of them as the writer has it
-  /// @param room what the group can take now
+  /// @param encrypted the concatenated encrypted blocks
+  /// @param checksum their CRC-32C, computed by the writer
+  /// @param capacity the metadata group's current inline capacity
   @SuppressWarnings("ArrayRecordComponent") // passed through; never compared
   public record Inline(byte[] encrypted, int checksum, InlineCapacity room) {
     @Override
@@ -50,14 +50,14 @@ public record NewChunk(
     }
   }
 
-  /// From this byte of a chunk on, up to the next jump, its bytes lie at this offset of the file.
+  /// Maps the chunk's bytes from `chunkOffset` up to the next mapping to the file offset `offset`.
   public record Jump(int chunkOffset, long offset) {}
 
   public NewChunk withJumps(List<Jump> changed) {
     return new NewChunk(offset, chunk, length, receipts, inline, changed);
   }
 
-  /// One more than there are jumps. Of jumps that are out of order some are empty.
+  /// Returns the initial extent and one per mapping. Out-of-order mappings produce empty extents.
   public List<Extent> extents(int namespace, InodeId inode) {
     List<Extent> extents = new ArrayList<>(jumps.size() + 1);
     Jump from = new Jump(0, offset);

@@ -11,22 +11,22 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Whether the copies of a new chunk suffice: receipts of enough different members of the chunk's
-/// placement group, as this group has adopted it, that agree. The epoch of a receipt does not
-/// matter: a member of now holds what it took before, too. What a node holds that has left
-/// meanwhile does not count. A receipt that does not fit counts as missing: a node can sign what it
-/// likes, and must not spoil the receipts of others by that.
+/// Checks that a new chunk has matching receipts from enough distinct members of its placement
+/// group, as last imported by this metadata group.
+///
+/// Receipts from earlier epochs count if the node is still a member. An invalid receipt is ignored
+/// rather than failing the commit, so that a faulty node cannot invalidate the receipts of others.
 public record WriteQuorumCheck(StateReader state, long incarnation, Namespace.Policy policy) {
-  /// A chunk whose copies suffice.
+  /// A chunk that has reached the write quorum.
   ///
-  /// @param missing members that should have a copy and show no receipt
+  /// @param missing members that should store a replica but provided no receipt
   public record Verified(PlacementGroup group, int checksum, List<Integer> missing) {}
 
   public Verified verify(Allocation allocation, NewChunk chunk) throws RejectedException {
     PlacementGroup group =
         state
             .get(PlacementGroup.key(allocation.pg()))
-            .orElseThrow(() -> tooFew(chunk, "it was given out without a place on storage nodes"));
+            .orElseThrow(() -> tooFew(chunk, "it was allocated without a placement group"));
     List<Integer> mayHold = group.holders();
     Set<Integer> holders = new TreeSet<>();
     Set<Integer> checksums = new TreeSet<>();
@@ -43,14 +43,14 @@ public record WriteQuorumCheck(StateReader state, long incarnation, Namespace.Po
       }
     }
     if (checksums.size() > 1) {
-      throw tooFew(chunk, "receipts differ in their checksums");
+      throw tooFew(chunk, "the receipts have different checksums");
     }
     int quorum =
         allocation.writeQuorum() == 0
             ? policy.minReplicas()
             : Math.min(allocation.writeQuorum(), policy.minReplicas());
     if (holders.size() < quorum) {
-      String reason = holders.size() + " members hold it, " + quorum + " are needed";
+      String reason = holders.size() + " replicas were stored, " + quorum + " are required";
       throw changed ? staleEpoch(chunk, group, reason) : tooFew(chunk, reason);
     }
     List<Integer> missing =

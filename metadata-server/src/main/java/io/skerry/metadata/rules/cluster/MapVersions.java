@@ -3,8 +3,7 @@ package io.skerry.metadata.rules.cluster;
 import io.skerry.metadata.model.MapVersion;
 import io.skerry.metadata.state.Overlay;
 
-/// The version of the cluster map in group 0, by which data groups see that they have something to
-/// adopt.
+/// Increments the root group's cluster map version, which causes the data groups to import the map.
 public final class MapVersions {
   private MapVersions() {}
 

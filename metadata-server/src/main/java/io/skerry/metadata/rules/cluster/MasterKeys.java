@@ -6,7 +6,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 
-/// The rule that everything in group 0 is wrapped by the same master key.
+/// Ensures that all secrets in the root group are wrapped by the same master key.
 public final class MasterKeys {
   private MasterKeys() {}
 
@@ -17,10 +17,10 @@ public final class MasterKeys {
         .orElse(ActiveMasterKey.FIRST);
   }
 
-  /// Refuses what was wrapped before a rotation, which has not seen it.
+  /// Fails with RETRY if the key was wrapped before a rotation, which therefore did not rewrap it.
   public static void require(StateReader state, WrappedKey key) throws RejectedException {
     if (key.version() != version(state)) {
-      throw new RejectedException(ErrorCode.RETRY, "The cluster has got another master key");
+      throw new RejectedException(ErrorCode.RETRY, "The master key changed during the request");
     }
   }
 }

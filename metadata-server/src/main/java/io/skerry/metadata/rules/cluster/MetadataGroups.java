@@ -9,9 +9,10 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
-/// Data groups beside those that the cluster began with, and who votes in them (ADR 0074).
+/// Rules for dedicated data groups and custom voter sets (ADR 0074).
 public final class MetadataGroups {
-  /// Each takes threads and memory on every metadata server, which cannot do without any of them.
+  /// Each group uses threads and memory on every metadata server, because all servers host all
+  /// groups.
   static final int MAX_OWN = 32;
 
   private MetadataGroups() {}
@@ -22,7 +23,7 @@ public final class MetadataGroups {
         .orElse(MetadataGroup.usual(namespace.group()));
   }
 
-  /// Makes a group of the cluster's voters; answers its number.
+  /// Creates a data group with the cluster's current voters and returns its number.
   public static int found(Overlay state, VoterLiveness seen) throws RejectedException {
     ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
     int number =
@@ -30,22 +31,22 @@ public final class MetadataGroups {
     if (number > Math.min(cluster.dataGroups() + MAX_OWN, MetadataGroup.MAX_NUMBER)) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "There are " + (number - 1) + " data groups already; let the namespace share one");
+          "The limit of " + (number - 1) + " data groups has been reached; create the namespace without --dedicated-group");
     }
     List<Peer> founders =
         state.scan(Peer.all(), Integer.MAX_VALUE).stream().filter(Peer::votes).toList();
-    // One that never elects would hold up repair, which waits for every group.
+    // A group that cannot elect a leader would block repair, which waits for all groups.
     if (founders.stream().map(Peer::name).filter(seen.up()::contains).count()
         <= founders.size() / 2) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "Too few metadata servers answer to found a group; see: skerry health");
+          "Too few metadata servers are up to create a metadata group; see skerry health");
     }
     state.put(new MetadataGroup(number, founders.stream().map(Peer::address).toList(), List.of()));
     return number;
   }
 
-  /// Refuses if a server was named as a voter of a group.
+  /// Fails if the server is in any group's custom voter set.
   public static void requireUnnamed(Overlay state, String server) throws RejectedException {
     for (Namespace namespace : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
       if (of(state, namespace).voters().contains(server)) {

@@ -7,7 +7,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.ErrorCode;
 
-/// Finds and changes namespaces in group 0.
+/// Looks up and updates namespaces in the root group.
 public final class Namespaces {
   private Namespaces() {}
 
@@ -17,10 +17,10 @@ public final class Namespaces {
         return namespace;
       }
     }
-    throw new RejectedException(ErrorCode.NOT_FOUND, "No namespace " + name);
+    throw new RejectedException(ErrorCode.NOT_FOUND, "No such namespace: " + name);
   }
 
-  /// Writes it so that its group adopts it. Outcome: its id.
+  /// Stores the namespace and triggers its import by the data group. The outcome holds its ID.
   public static Outcome change(Overlay state, Namespace changed) {
     state.put(changed);
     MapVersions.bump(state);

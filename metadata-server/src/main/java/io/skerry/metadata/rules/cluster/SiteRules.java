@@ -10,13 +10,13 @@ import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import java.util.Optional;
 
-/// What follows when the contents of a namespace are bound to sites (ADR 0071).
+/// Rules for namespaces with a site constraint (ADR 0071).
 public final class SiteRules {
   private SiteRules() {}
 
-  /// Refuses sites that cannot take their share: most are misspelt.
+  /// Rejects sites with too few storage nodes, which usually indicates a misspelled name.
   ///
-  /// @param each "copy" or "fragment"
+  /// @param unit "replica" or "shard", for the error message
   public static void requireNodes(Overlay state, SiteReplicas sites, String each)
       throws RejectedException {
     for (String site : sites.names()) {
@@ -24,21 +24,21 @@ public final class SiteRules {
       if (there < sites.at(site)) {
         throw new RejectedException(
             ErrorCode.INVALID_ARGUMENT,
-            ("Site %s has %d storage nodes that take data and needs %d, one for each %s; see"
-                    + " skerry node list")
+            ("Site %s has %d serving storage nodes but needs %d, one per %s; see skerry node list")
                 .formatted(site, there, sites.at(site), each));
       }
     }
   }
 
-  /// The namespaces that have these sites, and so share placement groups.
+  /// Returns the namespaces with this constraint, which share placement groups.
   public static List<Namespace> boundTo(Overlay state, SiteReplicas sites) {
     return state.scan(Namespace.all(), Integer.MAX_VALUE).stream()
         .filter(namespace -> namespace.policy().sites().equals(sites))
         .toList();
   }
 
-  /// Whether groups for these sites were planned before their namespaces got others.
+  /// Returns whether no namespace has this constraint, as when it changed after placement groups
+  /// were planned.
   public static boolean givenUp(Overlay state, SiteReplicas sites) {
     return !sites.anywhere() && boundTo(state, sites).isEmpty();
   }
@@ -47,7 +47,7 @@ public final class SiteRules {
     return state.get(Node.key(node)).orElseThrow().place().site();
   }
 
-  /// Refuses sites whose placement groups still write to their former ones.
+  /// Fails if placement groups with this constraint still write to their previous sites.
   public static void requireArrived(Overlay state, SiteReplicas sites) throws RejectedException {
     boolean arrived =
         state.clusterMap().groups().stream()
@@ -58,24 +58,24 @@ public final class SiteRules {
     if (!arrived) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "Other contents are moving to " + sites + "; wait for that: skerry health");
+          "Data of other namespaces is still moving to " + sites + "; retry when skerry health shows that it has finished");
     }
   }
 
-  /// Storage nodes of a site that take data.
+  /// Returns the number of serving storage nodes at a site.
   public static long nodesAt(Overlay state, String site) {
     return state.clusterMap().nodes().stream()
         .filter(node -> node.takesData() && node.place().site().equals(site))
         .count();
   }
 
-  /// Refuses ways of keeping contents that would take them to other sites, or lose them with one.
+  /// Rejects a policy that could store data outside its sites, or whose erasure scheme would not
+  /// survive the loss of a site.
   public static void requireKept(Overlay state, Namespace.Policy policy) throws RejectedException {
     if (!policy.sites().anywhere() && policy.inlineBytes() > 0) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          ("Contents that are bound to sites (%s) cannot be kept with the metadata: that may lie"
-                  + " at any site")
+          ("A site constraint (%s) cannot be combined with inline files, because metadata may be stored at any site")
               .formatted(policy.sites()));
     }
     Optional<SiteErasureCoding> bound =
@@ -89,14 +89,12 @@ public final class SiteRules {
     if (bound.weakerThanReplicas()) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          ("Fragments of %s would lie at %s and be lost with one site, unlike copies; give the"
-                  + " namespace a coding with more parity (rs-3-3 at two sites, rs-4-2 at three) or"
-                  + " none: skerry namespace set NAME erasure-coding=...")
+          ("Shards of %s would be placed at %s and, unlike replicas, would not survive the loss of a site; use more parity (rs-3-3 for two sites, rs-4-2 for three) or none: skerry namespace set NAME erasure-coding=...")
               .formatted(bound.coding(), bound.shares()));
     }
   }
 
-  /// Whether the namespace is the first with its sites, and so new that they have no groups yet.
+  /// Returns whether the policy has a new site constraint for which no placement groups exist yet.
   public static boolean awaitsGroups(Overlay state, Namespace.Policy policy) {
     return !policy.sites().anywhere()
         && state.clusterMap().groups().stream()

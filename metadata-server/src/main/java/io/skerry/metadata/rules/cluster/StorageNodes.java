@@ -8,28 +8,28 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import java.util.List;
 
-/// Storage nodes as administration names them.
+/// Node lookups for administrative commands.
 public final class StorageNodes {
   private StorageNodes() {}
 
-  /// A storage node that has not been removed.
+  /// Returns the storage node, or fails if it is unknown or removed.
   public static Node require(Overlay state, int id) throws RejectedException {
     return state
         .get(Node.key(id))
         .filter(node -> node.role() == Role.STORAGE && node.duty() != Node.Duty.REMOVED)
         .orElseThrow(
-            () -> new RejectedException(ErrorCode.NOT_FOUND, "There is no storage node " + id));
+            () -> new RejectedException(ErrorCode.NOT_FOUND, "No such storage node: " + id));
   }
 
-  /// A storage node or worker that has not been removed.
+  /// Returns the storage node or worker, or fails if it is unknown or removed.
   public static Node requirePresent(Overlay state, int id) throws RejectedException {
     return state
         .get(Node.key(id))
         .filter(node -> node.duty() != Node.Duty.REMOVED)
-        .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "There is no node " + id));
+        .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such node: " + id));
   }
 
-  /// The placement groups that a node is a member of, whatever its state there.
+  /// Returns the placement groups that include the node in any state.
   public static List<PlacementGroup> groupsOf(Overlay state, int node) {
     return state.clusterMap().groups().stream()
         .filter(group -> group.member(node).isPresent())

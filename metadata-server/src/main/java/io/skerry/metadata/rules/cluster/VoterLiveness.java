@@ -6,13 +6,13 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
-/// Names of the metadata servers as the leader sees them, which decide whether the cluster can do
-/// without the vote of one.
+/// The leader's view of the metadata servers, used to decide whether a voter can safely be removed.
 ///
-/// @param up they answer
-/// @param voting they vote in group 0 and in the groups that have always had its voters
+/// @param up names of the servers that respond
+/// @param voting names of the voters in the root group and in all groups that have always followed
+///   its voter set
 public record VoterLiveness(List<String> up, List<String> voting) {
-  /// Every change waits for a majority of them.
+  /// Limited because every write waits for a majority.
   public static final int MAX_VOTERS = 9;
 
   public VoterLiveness {
@@ -24,16 +24,16 @@ public record VoterLiveness(List<String> up, List<String> voting) {
     return up.contains(name) && voting.contains(name);
   }
 
-  /// A metadata server of the cluster.
+  /// Returns the metadata server, or fails if it is unknown or removed.
   public static Peer require(Overlay state, String name) throws RejectedException {
     return state
         .get(Peer.key(name))
         .filter(Peer::present)
         .orElseThrow(
-            () -> new RejectedException(ErrorCode.NOT_FOUND, "No metadata server " + name));
+            () -> new RejectedException(ErrorCode.NOT_FOUND, "No such metadata server: " + name));
   }
 
-  /// Refuses if too few of the others would answer.
+  /// Fails unless the remaining voters have a live majority.
   public void requireWithout(Overlay state, String name) throws RejectedException {
     List<String> others =
         state.scan(Peer.all(), Integer.MAX_VALUE).stream()
@@ -44,28 +44,23 @@ public record VoterLiveness(List<String> up, List<String> voting) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
           name
-              + " is the last metadata server that votes; add another one first: skerry token"
-              + " create metadata");
+              + " is the last voting metadata server; add another one first: skerry token create metadata");
     }
     int needed = others.size() / 2 + 1;
     long answering = others.stream().filter(this::counts).count();
     if (answering < needed) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          ("Without %s %d metadata servers would be left to vote, of which %d must answer and vote"
-                  + " in every group, and %d do; start the others, or add one and wait until it"
-                  + " votes")
+          ("Without %s, %d voters would remain; %d must be up and voting in every metadata group, but only %d are; start the others, or add a server and wait until it is a voter")
               .formatted(name, others.size(), needed, answering));
     }
   }
 
-  /// Refuses if there are too many already.
   public static void requireRoom(List<Peer> all) throws RejectedException {
     if (all.stream().filter(Peer::votes).count() >= MAX_VOTERS) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          ("%d metadata servers vote already; remove one first, or let this one follow without a"
-                  + " vote: skerry join --learner")
+          ("The limit of %d voting metadata servers has been reached; remove one first, or add this one as a learner: skerry join --learner")
               .formatted(MAX_VOTERS));
     }
   }

@@ -17,15 +17,15 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Makes committed chunks of what a session was given and has written. What refers to them is the
-/// caller's part.
+/// Converts a session's allocations into committed chunks. The caller adds the extents that
+/// reference them.
 ///
-/// @param fileKey that sealed them
+/// @param fileKey ID of the key that encrypted the chunks
 public record ChunkCommitter(
     Overlay state, long session, int namespace, long fileKey, long bornNanos) {
-  /// Takes a chunk if it is allocated to the session and its copies suffice.
+  /// Commits a chunk, which must be allocated to the session and have enough replicas.
   ///
-  /// @param fileBytes size of the file that it becomes a part of, with it
+  /// @param fileBytes the file size including this chunk
   public void take(NewChunk chunk, long fileBytes) throws RejectedException {
     Allocation allocation =
         state
@@ -42,7 +42,7 @@ public record ChunkCommitter(
     FileContent.useKey(state, namespace, fileKey, 1);
   }
 
-  /// A chunk that storage nodes hold; who of them should have it and does not owes it.
+  /// Verifies the write quorum and records a missing replica for each member without a receipt.
   private Chunk stored(Namespace.Policy policy, NewChunk chunk, Allocation allocation)
       throws RejectedException {
     long incarnation = state.get(ClusterIdentity.only()).orElseThrow().incarnation();
@@ -53,7 +53,7 @@ public record ChunkCommitter(
     return row(chunk, pg, replicas.group().epoch(), replicas.checksum());
   }
 
-  /// A chunk whose bytes become a row of this group.
+  /// Validates and stores the data of an inline chunk.
   private Chunk kept(Namespace.Policy policy, NewChunk chunk, long fileBytes)
       throws RejectedException {
     NewChunk.Inline inline = chunk.inline().orElseThrow();

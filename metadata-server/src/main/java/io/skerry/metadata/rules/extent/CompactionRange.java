@@ -16,27 +16,28 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToLongFunction;
 
-/// Extents without a hole between them that are worth being written anew as one chunk. To write
-/// bytes again costs as many; it gains the dead bytes of chunks that go with their last extent, and
-/// each extent less is worth {@link #PIECE_BYTES}. So a file that is written here and there is
-/// written again in proportion to what that brings, and one in large pieces never.
+/// Contiguous extents that are worth rewriting as one chunk.
+///
+/// The cost is the number of bytes rewritten. The benefit is the dead bytes of the chunks that are
+/// freed, plus {@link #EXTENT_COST_BYTES} per extent eliminated. Write amplification is therefore
+/// proportional to the benefit, and large, fully live extents are never rewritten.
 public record CompactionRange(List<Extent> extents) {
-  /// Extents of one step: each costs a handful of rows when it is replaced.
+  /// Maximum number of extents per step. Replacing one changes several rows.
   public static final int MAX_EXTENTS = 1_024;
 
-  /// A worker keeps a chunk in memory while it is on its way. Of the largest chunks less than half
-  /// is alive when they are worth it.
+  /// Bounds the memory that a worker needs per chunk. Half the maximum chunk size suffices, because
+  /// a large chunk is worth compacting only if less than half of it is live.
   public static final int MAX_BYTES = BlockLayout.MAX_CHUNK_BYTES / 2;
 
   static final long PIECE_BYTES = 256L << 10;
 
-  /// What is left when the cost is taken off; less is not worth the calls.
+  /// Minimum net benefit, in bytes, that justifies the overhead of a task.
   private static final long MIN_GAIN = 512L << 10;
 
-  /// The worth of an extent that is part of no stretch.
+  /// The score of an extent that must not be part of any range.
   private static final long NEVER = Long.MIN_VALUE / 2;
 
-  /// Extents looked at in one call.
+  /// Maximum number of extents scanned per call.
   private static final int MAX_LOOKED_AT = 8 * MAX_EXTENTS;
 
   public CompactionRange {
@@ -55,14 +56,15 @@ public record CompactionRange(List<Extent> extents) {
     return end() - start();
   }
 
-  /// What a look at an area has found.
+  /// The result of searching a region.
   ///
-  /// @param next where to go on if it was nothing; the end of the area when that was all
+  /// @param next the offset at which to resume if nothing was found; the region's end if the search
+  ///   is complete
   public record Look(Optional<CompactionRange> found, long next) {}
 
-  /// Looks for the next stretch of an area, as far as one call may.
+  /// Searches a bounded part of a region for the next range to compact.
   ///
-  /// @param chunkBytes what the namespace wants a chunk to have
+  /// @param chunkBytes the namespace's chunk size
   public static Look look(StateReader state, CompactionCandidate area, int chunkBytes) {
     Optional<Inode> file = state.get(Inode.key(area.namespace(), area.inode()));
     if (file.filter(row -> FileKeys.lost(state, row.namespace(), row.fileKey())).isPresent()) {
@@ -83,7 +85,8 @@ public record CompactionRange(List<Extent> extents) {
     return new Look(Optional.empty(), next.isEmpty() ? area.end() : next.get(0).offset());
   }
 
-  /// Whether these extents alone, whatever chunks they lie in, are worth so many pieces.
+  /// Returns whether merging a run of these extents saves at least the cost of `minExtents`
+  /// extents, ignoring dead bytes.
   static boolean crowded(List<Extent> extents, int pieces) {
     return gain(extents, extent -> PIECE_BYTES - extent.length(), MAX_BYTES).gain
         >= pieces * PIECE_BYTES;
@@ -99,7 +102,7 @@ public record CompactionRange(List<Extent> extents) {
 
   private record Best(int from, int to, long gain) {}
 
-  /// The run with the highest sum, none longer than a chunk may be.
+  /// Returns the contiguous run with the highest total score that fits in one chunk.
   private static Best gain(List<Extent> extents, ToLongFunction<Extent> worth, int chunkBytes) {
     Best best = new Best(0, 0, 0);
     int from = 0;
@@ -123,12 +126,12 @@ public record CompactionRange(List<Extent> extents) {
     return best;
   }
 
-  /// What it brings to write an extent again, without its cost.
+  /// Scores an extent by the benefit of rewriting it minus the cost.
   private static final class Worth implements ToLongFunction<Extent> {
     private final Map<ChunkId, Chunk> chunks = new TreeMap<>();
     private final Map<ChunkId, Long> here = new TreeMap<>();
 
-    /// By file key: whether it was erased, so that no worker can read what it has sealed.
+    /// Whether each file key is destroyed, in which case workers cannot read its chunks.
     private final Map<Long, Boolean> lost = new TreeMap<>();
 
     private final BackupPins backups;
@@ -144,9 +147,8 @@ public record CompactionRange(List<Extent> extents) {
       }
     }
 
-    /// The dead bytes of a chunk go with all its live ones, which share them. If some of these are
-    /// elsewhere, in a clone perhaps, or a backup has the chunk, it stays, and its bytes are there
-    /// twice.
+    /// Apportions a chunk's dead bytes among its live bytes. If the chunk is also referenced
+    /// elsewhere, as by a clone or backup, it is not freed and rewriting duplicates the data.
     @Override
     public long applyAsLong(Extent extent) {
       Chunk chunk = Optional.ofNullable(chunks.get(extent.chunk())).orElseThrow();

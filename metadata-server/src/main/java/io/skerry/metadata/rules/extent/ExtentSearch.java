@@ -7,11 +7,11 @@ import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.BlockLayout;
 import java.util.List;
 
-/// The extents of a file from a place on, page by page. Rows can only be read forwards, and the one
-/// that reaches into the place may begin a whole chunk before it. In a file of many small pieces
-/// those in between are jumped over.
+/// Pages through a file's extents from an offset. Rows can only be scanned forward, and the extent
+/// that covers the offset may start up to one chunk size earlier. In a fragmented file, the extents
+/// in between are skipped by a search.
 public final class ExtentSearch {
-  /// Most files have fewer extents near a place, and need one look.
+  /// Large enough that most searches need a single scan.
   private static final int FIRST_PAGE = 16;
 
   private final StateReader state;
@@ -21,7 +21,7 @@ public final class ExtentSearch {
   private boolean arrived;
   private boolean ended;
 
-  /// @param seam a place that no extent reaches across; 0 if none is known
+  /// @param boundary an offset that no extent crosses; 0 if none is known
   public ExtentSearch(StateReader state, Inode file, long start, long seam) {
     this.state = state;
     this.file = file;
@@ -29,7 +29,8 @@ public final class ExtentSearch {
     this.rest = from(Math.max(seam <= start ? seam : 0, start - BlockLayout.MAX_CHUNK_BYTES));
   }
 
-  /// The next extents that end behind the place, in order, at most so many; none after the last.
+  /// Returns up to `limit` further extents that end after the start offset, in order; empty at the
+  /// end.
   public List<Extent> next(int limit) {
     List<Extent> found = List.of();
     while (found.isEmpty() && !ended) {
@@ -45,14 +46,14 @@ public final class ExtentSearch {
     return found;
   }
 
-  /// Whether it is known that none follows.
+  /// Returns whether it is known that no extents remain.
   public boolean ended() {
     return ended;
   }
 
-  /// Where to go on behind extents that end before the place: about a page of such extents before
-  /// it. They do not overlap, so any that begins up to the place is far enough back. The search
-  /// gallops back from the place, then bisects.
+  /// Returns a range that begins about one page before the start offset. Extents do not overlap, so
+  /// any extent that begins at or before that offset is a safe starting point. Gallops backward
+  /// from the offset, then bisects.
   private RowRange<Extent> nearer(List<Extent> passed) {
     long low = passed.getLast().end();
     long high = start;

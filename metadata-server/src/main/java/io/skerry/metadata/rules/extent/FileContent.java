@@ -17,20 +17,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// The extents of one file and what hangs on them: live bytes of chunks, garbage, uses of file
-/// keys. The one place that removes extents.
+/// Edits a file's extents and maintains the dependent state: live bytes of chunks, garbage rows and
+/// file key references. All extent removal goes through this class.
 public final class FileContent {
-  /// Extents that one command may take away; a file with more is truncated or replaced in parts.
+  /// Maximum number of extents that one command may remove. Larger files are truncated or replaced
+  /// in steps.
   static final int MAX_EXTENTS = 10_000;
 
-  /// Extents that the chunks of one commit may cover together, which makes an entry of some
-  /// megabytes. More than above: a writer can commit fewer chunks, but not a part of one.
+  /// Maximum number of extents that one commit may overwrite, which yields a log entry of several
+  /// megabytes. Higher than {@link #MAX_EXTENTS} because a writer cannot commit part of a chunk.
   public static final int MAX_COVERED = 100_000;
 
-  /// Extents that one command may copy or move, each costing two rows.
+  /// Maximum number of extents that one command may copy or move. Each changes two rows.
   static final int MAX_COPIED = 4_000;
 
-  /// Most ranges meet few extents; pages double up to the largest.
+  /// Most ranges overlap few extents, so the page size starts small and doubles.
   private static final int MIN_PAGE = 16;
 
   private static final int MAX_PAGE = 1_024;
@@ -39,7 +40,7 @@ public final class FileContent {
   private final Inode file;
   private final long notBeforeMillis;
 
-  /// Where the last cut has ended: no extent reaches across that.
+  /// The end of the last removed range, which no extent crosses.
   private long seam;
 
   private int covered;
@@ -50,14 +51,15 @@ public final class FileContent {
     this.notBeforeMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos) + state.holds().lifeMillis();
   }
 
-  /// Takes the bytes from `start` to before `end` out of the file; what reaches beyond is cut or
-  /// split. Cuts from front to back look at each extent about once.
+  /// Unmaps the bytes in `[start, end)`, trimming or splitting extents at the edges. Calls in
+  /// ascending order visit each extent about once.
   public void cut(long start, long end) throws RejectedException {
     each(start, end, MAX_EXTENTS, extent -> cut(extent, start, end));
     seam = end;
   }
 
-  /// The same for one of the chunks of a commit.
+  /// Like {@link #removeRange}, for a range overwritten by a commit. The limit is cumulative across
+  /// calls.
   public void cover(long start, long end) throws RejectedException {
     covered += each(start, end, MAX_COVERED - covered, extent -> cut(extent, start, end));
     seam = end;
@@ -68,21 +70,20 @@ public final class FileContent {
 
   private static RejectedException tooMany() {
     return new RejectedException(
-        ErrorCode.FILE_TOO_LARGE, "Too many extents would change at once; go on in smaller parts");
+        ErrorCode.FILE_TOO_LARGE, "The operation would change too many extents; split it into smaller ranges");
   }
 
-  /// What is done with an extent.
   private interface Step {
     void take(Extent extent);
   }
 
-  /// Every extent that lies in a range or reaches into it.
+  /// Visits every extent that overlaps `[start, end)`.
   ///
-  /// @param maxExtents with more it is refused
-  /// @return how many they were
+  /// @param maxExtents limit, checked after each page, above which the command is rejected
+  /// @return the number of extents visited
   private int each(long start, long end, int maxExtents, Step step) throws RejectedException {
     if (start >= file.size()) {
-      return 0; // nothing lies beyond the end, and most writes begin there
+      return 0; // fast path for appends: there are no extents past end of file
     }
     ExtentSearch search = new ExtentSearch(state, file, start, seam);
     int taken = 0;
@@ -103,12 +104,12 @@ public final class FileContent {
     }
   }
 
-  /// Removes up to so many extents from the beginning.
+  /// Removes up to `maxExtents` extents from the start of the file.
   ///
-  /// @return whether none is left
+  /// @return whether no extents remain
   public boolean purge(int maxExtents) {
     if (file.size() == 0) {
-      return true; // nothing lies beyond the end
+      return true; // an empty file has no extents
     }
     List<Extent> extents = state.scan(Extent.of(file.namespace(), file.id()), maxExtents + 1);
     for (Extent extent : extents.subList(0, Math.min(maxExtents, extents.size()))) {
@@ -118,10 +119,10 @@ public final class FileContent {
     return extents.size() <= maxExtents;
   }
 
-  /// Gives another file, which is empty, the same content: its extents lie in the same chunks. A
-  /// chunk's live bytes count every extent, so that it dies with the last one.
+  /// Clones all extents into an empty file. Live bytes count every extent, so a shared chunk lives
+  /// until its last reference is removed.
   ///
-  /// @return how many extents it has
+  /// @return the number of extents
   public int share(Inode with) throws RejectedException {
     List<Extent> extents = few(0);
     for (Extent extent : extents) {
@@ -131,9 +132,9 @@ public final class FileContent {
     return extents.size();
   }
 
-  /// Gives a file, which has nothing there, what lies here from `start` to before `end`.
+  /// Clones `[start, end)` into an unmapped range of the target.
   ///
-  /// @param by how much further back it lies there
+  /// @param shift the target offset minus the source offset
   public void share(long start, long end, Inode with, long by) throws RejectedException {
     each(
         start,
@@ -155,16 +156,15 @@ public final class FileContent {
         });
   }
 
-  /// More bytes of the chunk are referred to.
   private void refer(ChunkId id, long bytes) {
     Chunk chunk = state.get(Chunk.key(id)).orElseThrow();
     state.put(chunk.withLiveBytes(chunk.liveBytes() + bytes));
   }
 
-  /// Moves the content behind the end of another file.
+  /// Moves all extents to another file, starting at offset `end`.
   ///
-  /// @param already extents that the same command has moved before
-  /// @return how many it moved
+  /// @param alreadyMoved number of extents that the same command has moved so far
+  /// @return the number of extents moved
   public int move(Inode to, long end, int already) throws RejectedException {
     List<Extent> extents = few(already);
     for (Extent extent : extents) {
@@ -174,25 +174,24 @@ public final class FileContent {
     return extents.size();
   }
 
-  /// All extents, if one command may copy or move them.
+  /// Returns all extents, or fails if there are more than one command may copy or move.
   private List<Extent> few(int already) throws RejectedException {
     int max = MAX_COPIED - already;
     List<Extent> extents = state.scan(Extent.of(file.namespace(), file.id()), max + 1);
     if (extents.size() > max) {
       throw new RejectedException(
           ErrorCode.FILE_TOO_LARGE,
-          "More than " + MAX_COPIED + " extents would be copied at once; copy the bytes instead");
+          "Cannot clone or move more than " + MAX_COPIED + " extents at once; copy the data instead");
     }
     return extents;
   }
 
-  /// The same bytes at another place.
+  /// Returns a copy of the extent for another file and offset.
   public static Extent at(Extent extent, Inode file, long offset) {
     return new Extent(
         file.namespace(), file.id(), offset, extent.chunk(), extent.chunkOffset(), extent.length());
   }
 
-  /// Whether the file has at most so many extents.
   public boolean small(int maxExtents) {
     return file.size() == 0
         || state.scan(Extent.of(file.namespace(), file.id()), maxExtents + 1).size() <= maxExtents;
@@ -225,12 +224,12 @@ public final class FileContent {
     release(extent.chunk(), Math.min(extent.end(), end) - Math.max(extent.offset(), start));
   }
 
-  /// Fewer bytes of the chunk are referred to; without any it becomes garbage.
+  /// Decreases a chunk's live bytes. At zero, the chunk becomes garbage.
   private void release(ChunkId id, long bytes) {
     Chunk chunk =
         state
             .get(Chunk.key(id))
-            .orElseThrow(() -> new IllegalStateException("extent of missing chunk " + id));
+            .orElseThrow(() -> new IllegalStateException("extent references missing chunk " + id));
     long live = chunk.liveBytes() - bytes;
     if (live < 0) {
       throw new IllegalStateException("chunk " + id + " would have " + live + " live bytes");
@@ -243,7 +242,8 @@ public final class FileContent {
       state.add(Counter.Kind.CODED_BYTES, chunk.namespace(), -chunk.length());
     }
     if (chunk.inline()) {
-      // Whoever has the file open got the bytes when he opened it; a backup has them itself.
+      // Safe to delete now: readers received the data when they opened the file, and backups
+      // contain it.
       state.delete(chunk.key());
       state.delete(InlineBytes.key(id));
       state.add(Counter.Kind.INLINE_BYTES, 0, -chunk.length());
@@ -254,13 +254,13 @@ public final class FileContent {
     useKey(state, chunk.namespace(), chunk.fileKey(), -1);
   }
 
-  /// Counts chunks sealed under a key; a key that neither a chunk nor a file names goes.
+  /// Adjusts a key's chunk count and deletes the key if no chunk or file references it.
   static void useKey(Overlay state, int namespace, long id, int delta) {
     FileKey key = state.get(FileKey.key(namespace, id)).orElseThrow();
     keep(state, key.withUse(key.chunks() + delta, key.fileLives()));
   }
 
-  /// The file that seals new chunks with the key is gone.
+  /// Drops a file's reference to its key.
   public static void forgetFile(Overlay state, int namespace, long id) {
     state
         .get(FileKey.key(namespace, id))
@@ -269,7 +269,7 @@ public final class FileContent {
 
   private static void keep(Overlay state, FileKey key) {
     if (key.chunks() < 0) {
-      throw new IllegalStateException("file key " + key + " is used less than never");
+      throw new IllegalStateException("file key " + key + " has a negative reference count");
     }
     if (key.chunks() == 0 && !key.fileLives()) {
       state.delete(key.key());
@@ -278,10 +278,9 @@ public final class FileContent {
     }
   }
 
-  /// A chunk has lost its last reference. If a backup may know it, it stays as it is, without live
-  /// bytes.
+  /// Retains an unreferenced chunk, with zero live bytes, if a backup may need it.
   ///
-  /// @return whether it stays
+  /// @return whether the chunk was retained
   static boolean retainForBackup(Overlay state, Chunk dead) {
     Optional<BackupPins> holds = state.get(BackupPins.only());
     if (holds.filter(row -> row.covers(dead.id())).isEmpty()) {

@@ -18,32 +18,31 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// Where a command leaves files in pieces, read off the extents that it changes. An area of a file
-/// is marked when a look at the place where somebody wrote finds many small extents, or when a
-/// chunk has come to be mostly dead there. Only every sixteenth change of a file looks, so that
-/// writing costs the same as before; files that are written once or twice cost nothing.
+/// Derives compaction candidates from the extents that a command changes. A region is marked if
+/// there are many small extents near a write, or if one of its chunks becomes mostly dead. Only
+/// every 16th version of a file is checked for small extents, which keeps the overhead on writes
+/// negligible.
 public final class Fragmentation {
   private static final int LOOK_EVERY = 16;
 
-  /// Small extents, one behind the other, that make an area worth a task.
+  /// Number of consecutive small extents that makes a region a candidate.
   private static final int PIECES = 32;
 
-  /// Dead bytes of a chunk beyond its live ones that do.
+  /// Excess of dead over live bytes in a chunk that makes a region a candidate.
   private static final long DEAD_BYTES = 512L << 10;
 
-  /// An area with more of them, some 3 KiB each, is written no faster than workers compact it: it
-  /// takes one change in so many milliseconds.
+  /// Backpressure: a region with more extents than this (about 3 KiB each) accepts only one
+  /// fragmenting write per {@link #THROTTLE_MILLIS}, so that compaction can keep up.
   static final int PIECES_MANY = 20_000;
 
   private static final int PAUSE_MILLIS = 50;
 
   private final Map<RowKey<CompactionCandidate>, Growth> areas = new TreeMap<>();
 
-  /// An extent that each chunk had before.
+  /// For each affected chunk, one extent that referenced it before the command.
   private final Map<ChunkId, Extent> before = new TreeMap<>();
 
-  /// What a command does to an area: how many more extents it has, and the first small one that
-  /// came.
+  /// A command's effect on a region: the change in extent count and the first small extent added.
   private static final class Growth {
     final CompactionCandidate area;
     int more;
@@ -60,7 +59,7 @@ public final class Fragmentation {
     }
   }
 
-  /// An extent was put, changed or deleted.
+  /// Records that an extent was added, modified or deleted.
   public void changed(Optional<Extent> was, Optional<Extent> now) {
     if (was.equals(now)) {
       return;
@@ -80,10 +79,10 @@ public final class Fragmentation {
     return areas.computeIfAbsent(key, any -> new Growth(extent));
   }
 
-  /// Puts the marks.
+  /// Writes the compaction candidates.
   ///
-  /// @param below the state before the command
-  /// @return why the command must wait, if it must
+  /// @param base the state before the command
+  /// @return a RETRY outcome if the command is throttled
   public Optional<Outcome> mark(Overlay own, StateReader below) {
     for (Growth growth : areas.values()) {
       RowKey<Inode> key = Inode.key(growth.area.namespace(), growth.area.inode());
@@ -104,12 +103,12 @@ public final class Fragmentation {
   private static Outcome tooMany() {
     return Outcome.rejected(
         ErrorCode.RETRY,
-        "the file is in very many pieces here; it takes a change every "
+        "this part of the file is heavily fragmented; writes are limited to one every "
             + PAUSE_MILLIS
-            + " ms until workers have compacted it");
+            + " ms until it has been compacted");
   }
 
-  /// @return whether the area must not grow now
+  /// @return whether the write must be throttled
   private static boolean mark(Overlay own, Inode file, Growth growth) {
     long now = TimeUnit.NANOSECONDS.toMillis(file.times().ctimeNanos());
     Optional<CompactionCandidate> known = own.get(growth.area.key());
@@ -124,7 +123,8 @@ public final class Fragmentation {
   }
 
   private static boolean grown(Overlay own, CompactionCandidate area, int more, long now) {
-    boolean justNow = Math.abs(now - area.grownMillis()) < PAUSE_MILLIS; // clocks may go back
+    // the clock may step back
+    boolean justNow = Math.abs(now - area.grownMillis()) < PAUSE_MILLIS; 
     if (more > 0 && area.pieces() > PIECES_MANY && justNow) {
       return true;
     }
@@ -133,7 +133,7 @@ public final class Fragmentation {
     return false;
   }
 
-  /// Looks at the neighbours of an extent, those before it as far as they are like it.
+  /// Checks the neighborhood of a small extent, estimating how far to look back from its length.
   private static boolean crowded(StateReader state, Extent small) {
     long back = small.offset() - 2L * PIECES * small.length();
     long from = Math.max(CompactionCandidate.areaOf(small.offset()), back);
@@ -141,7 +141,7 @@ public final class Fragmentation {
     return CompactionRange.crowded(near, PIECES);
   }
 
-  /// Marks where a chunk has lost so much that its live bytes are better written again.
+  /// Marks the regions in which this command made a chunk mostly dead.
   private void markDead(Overlay own, StateReader below) {
     for (Optional<Row> row : List.copyOf(own.changed(Table.CHUNK).values())) {
       if (!(row.orElse(null) instanceof Chunk chunk && mostlyDead(chunk))) {

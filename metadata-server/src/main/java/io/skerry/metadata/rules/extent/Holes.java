@@ -13,17 +13,17 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Keeps count of the holes of files, from what one command does to their sizes and extents.
+/// Maintains each file's hole size from a command's changes to sizes and extents.
 public final class Holes {
-  /// By how many bytes the extents of each file have grown.
+  /// The change in total extent length per file.
   private final Map<RowKey<Inode>, Long> filled = new TreeMap<>();
 
-  /// @param bytes negative for an extent that goes
+  /// @param bytes negative for a removed extent
   public void fill(Extent extent, long bytes) {
     filled.merge(Inode.key(extent.namespace(), extent.inode()), bytes, Long::sum);
   }
 
-  /// Puts the counts into the inodes that the command has written.
+  /// Updates the hole size of each file that the command modified.
   public void settle(Overlay own, StateReader before) {
     for (Optional<Row> row : List.copyOf(own.changed(Table.INODE).values())) {
       row.map(Inode.class::cast)

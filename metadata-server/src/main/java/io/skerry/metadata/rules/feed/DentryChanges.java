@@ -13,18 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// The names that a command has taken from inodes and given to them, read off the entries that it
-/// put and deleted. Whatever the command was, each inode then says which names lead to it.
-///
-/// @param gone entries that led there before
-/// @param come entries that lead there now
+/// The directory entries that a command removed and added, derived from its row changes. Used to
+/// keep the back references from inodes to their links current, independently of the command.
 public record DentryChanges(List<Dentry> gone, List<Dentry> come) {
   private static final DentryChanges NONE = new DentryChanges(List.of(), List.of());
 
-  /// What a command has changed, names in inodes brought up to date.
+  /// Computes a command's dentry changes and updates the back references.
   ///
-  /// @param own where the command has written
-  /// @param before the state below
+  /// @param overlay the command's changes
+  /// @param before the state before the command
   public static DentryChanges settle(Overlay own, StateReader before) {
     Map<RowKey<?>, Optional<Row>> changed = own.changed(Table.DENTRY);
     if (changed.isEmpty()) {
@@ -44,8 +41,8 @@ public record DentryChanges(List<Dentry> gone, List<Dentry> come) {
     return entries;
   }
 
-  /// The same without a look at the inodes.
-  @SuppressWarnings("unchecked") // a key of the table of entries names entries only
+  /// Computes the dentry changes without updating inodes.
+  @SuppressWarnings("unchecked") // keys of the dentry table are RowKey<Dentry>
   public static DentryChanges of(Map<RowKey<?>, Optional<Row>> changed, StateReader before) {
     List<Dentry> gone = new ArrayList<>();
     List<Dentry> come = new ArrayList<>();
@@ -67,7 +64,7 @@ public record DentryChanges(List<Dentry> gone, List<Dentry> come) {
 
   private static void lose(Overlay own, Inode inode, Dentry entry) {
     if (inode.directory()) {
-      return; // its only name is replaced, or goes with it
+      return; // a directory's only name is overwritten or deleted with it
     }
     if (first(inode, entry)) {
       own.put(inode.withName(0, ""));
@@ -76,7 +73,7 @@ public record DentryChanges(List<Dentry> gone, List<Dentry> come) {
     }
   }
 
-  /// The inode is gone, with several names at once perhaps.
+  /// Removes a back reference of a deleted inode, which may have lost several links at once.
   private static void forget(Overlay own, StateReader before, Dentry entry) {
     before
         .get(Inode.key(entry.namespace(), entry.child()))
@@ -97,7 +94,7 @@ public record DentryChanges(List<Dentry> gone, List<Dentry> come) {
     }
   }
 
-  /// Of a file that has lost its first name another one becomes that.
+  /// Promotes another link if the file has lost its primary link.
   private static void promote(Overlay own, Inode inode) {
     if (inode.directory() || inode.links() == 0 || !inode.extras().name().isEmpty()) {
       return;

@@ -20,18 +20,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// What the commands of a batch do to names and files, as events of the change feed (ADR 0038).
-/// Read off the rows that a command changes, so that no command has to tell, nor can forget to.
+/// Generates the change feed events of a batch (ADR 0038). Events are derived from row changes, so
+/// commands do not emit them and cannot omit them.
 public final class FeedRecorder {
   private final Map<Integer, FeedWriter> pens = new TreeMap<>();
 
-  /// A file or directory that was there before and has changed itself.
+  /// An existing inode whose data or attributes changed.
   private record Changed(Kind kind, Inode inode) {}
 
-  /// Takes note of a command that is about to join the batch.
+  /// Records the events of a command that is about to be merged into the batch.
   ///
-  /// @param own where the command has written
-  /// @param before the state below
+  /// @param overlay the command's changes
+  /// @param before the state before the command
   public void add(Overlay own, StateReader before, DentryChanges entries, String who) {
     Map<RowKey<?>, Optional<Row>> inodes = own.changed(Table.INODE);
     if (inodes.isEmpty()) {
@@ -52,7 +52,8 @@ public final class FeedRecorder {
     changed.forEach(one -> pen(one.inode().namespace()).changed(own, one.kind(), one.inode(), who));
   }
 
-  /// Whether no name led to it, as in the trash: for who follows names it was not there.
+  /// Returns whether the inode had no links, as in the trash. Watchers see linking it as a
+  /// creation.
   private static boolean nameless(StateReader before, Dentry entry) {
     return before
         .get(Inode.key(entry.namespace(), entry.child()))
@@ -64,7 +65,7 @@ public final class FeedRecorder {
     return pens.computeIfAbsent(namespace, FeedWriter::new);
   }
 
-  /// @param fresh what it is if it had no name before
+  /// @param kindIfNew the event kind to use unless the entry was renamed
   private void come(Overlay own, DentryChanges entries, Dentry entry, Kind fresh, String who) {
     Optional<Dentry> from = sameChild(entries.gone(), entry);
     Kind kind = fresh;
@@ -92,8 +93,8 @@ public final class FeedRecorder {
     return false;
   }
 
-  /// What was not there before. Numbers of inodes grow, so the counter says it without a search for
-  /// rows that are not there.
+  /// Returns the newly created inodes. IDs are sequential, so comparing with the counter avoids
+  /// looking up nonexistent rows.
   private static Set<InodeId> born(StateReader before, DentryChanges entries) {
     Set<InodeId> born = new LinkedHashSet<>();
     if (entries.come().isEmpty()) {
@@ -136,7 +137,7 @@ public final class FeedRecorder {
     return changed;
   }
 
-  /// Whether everything that events say of a directory is still so.
+  /// Returns whether the directory fields that the feed records are unchanged.
   private static boolean alike(Inode was, Inode now) {
     return was.parent() == now.parent()
         && was.extras().name().equals(now.extras().name())
@@ -145,8 +146,9 @@ public final class FeedRecorder {
         && (was.links() == 0) == (now.links() == 0);
   }
 
-  /// @param busy a directory whose entries have changed, and with them its times
-  /// @param attributes whether the command has changed extended attributes
+  /// @param entriesChanged whether the inode is a directory whose timestamps changed because its
+  ///   entries did
+  /// @param attributes whether the command changed extended attributes
   private static Optional<Kind> kind(Inode was, Inode now, boolean busy, boolean attributes) {
     if (was.version() != now.version()) {
       return Optional.of(Kind.CONTENT);
@@ -164,9 +166,9 @@ public final class FeedRecorder {
     return rights || times || attributes ? Optional.of(Kind.ATTRIBUTES) : Optional.empty();
   }
 
-  /// The rows of all events so far.
+  /// Returns the row changes that store the events recorded so far.
   ///
-  /// @param state with what the batch has changed
+  /// @param state the state including the batch's changes
   public List<Change> changes(StateReader state) {
     List<Change> counters = new ArrayList<>();
     List<Change> batches = new ArrayList<>();

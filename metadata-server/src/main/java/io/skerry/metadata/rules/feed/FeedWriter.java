@@ -16,16 +16,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Writes the events of one namespace in one batch, and each directory that they name once.
+/// Builds one namespace's {@link FeedBatch}, storing each referenced directory once.
 final class FeedWriter {
-  /// Directories between the root and an entry whose changes are told: a path of 4,096 bytes has no
-  /// more unless it was made by moving, and every batch describes them again.
+  /// Changes nested more deeply are not reported, because every batch repeats all ancestors. Paths
+  /// of up to 4,096 bytes normally stay below this depth.
   static final int MAX_DEPTH = 512;
 
-  /// Names of one file for which a change of it is told.
+  /// Maximum number of additional hard links for which a file change is reported.
   static final int MAX_NAMES = 1_000;
 
-  /// Directories that are looked at for these names: each name may lie below hundreds of its own.
+  /// Maximum number of directories read to resolve those links, each of which may have hundreds of
+  /// ancestors.
   static final int MAX_DIRECTORIES = 4_096;
 
   private static final int UNKNOWN = -2;
@@ -51,22 +52,21 @@ final class FeedWriter {
     return new FeedBatch(namespace, last, timeNanos, directories, events);
   }
 
-  /// Something has changed at this moment.
   void at(long nanos) {
     timeNanos = Math.max(timeNanos, nanos);
   }
 
-  /// A directory has another place or other rights than before: if it was described, it and those
-  /// below it are described anew.
+  /// Handles a directory that moved or changed permissions: later events take new snapshots of it
+  /// and its descendants.
   void changed(InodeId directory) {
-    // What was below a directory in the trash is somewhere again when that is restored.
+    // Restoring a directory from the trash makes its descendants reachable again.
     if (positions.containsKey(directory) || positions.containsValue(NOWHERE)) {
       positions.clear();
     }
   }
 
   void removed(StateReader state, Dentry entry, String who) {
-    What what = new What(entry.child(), entry.type(), 0, 0, /* filled= */ false);
+    What what = new What(entry.child(), entry.type(), 0, 0, /* hasChildren= */ false);
     write(new Event(Kind.REMOVED, place(state, entry), Place.NONE, what, who));
   }
 
@@ -76,7 +76,7 @@ final class FeedWriter {
     write(new Event(kind, place(state, entry), old, what(inode), who));
   }
 
-  /// A change of a file itself, for each of its names.
+  /// Records a data or attribute change, once per link.
   void changed(StateReader state, Kind kind, Inode inode, String who) {
     if (inode.links() == 0 || inode.parent() == 0) {
       return;
@@ -110,8 +110,8 @@ final class FeedWriter {
     return new Place(position(state, entry.parent()), entry.name().value());
   }
 
-  /// Where a directory stands in the list; it and those above it are added if they are not there
-  /// yet. Nowhere, if no way leads from the root to it: it is being purged.
+  /// Returns a directory's index in the batch, adding it and its ancestors if necessary. Returns
+  /// UNREACHABLE if it is detached from the root or nested too deeply.
   private int position(StateReader state, InodeId id) {
     List<Inode> way = new ArrayList<>();
     int above = positions.getOrDefault(id, UNKNOWN);

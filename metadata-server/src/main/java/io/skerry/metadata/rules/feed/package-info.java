@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// Derives change feed events and inode back references from the rows that commands change.
 @NullMarked
 package io.skerry.metadata.rules.feed;
 

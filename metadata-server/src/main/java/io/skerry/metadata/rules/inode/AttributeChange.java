@@ -3,9 +3,9 @@ package io.skerry.metadata.rules.inode;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
-/// What to change of an inode's attributes; what is empty stays.
+/// A partial update of an inode's attributes. Empty fields are left unchanged.
 ///
-/// @param atimeNow the leader's time; wins over `atimeNanos`
+/// @param atimeNow use the leader's current time; overrides `atimeNanos`
 public record AttributeChange(
     OptionalInt mode,
     OptionalInt uid,
@@ -14,7 +14,6 @@ public record AttributeChange(
     OptionalLong mtimeNanos,
     boolean atimeNow,
     boolean mtimeNow) {
-  /// Whether there is nothing to do.
   public boolean isEmpty() {
     return mode.isEmpty() && uid.isEmpty() && gid.isEmpty() && !setsTimes();
   }

@@ -7,8 +7,8 @@ import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 
-/// Puts names into directories and takes them out, keeping count. The one place that writes
-/// dentries of living directories.
+/// Adds and removes directory entries and maintains the parent's counts. All dentry writes in live
+/// directories go through this class.
 public final class Dentries {
   private final Overlay state;
   private final long nowNanos;
@@ -18,22 +18,22 @@ public final class Dentries {
     this.nowNanos = nowNanos;
   }
 
-  /// A new name for the child; nothing may have it.
+  /// Adds an entry. The name must not exist.
   public void add(Inode directory, Name name, Inode child) {
     state.put(new Dentry(child.namespace(), directory.id(), name, child.id(), child.type()));
     count(directory.namespace(), directory.id(), child, 1);
   }
 
-  /// The entry goes; its child stays as it is.
+  /// Removes an entry without modifying the child inode.
   public void remove(Dentry entry, Inode child) {
     state.delete(entry.key());
     count(entry.namespace(), entry.parent(), child, -1);
   }
 
-  /// The parent's number of entries; each directory in it links back by its "..".
+  /// Updates the parent's entry count and its link count, which includes each subdirectory's "..".
   private void count(int namespace, InodeId id, Inode child, int delta) {
     Inode directory = state.get(Inode.key(namespace, id)).orElseThrow();
-    // A directory that is being purged has no links and gets none.
+    // The link count of a directory that is being purged stays 0.
     boolean counts = directory.links() > 0 && child.type() == FileType.DIRECTORY;
     int links = directory.links() + (counts ? delta : 0);
     long children = directory.children() + delta;

@@ -11,16 +11,17 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.nio.charset.StandardCharsets;
 
-/// What extended attributes may be: only those of users, on files and directories, within limits.
+/// Validates extended attributes. Only `user.` attributes on regular files and directories are
+/// supported.
 public final class ExtendedAttributes {
   public static final String PREFIX = "user.";
   public static final int NAME_BYTES_MAX = 255;
   public static final int MAX_VALUE_BYTES = 64 << 10;
 
-  /// Of all attributes of an inode, so that they go with it in one command.
+  /// Limit per inode, so that one command can delete all of its attributes.
   public static final int MAX_TOTAL_BYTES = 128 << 10;
 
-  /// Each counts this much more than its name and value, which bounds their number.
+  /// Charged per attribute in addition to its name and value, which bounds their number.
   static final int OVERHEAD_BYTES = 64;
 
   private ExtendedAttributes() {}
@@ -28,20 +29,20 @@ public final class ExtendedAttributes {
   public static void requireName(String name) throws RejectedException {
     if (!name.startsWith(PREFIX)) {
       throw new RejectedException(
-          ErrorCode.NOT_SUPPORTED, "Only attributes whose names begin with \"user.\" are kept");
+          ErrorCode.NOT_SUPPORTED, "Only extended attributes with the prefix \"user.\" are supported");
     }
     if (name.length() == PREFIX.length() || name.indexOf('\0') >= 0) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "That is no name of an attribute");
+      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Invalid extended attribute name");
     }
     if (name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
       throw new RejectedException(
           ErrorCode.OUT_OF_RANGE,
-          "A name of an attribute has at most " + NAME_BYTES_MAX + " bytes");
+          "Extended attribute names are limited to " + NAME_BYTES_MAX + " bytes");
     }
   }
 
-  /// Refuses unless the caller may set attributes here. In a sticky directory only its owner may,
-  /// since everybody can write there.
+  /// Checks that the caller may change the inode's attributes. On a sticky directory, which is
+  /// typically world-writable, only the owner may.
   public static void requireChangeable(StateReader state, Caller caller, Inode inode)
       throws RejectedException {
     requireKind(inode);
@@ -55,18 +56,18 @@ public final class ExtendedAttributes {
   private static void requireKind(Inode inode) throws RejectedException {
     if (inode.type() != FileType.REGULAR && !inode.directory()) {
       throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, "Only files and directories have such attributes");
+          ErrorCode.NOT_PERMITTED, "Extended attributes are supported only on regular files and directories");
     }
   }
 
-  /// What an attribute counts for.
+  /// Returns the size charged against {@link #MAX_TOTAL_BYTES}.
   public static long bytes(ExtendedAttribute row) {
     return (long) OVERHEAD_BYTES
         + row.name().getBytes(StandardCharsets.UTF_8).length
         + row.value().length;
   }
 
-  /// The inode goes, and all its attributes with it.
+  /// Deletes all attributes of an inode.
   static void drop(Overlay state, Inode inode) {
     if (inode.extras().attributeBytes() > 0) {
       int all = MAX_TOTAL_BYTES / OVERHEAD_BYTES;

@@ -20,7 +20,7 @@ import io.skerry.proto.types.InodeId;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
-/// How inodes come and go.
+/// Creates, unlinks and deletes inodes.
 public final class Inodes {
   /// A file with more extents is detached and purged in steps.
   static final int EXTENTS_AT_ONCE = 1_000;
@@ -33,19 +33,19 @@ public final class Inodes {
     this.nowNanos = nowNanos;
   }
 
-  /// What a new inode is to be.
+  /// The parameters of a new inode.
   ///
-  /// @param linkTarget of a symbolic link; otherwise empty
-  /// @param fileKey of a regular file; otherwise 0
-  /// @param device of a device; otherwise 0
+  /// @param linkTarget target of a symbolic link; otherwise empty
+  /// @param fileKey key ID of a regular file; otherwise 0
+  /// @param device number of a device file; otherwise 0
   public record Birth(FileType type, Mode mode, String linkTarget, long fileKey, long device) {
-    /// What is neither link nor file nor device.
+    /// For types without a link target, key or device number.
     public static Birth plain(FileType type, Mode mode) {
       return new Birth(type, mode, "", 0, 0);
     }
   }
 
-  /// Refuses unless the name is free and the caller may put something there.
+  /// Checks that the name does not exist and that the caller may create it.
   public void requireFree(Caller caller, PathWalk.Place place) throws RejectedException {
     if (place.entry().isPresent()) {
       throw new RejectedException(ErrorCode.ALREADY_EXISTS);
@@ -53,13 +53,13 @@ public final class Inodes {
     Permissions.require(state, caller, place.directory(), Permissions.WRITE | Permissions.EXECUTE);
   }
 
-  /// A new inode under a name that must be free.
+  /// Creates an inode and its entry after checking {@link #requireCreatable}.
   public Inode create(Caller caller, PathWalk.Place place, Birth birth) throws RejectedException {
     requireFree(caller, place);
     return make(caller, place, birth);
   }
 
-  /// The same for whoever knows that the name is free and may be taken.
+  /// Creates an inode and its entry. The name and permissions must already have been checked.
   public Inode make(Caller caller, PathWalk.Place place, Birth birth) {
     Inode directory = place.directory();
     int namespace = directory.namespace();
@@ -87,7 +87,7 @@ public final class Inodes {
     return inode;
   }
 
-  /// One name of the inode is gone. With the last one the inode goes.
+  /// Decrements the link count and deletes the inode when it reaches zero.
   public void unlink(Inode inode) {
     if (inode.directory() || inode.links() == 1) {
       forget(inode);
@@ -96,8 +96,7 @@ public final class Inodes {
     }
   }
 
-  /// No directory names the inode any more: removes it, or leaves it to the purge if that takes
-  /// long.
+  /// Deletes an unlinked inode, or detaches it for background purging if it is open or large.
   private void forget(Inode inode) {
     if (inode.type() == FileType.REGULAR) {
       FileContent content = new FileContent(state, inode, nowNanos);
@@ -114,7 +113,7 @@ public final class Inodes {
     drop(inode);
   }
 
-  /// No more is written under the file's key, and nobody can work with the file any more.
+  /// Releases the file's key, after which the file can no longer be accessed.
   public Inode forgetKey(Inode file) {
     if (file.fileKey() == 0) {
       return file;
@@ -125,7 +124,8 @@ public final class Inodes {
     return without;
   }
 
-  /// The row of an inode that has nothing left goes.
+  /// Deletes an inode that has no extents or entries left, along with its xattrs and ACL
+  /// references.
   public void drop(Inode inode) {
     ExtendedAttributes.drop(state, inode);
     Acls acls = new Acls(state, inode.namespace());
@@ -135,8 +135,8 @@ public final class Inodes {
     state.add(Counter.Kind.INODES_LIVE, inode.namespace(), -1);
   }
 
-  /// An inode that no directory names goes when nobody has it open, with all below it. From here on
-  /// no way leads up from what is below it either.
+  /// Queues an unlinked inode and its subtree for purging once they are no longer open. Clears a
+  /// directory's parent, so that its descendants no longer resolve to the root.
   void detach(Inode inode) {
     Inode nameless = inode.withLinks(0);
     state.put(inode.directory() ? nameless.withName(0, "") : nameless);
@@ -144,8 +144,8 @@ public final class Inodes {
     state.put(new DetachedInode(sequence, inode.namespace(), inode.id()));
   }
 
-  /// The bits that the caller asks for: with a default ACL in the directory no more than that
-  /// allows, without one no more than the umask leaves.
+  /// Restricts the requested mode by the directory's default ACL or, if there is none, by the
+  /// umask.
   private AclRules.Inherited rights(Inode directory, Birth birth) {
     long defaults = directory.extras().defaultAcl();
     return defaults == 0 || birth.type() == FileType.SYMBOLIC_LINK
@@ -163,7 +163,7 @@ public final class Inodes {
     return InodeExtras.of(birth.device(), acls.use(entries), acls.use(defaults));
   }
 
-  /// The caller owns it; in a set-group-id directory the directory's group is inherited.
+  /// The caller becomes the owner. In a setgid directory, the group is inherited.
   private static Inode.Ownership ownership(Caller caller, Inode directory, Birth birth, int bits) {
     int mode = bits;
     boolean inherits = (directory.ownership().mode() & Permissions.SETGID) != 0;

@@ -8,9 +8,8 @@ import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 
-/// Where things stay that people have removed, for as long as their namespace says (ADR 0050). What
-/// lies there has no name and is otherwise as it was, like a file that somebody still has open; so
-/// a tree goes in and comes back in one step, however large it is.
+/// Preserves deleted files for the namespace's retention period (ADR 0050). A trashed inode is
+/// unlinked but otherwise unchanged, so a tree of any size is trashed or restored in one step.
 public final class Trash {
   private final Overlay state;
   private final long nowNanos;
@@ -20,10 +19,10 @@ public final class Trash {
     this.nowNanos = nowNanos;
   }
 
-  /// Takes an entry out of its directory for a person. If it was the child's last one, the child
-  /// goes into the trash, or for good where there is none.
+  /// Removes an entry on behalf of a user. If it was the last link, the inode moves to the trash,
+  /// or is deleted if the trash is disabled.
   ///
-  /// @return the child's number in the trash; 0 if it is not there
+  /// @return the trash sequence number, or 0 if the inode was not trashed
   public long remove(Caller caller, Dentry entry, Inode child) {
     boolean last = child.directory() || child.links() == 1;
     if (!last || !kept(child.namespace())) {
@@ -55,15 +54,16 @@ public final class Trash {
     return state.get(Namespace.key(namespace)).filter(row -> row.trashSeconds() > 0).isPresent();
   }
 
-  /// Leaves to the purge what has been in the trash for long enough.
+  /// Removes a trash entry and queues its inode for purging.
   public void discard(TrashedInode row) {
     state.delete(row.key());
     Inode inode = state.get(Inode.key(row.namespace(), row.inode())).orElseThrow();
     new Inodes(state, nowNanos).detach(inode);
   }
 
-  /// A directory that gets other rights or another place, with a note of it: who may bring back
-  /// what was removed from it, or from below it, until now is no longer told by its rights alone.
+  /// Records the current trash sequence number in a directory whose permissions or parent are
+  /// changing. The new permissions alone must not grant access to entries deleted from its subtree
+  /// earlier.
   public static Inode marked(Overlay state, Inode directory) {
     long last =
         state

@@ -14,12 +14,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Who may know of something in the trash and decide about it (P5): whoever can take names out of
-/// its directory now, and could when it was removed. That he could is certain of who removed it,
-/// and of others as long as nothing on the way there has got other rights or another place since.
-/// What lay in a directory that is gone for good is left to administrators.
+/// Authorizes listing, restoring and purging the trash (P5). The caller must be allowed to delete
+/// from the original directory both now and at the time of deletion.
+///
+/// Past access is known for the user that deleted the entry, and for other users if no directory on
+/// the path has moved or changed permissions since. If the directory was permanently deleted, only
+/// administrators have access.
 public final class TrashPermissions {
-  /// Characters.
+  /// In characters.
   private static final int PATH_MAX = 4_096;
 
   private final StateReader state;
@@ -33,16 +35,16 @@ public final class TrashPermissions {
     this.namespace = namespace;
   }
 
-  /// How one gets to a directory, which may itself be in the trash.
+  /// A directory and its ancestors, any of which may be in the trash.
   ///
-  /// @param above the way to the directory above it; empty for the root
-  /// @param passable whether the caller may enter all directories above it
-  /// @param inPlace whether its names lead there
-  /// @param mark the newest of those of the directory and all above it
+  /// @param parent empty for the root
+  /// @param traversable whether the caller may search all ancestors
+  /// @param inPlace whether the directory is still linked at this path
+  /// @param watermark the highest trash watermark of the directory and its ancestors
   public record Way(
       Inode directory, Optional<Way> above, boolean passable, boolean inPlace, long mark) {
-    /// Names from the root of the namespace, each behind a slash; empty if that is longer than any
-    /// path may be. Not kept: trees may be thousands of directories deep.
+    /// Returns the path from the namespace root, or empty if it exceeds the maximum length.
+    /// Computed on demand because trees may be thousands of levels deep.
     public Optional<String> path() {
       StringBuilder reversed = new StringBuilder();
       for (Way at = this; at.above().isPresent(); at = at.above().get()) {
@@ -56,7 +58,8 @@ public final class TrashPermissions {
     }
   }
 
-  /// The way to the directory that something was removed from; empty if it is gone for good.
+  /// Returns the ancestry of the entry's original directory, or empty if that was permanently
+  /// deleted.
   public Optional<Way> way(TrashedInode row) {
     return way(row.parent());
   }
@@ -77,7 +80,7 @@ public final class TrashPermissions {
       }
       chain.push(directory.get());
       if (at.equals(InodeId.ROOT) || directory.get().parent() == 0) {
-        break; // without a parent it has left the trash, too
+        break; // reached the root, or a directory that has been purged from the trash
       }
       at = new InodeId(directory.get().parent());
     }
@@ -92,7 +95,7 @@ public final class TrashPermissions {
     long mark = directory.extras().trashMark();
     if (directory.id().equals(InodeId.ROOT)) {
       return Optional.of(
-          new Way(directory, Optional.empty(), /* passable= */ true, /* inPlace= */ true, mark));
+          new Way(directory, Optional.empty(), /* traversable= */ true, /* inPlace= */ true, mark));
     }
     return above.map(
         way ->
@@ -108,7 +111,7 @@ public final class TrashPermissions {
     return Permissions.allow(state, caller, directory, bits);
   }
 
-  /// Whether the caller may bring it back or do away with it.
+  /// Returns whether the caller may restore or purge the entry.
   public boolean decides(TrashedInode row, Inode inode) {
     if (caller.superuser()) {
       return true;
@@ -129,7 +132,7 @@ public final class TrashPermissions {
     }
   }
 
-  /// Whether the caller may be told its name without having said it.
+  /// Returns whether the entry may be included in the caller's listings.
   public boolean sees(TrashedInode row, Inode inode) {
     return decides(row, inode)
         && (caller.superuser()

@@ -20,25 +20,25 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// How far it is known that somebody may remove everything in a tree (ADR 0081): each directory
-/// with entries is his, or he could empty it name by name. A large tree takes many steps, each of
-/// another moment; the change feed tells what has changed in between.
+/// An incremental permission check for a recursive delete (ADR 0081). The caller must own each
+/// non-empty directory or be allowed to remove all its entries. A large tree is checked in several
+/// steps on different snapshots, and changes in between are picked up from the change feed.
 ///
-/// @param event number of the last event of the feed that is taken into account
-/// @param rest directories that are still to be looked at, the next one last
+/// @param event sequence number of the last feed event processed
+/// @param pending stack of directories still to check, with the top last
 public record TreeDeleteCheck(int namespace, InodeId tree, long event, List<Stop> rest) {
-  /// Rows of one step. The last step is a part of the command, for which others wait.
+  /// Rows read per step. The final step runs inside the command and delays other commands.
   static final int MAX_ROWS = 1_000;
 
   private static final int ENTRIES_AT_ONCE = 250;
   private static final int BATCHES_AT_ONCE = 16;
 
-  /// A directory, and the last of its entries that was looked at.
+  /// A directory to check, and the last entry already checked.
   ///
-  /// @param deep whether the directories in it are to be looked at, too
+  /// @param recursive whether to check subdirectories too
   public record Stop(InodeId directory, Optional<Name> behind, boolean deep) {
     static Stop at(InodeId directory) {
-      return new Stop(directory, Optional.empty(), /* deep= */ true);
+      return new Stop(directory, Optional.empty(), /* recursive= */ true);
     }
   }
 
@@ -46,7 +46,8 @@ public record TreeDeleteCheck(int namespace, InodeId tree, long event, List<Stop
     rest = List.copyOf(rest);
   }
 
-  /// The one that has gone so far, if it is of this tree; otherwise one that has seen nothing.
+  /// Resumes `previous` if it is for this tree and the feed still covers it; otherwise starts a new
+  /// check.
   public static TreeDeleteCheck of(StateReader state, Inode top, Optional<TreeDeleteCheck> begun) {
     int namespace = top.namespace();
     return begun
@@ -61,20 +62,19 @@ public record TreeDeleteCheck(int namespace, InodeId tree, long event, List<Stop
                     List.of(Stop.at(top.id()))));
   }
 
-  /// Whether nothing is left to be looked at in this state.
   public boolean finished(StateReader state) {
     return rest.isEmpty() && event >= count(state, Counter.Kind.FEED, namespace);
   }
 
-  /// The same with directories that have changed in ways of which the feed says nothing yet.
+  /// Adds directories with changes that are not in the feed yet.
   public TreeDeleteCheck with(List<Stop> more) {
     return new TreeDeleteCheck(
         namespace, tree, event, Stream.concat(rest.stream(), more.stream()).distinct().toList());
   }
 
-  /// Goes on through about {@link #ROWS_MAX} rows.
+  /// Advances the check by about {@link #MAX_ROWS} rows.
   ///
-  /// @throws RejectedException PERMISSION_DENIED, with the directory that is in the way
+  /// @throws RejectedException PERMISSION_DENIED, naming the offending directory
   public TreeDeleteCheck step(StateReader state, Caller caller) throws RejectedException {
     return new Step(state, caller).take();
   }
@@ -112,7 +112,7 @@ public record TreeDeleteCheck(int namespace, InodeId tree, long event, List<Stop
 
     private void look(Stop stop) throws RejectedException {
       Optional<Inode> directory = opened(stop.directory());
-      // Each directory in it links back to it: most files of a tree need no look.
+      // A link count of 2 means no subdirectories, so most entries of a tree need not be scanned.
       if (directory.filter(it -> sticky(it) || (stop.deep() && it.links() > 2)).isEmpty()) {
         return;
       }
@@ -132,13 +132,13 @@ public record TreeDeleteCheck(int namespace, InodeId tree, long event, List<Stop
       }
     }
 
-    /// A directory that has entries, if the caller may take entries out of it.
+    /// Checks that the caller may empty the directory, and returns it if it has entries.
     private Optional<Inode> opened(InodeId id) throws RejectedException {
       Optional<Inode> found = inode(id).filter(directory -> directory.children() > 0);
       if (found.isPresent()
           && !Permissions.ownerOrSuperuser(caller, found.get())
           && !Permissions.allow(state, caller, found.get(), Permissions.ALL)) {
-        refuse(found.get(), "may not be emptied");
+        refuse(found.get(), "cannot be emptied");
         return Optional.empty();
       }
       return found;
@@ -152,7 +152,7 @@ public record TreeDeleteCheck(int namespace, InodeId tree, long event, List<Stop
     private void requireRemovable(Inode directory, Dentry entry) throws RejectedException {
       if (sticky(directory)
           && !Permissions.ownerOrSuperuser(caller, inode(entry.child()).orElseThrow())) {
-        refuse(directory, "is sticky and has what belongs to someone else");
+        refuse(directory, "is sticky and contains another user's files");
       }
     }
 
@@ -178,7 +178,7 @@ public record TreeDeleteCheck(int namespace, InodeId tree, long event, List<Stop
       read = batch.last();
     }
 
-    /// At one name that is new, or whose file has another owner.
+    /// Rechecks one entry that is new or may have changed owner.
     private void lookAgain(FeedBatch batch, FeedBatch.Place place) throws RejectedException {
       Optional<Inode> directory = opened(batch.directories().get(place.directory()).inode());
       Optional<Dentry> entry =
@@ -203,7 +203,7 @@ public record TreeDeleteCheck(int namespace, InodeId tree, long event, List<Stop
       return false;
     }
 
-    /// Unless the directory has left the tree since it was met.
+    /// Fails the check, unless the directory has since left the tree.
     private void refuse(Inode directory, String reason) throws RejectedException {
       Deque<String> names = new ArrayDeque<>();
       for (Inode at = directory; !at.id().equals(tree); ) {
@@ -215,7 +215,7 @@ public record TreeDeleteCheck(int namespace, InodeId tree, long event, List<Stop
         names.addFirst(at.extras().name());
         at = above.get();
       }
-      String which = names.isEmpty() ? "it" : "its directory " + String.join("/", names);
+      String which = names.isEmpty() ? "the directory" : "subdirectory " + String.join("/", names);
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED,
           "Permission denied: %s %s; nothing was removed".formatted(which, reason));

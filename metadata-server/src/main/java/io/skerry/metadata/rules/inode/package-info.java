@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// Rules for the life cycle of inodes: creation, directory entries, extended attributes, deletion
+/// and the trash.
 @NullMarked
 package io.skerry.metadata.rules.inode;
 

@@ -16,34 +16,33 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// The locks on one file.
+/// Grants and releases the advisory locks on one file.
 public final class FileLocks {
-  /// Rows that all owners have together on a file: every lock looks at all of them.
+  /// Limited because every request scans all locks on the file.
   public static final int MAX_FILE = 1_024;
 
-  /// Rows that a session has together.
   public static final int MAX_SESSION = 10_000;
 
   private final int namespace;
   private final InodeId inode;
   private final List<Lock> all;
 
-  /// As the rows have them.
+  /// Loads the file's current locks.
   public FileLocks(StateReader state, int namespace, InodeId inode) {
     this.namespace = namespace;
     this.inode = inode;
     this.all = state.scan(Lock.of(namespace, inode), Integer.MAX_VALUE);
   }
 
-  /// The locks of others that the wish has to wait for.
+  /// Returns the locks of other owners that block the request.
   public List<Lock> against(LockRequest wish) {
     return all.stream()
         .filter(lock -> lock.standsAgainst(wish.owner(), wish.range(), wish.exclusive()))
         .toList();
   }
 
-  /// Refuses unless the caller may lock the file: an exclusive lock on bytes is for who writes,
-  /// anything else for who has it open.
+  /// Checks that the caller may take the lock. An exclusive byte-range lock requires write access;
+  /// other locks require read or write access, or an open handle.
   public static void requireRight(
       StateReader state, Caller caller, FileTarget target, Inode file, LockRequest wish)
       throws RejectedException {
@@ -58,10 +57,10 @@ public final class FileLocks {
     }
   }
 
-  /// Gives the owner what nothing stands against. What he had of the range is replaced, and what
-  /// touches it and is of the same sort becomes one with it.
+  /// Grants a request that has no conflicts. It replaces the owner's locks within the range and is
+  /// merged with adjacent locks of the same type.
   ///
-  /// @return number of the session's holding on the file
+  /// @return the session's fencing token for the file
   public long grant(Overlay state, LockRequest wish, long fence) throws RejectedException {
     List<Lock> own = own(wish.owner());
     List<Lock> after = new ArrayList<>();
@@ -88,7 +87,7 @@ public final class FileLocks {
     return holding;
   }
 
-  /// Takes a range from the owner.
+  /// Releases the owner's locks within a range.
   public Left release(Overlay state, Lock.Owner owner, Lock.Range range) throws RejectedException {
     List<Lock> own = own(owner);
     List<Lock> after = new ArrayList<>();
@@ -101,10 +100,10 @@ public final class FileLocks {
     return new Left(after.size(), left == 0 ? 0 : holding.get());
   }
 
-  /// What is left after a release.
+  /// The state after a release.
   ///
-  /// @param locks of the owner
-  /// @param holding number of the session's holding; 0: it is over
+  /// @param locks number of locks that the owner still holds
+  /// @param fencingToken the session's token, or 0 if it has no locks left on the file
   public record Left(int locks, long holding) {}
 
   private List<Lock> own(Lock.Owner owner) {
@@ -118,7 +117,7 @@ public final class FileLocks {
         .findFirst();
   }
 
-  /// What is left of a lock outside of a range: nothing, one piece or two.
+  /// Returns the parts of a lock outside the range: zero, one or two.
   private static List<Lock> without(Lock lock, Lock.Range range) {
     if (!lock.range().overlaps(range)) {
       return List.of(lock);
@@ -135,16 +134,16 @@ public final class FileLocks {
     return pieces;
   }
 
-  /// An owner's rows on the file, and what they become.
+  /// An owner's locks on the file before and after an operation.
   private record Swap(long session, List<Lock> before, List<Lock> after) {
     int more() {
       return after.size() - before.size();
     }
   }
 
-  /// Writes an owner's locks and counts them.
+  /// Writes an owner's locks and updates the counts.
   ///
-  /// @return rows that the session now has on the file
+  /// @return the number of locks that the session now holds on the file
   private int replace(Overlay state, Swap swap, long holding) throws RejectedException {
     Session session = state.get(Session.key(swap.session)).orElseThrow();
     requireRoom(session, swap.more());
@@ -171,12 +170,12 @@ public final class FileLocks {
     if (more > 0 && all.size() + more > MAX_FILE) {
       throw new RejectedException(
           ErrorCode.TOO_MANY_LOCKS,
-          "The file has " + all.size() + " locks, and at most " + MAX_FILE + " are kept of one");
+          "The file has " + all.size() + " locks; the limit is " + MAX_FILE + " per file");
     }
     if (more > 0 && session.locks() + more > MAX_SESSION) {
       throw new RejectedException(
           ErrorCode.TOO_MANY_LOCKS,
-          "The client has " + session.locks() + " locks, and may have at most " + MAX_SESSION);
+          "The client has " + session.locks() + " locks; the limit is " + MAX_SESSION);
     }
   }
 }

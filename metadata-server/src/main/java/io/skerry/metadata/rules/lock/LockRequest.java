@@ -2,7 +2,7 @@ package io.skerry.metadata.rules.lock;
 
 import io.skerry.metadata.model.Lock;
 
-/// A lock that somebody would have.
+/// A request for an advisory lock.
 ///
-/// @param process number of the process on the owner's machine, for others to see; 0: unknown
+/// @param process the owner's process ID, reported to conflicting clients; 0 if unknown
 public record LockRequest(Lock.Owner owner, Lock.Range range, boolean exclusive, int process) {}

@@ -5,13 +5,14 @@ import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
 
-/// A file as a request names it: a start inode and the names to walk from it.
+/// Identifies a file in a request by a base inode and a relative path.
 ///
-/// @param names empty means the start itself
-/// @param follow whether a symbolic link in the last name is followed; those before it always are
-/// @param opened how far the caller has proven to have the start, a file, open
-/// @param expected what the last name must stand for
-/// @param expectedDirectory where the names before the last must lead
+/// @param names the path components; empty for the base itself
+/// @param follow whether to follow a symbolic link in the last component; earlier ones are always
+///   followed
+/// @param openProof the caller's proof that it has the base file open
+/// @param expected the inode that the last component must refer to
+/// @param expectedDirectory the directory that must contain the last component
 public record FileTarget(
     int namespace,
     InodeId base,
@@ -20,24 +21,24 @@ public record FileTarget(
     Opened opened,
     Optional<InodeId> expected,
     Optional<InodeId> expectedDirectory) {
-  /// What a caller has shown of an open of the file.
+  /// The evidence that a caller has a file open.
   public enum Opened {
-    /// Nothing: the way there counts.
+    /// No evidence, so path permissions apply.
     NO,
-    /// The service holds the file, which the caller opened once.
+    /// The caller opened the file at some point, and the file is still leased.
     HELD,
-    /// The caller was let in less than half a minute ago.
+    /// The caller was authorized less than 30 seconds ago.
     LATELY,
-    /// Like HELD, of an open for writing.
+    /// Like {@link #LEASED}, for a file opened for writing.
     HELD_TO_WRITE,
-    /// Like LATELY, of an open for writing.
+    /// Like {@link #RECENT}, for a file opened for writing.
     LATELY_TO_WRITE;
 
     public boolean toWrite() {
       return this == HELD_TO_WRITE || this == LATELY_TO_WRITE;
     }
 
-    /// Whether it was proven, but long ago.
+    /// Returns whether the open is proven but its authorization is no longer recent.
     public boolean stale() {
       return this == HELD || this == HELD_TO_WRITE;
     }
@@ -46,37 +47,37 @@ public record FileTarget(
   public FileTarget {
     names = List.copyOf(names);
     if (opened != Opened.NO && !names.isEmpty()) {
-      throw new IllegalArgumentException("an open file leads nowhere");
+      throw new IllegalArgumentException("an open file cannot be the base of a path");
     }
   }
 
-  /// One of which nothing is expected.
+  /// Creates a target without expected inodes.
   public FileTarget(int namespace, InodeId base, List<Name> names, boolean follow, Opened opened) {
     this(namespace, base, names, follow, opened, Optional.empty(), Optional.empty());
   }
 
-  /// One that the caller finds by the way there.
+  /// Creates a target without proof of an open file.
   public FileTarget(int namespace, InodeId base, List<Name> names, boolean follow) {
     this(namespace, base, names, follow, Opened.NO);
   }
 
-  /// One whose last name means the link itself.
+  /// Creates a target that does not follow a trailing symbolic link.
   public FileTarget(int namespace, InodeId base, List<Name> names) {
     this(namespace, base, names, false);
   }
 
-  /// The same name while it stands for this inode, and in this directory, as far as they are given.
-  /// A link there is not followed.
+  /// Returns a copy that resolves only to the given inode and directory, where present. It does not
+  /// follow a trailing symbolic link.
   public FileTarget expecting(Optional<InodeId> inode, Optional<InodeId> directory) {
     return new FileTarget(namespace, base, names, false, opened, inode, directory);
   }
 
-  /// Whether anything is expected of it.
+  /// Returns whether an expected inode or directory is set.
   public boolean pinned() {
     return expected.isPresent() || expectedDirectory.isPresent();
   }
 
-  /// Whether both are names at the end of the same way.
+  /// Returns whether both targets have the same base and parent path.
   public boolean beside(FileTarget other) {
     int way = names.size() - 1;
     return way >= 0

@@ -14,13 +14,14 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/// The rest of a walk from the first symbolic link on. A target is a path from the link's
-/// directory, or, with a slash in front, a path of the cluster that must stay in the namespace.
+/// Continues path resolution from the first symbolic link. A relative target starts at the link's
+/// directory. An absolute target is a cluster path and must stay in the same namespace.
 final class LinkWalk {
-  /// Links followed on one path, as in Linux.
+  /// Maximum number of links followed per path, as in Linux.
   static final int MAX_LINKS = 40;
 
-  /// Names walked on one path, so that links into links cost no more than the longest plain path.
+  /// Maximum number of components per path, so that nested links cost no more than the longest
+  /// plain path.
   static final int MAX_STEPS = 4_096;
 
   private final StateReader state;
@@ -29,16 +30,16 @@ final class LinkWalk {
   private int links;
   private int steps;
 
-  /// @param after names to walk once the link is resolved
+  /// @param after the components that follow the link
   LinkWalk(StateReader state, PathWalk walk, List<Name> after) {
     this.state = state;
     this.walk = walk;
     after.forEach(name -> rest.addLast(name.value()));
   }
 
-  /// Resolves the link and walks on.
+  /// Resolves the link and the remaining components.
   ///
-  /// @param followLast whether a link in the last name is followed, too
+  /// @param followLast whether to follow a link in the last component
   PathWalk.Landing go(Inode directory, Dentry link, boolean followLast) throws RejectedException {
     Inode current = expand(directory, link);
     while (!rest.isEmpty()) {
@@ -65,7 +66,8 @@ final class LinkWalk {
     return new PathWalk.Landing(current, Optional.empty(), Optional.empty());
   }
 
-  /// Puts the names of the link's target before the rest and answers where they start.
+  /// Prepends the link's target to the remaining components and returns the directory to continue
+  /// from.
   private Inode expand(Inode directory, Dentry link) throws RejectedException {
     if (++links > MAX_LINKS) {
       throw loop();
@@ -87,13 +89,13 @@ final class LinkWalk {
     return start;
   }
 
-  /// Takes the namespace off the front of an absolute target.
+  /// Checks and removes the namespace component of an absolute target.
   private void requireSameNamespace(Dentry link, Deque<String> parts) throws RejectedException {
     String own = state.get(Namespace.key(link.namespace())).orElseThrow().name();
     if (parts.isEmpty() || !parts.removeFirst().equals(own)) {
       throw new RejectedException(
           ErrorCode.CROSS_NAMESPACE,
-          "The symbolic link \"" + link.name() + "\" leads out of namespace " + own);
+          "The symbolic link \"" + link.name() + "\" points outside namespace " + own);
     }
   }
 

@@ -14,14 +14,12 @@ import io.skerry.proto.types.Name;
 import java.util.List;
 import java.util.Optional;
 
-/// Follows the names of a target through the directories, and through symbolic links, with search
-/// permission on each directory.
+/// Resolves paths, following symbolic links and checking search permission on each directory.
 public final class PathWalk {
-  /// Directories between an inode and its root. Deeper trees cannot be made by walking, only by
-  /// moving one below the other, which refuses to go beyond this.
+  /// Maximum directory depth. Only renames could produce deeper trees, and they enforce this limit.
   public static final int MAX_DEPTH = 8_192;
 
-  /// Further names of a file that are tried for a way to it.
+  /// Maximum number of additional hard links tried when looking for an accessible path.
   private static final int MAX_NAMES = 64;
 
   private final StateReader state;
@@ -33,19 +31,19 @@ public final class PathWalk {
     this.caller = caller;
   }
 
-  /// Directories that it has gone through so far, downwards and upwards.
+  /// Returns the number of directories traversed so far, in either direction.
   public int steps() {
     return steps;
   }
 
-  /// A place in a directory, taken or free.
+  /// A name in a directory, with its entry if it exists.
   public record Place(Inode directory, Name name, Optional<Dentry> entry) {}
 
-  /// Where a walk ends: at a name of a directory, taken or free; or, led by a link that ends in "."
-  /// or "..", at the directory itself.
+  /// The end of a walk: a name in a directory, or the directory itself if a link's target ends in
+  /// "." or "..".
   record Landing(Inode directory, Optional<Name> name, Optional<Dentry> entry) {}
 
-  /// The inode that the target names.
+  /// Returns the inode that the target refers to.
   public Inode resolve(FileTarget target) throws RejectedException {
     if (target.names().isEmpty()) {
       return start(target, state.get(Inode.key(target.namespace(), target.base())));
@@ -56,27 +54,28 @@ public final class PathWalk {
         : inode(landing.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND)));
   }
 
-  /// The same of a file whose content is wanted: if it has a name it is found again by the way
-  /// there, where a door may have been closed, once an open was too long ago.
+  /// Resolves a file for reading. If the open proof is stale and the file is still linked, a
+  /// non-owner must reopen it by path, because directory permissions may have changed.
   public Inode resolveToRead(FileTarget target) throws RejectedException {
     Inode file = resolve(target);
     if (target.opened().stale()
         && file.links() > 0
         && !Permissions.ownerOrSuperuser(caller, file)) {
       throw new RejectedException(
-          ErrorCode.CAPABILITY_REFUSED, "The handle has expired; open the file by its name");
+          ErrorCode.CAPABILITY_REFUSED, "The handle has expired; reopen the file by its path");
     }
     return file;
   }
 
-  /// The same for who reads on in it: where no door has been closed, an open is never too long ago.
+  /// Like {@link #resolveToRead}, but accepts a stale open proof if the caller can still reach the
+  /// file.
   public Inode resolveToReadOn(FileTarget target) throws RejectedException {
     Inode file = resolve(target);
     return !target.opened().stale() || admits(file) ? file : resolveToRead(target);
   }
 
-  /// Whether no door is closed between the caller and a file that he has open, wherever it is now:
-  /// he owns it, or could walk to one of its names, or nobody could.
+  /// Returns whether the caller may keep using an open file: the caller owns it or can reach one of
+  /// its current links, or it has no reachable link at all.
   public boolean admits(Inode file) {
     if (Permissions.ownerOrSuperuser(caller, file)
         || passable(file, file.parent())
@@ -87,7 +86,7 @@ public final class PathWalk {
         .anyMatch(name -> steps < MAX_DEPTH && passable(file, name.parent().value()));
   }
 
-  /// Whether the caller may search a directory with a name of the file, and all above it.
+  /// Returns whether the caller may search the directory and all its ancestors.
   private boolean passable(Inode file, long directory) {
     if (directory == 0) {
       return false;
@@ -102,27 +101,28 @@ public final class PathWalk {
     }
   }
 
-  /// The way through the directory in which the last name of a target is missing; empty if it is
-  /// there.
+  /// Returns the parent directory (traversal fields only) if the target's last component does not
+  /// exist.
   public Optional<Inode> missingIn(FileTarget target) throws RejectedException {
     Place place = place(target, ErrorCode.NOT_FOUND);
     return place.entry().isPresent() ? Optional.empty() : Optional.of(place.directory());
   }
 
-  /// The directory and the last name of a target; nothing needs to be there. A link that is there
-  /// is not followed.
+  /// Resolves the target's parent directory and last component, which need not exist. Does not
+  /// follow a trailing symbolic link.
   ///
-  /// @param whenStart what to answer if the target has no name but is the start itself
+  /// @param emptyPathError the error to report if the target has no last component
   public Place place(FileTarget target, ErrorCode whenStart) throws RejectedException {
     return place(target, whenStart, /* followLast= */ false);
   }
 
-  /// Another name in a directory that has been walked to.
+  /// Looks up a name in an already resolved directory.
   public Place place(Inode directory, Name name) throws RejectedException {
     return new Place(directory, name, entry(directory, name));
   }
 
-  /// Where a new file goes: behind the links that stand at the last name, if they are followed.
+  /// Like `resolveSlot`, but follows a trailing symbolic link if the target says so. Used to create
+  /// files.
   public Place placeFollowing(FileTarget target, ErrorCode whenStart) throws RejectedException {
     return place(target, whenStart, target.follow());
   }
@@ -140,11 +140,11 @@ public final class PathWalk {
   private Landing walk(FileTarget target, boolean followLast) throws RejectedException {
     Landing landing = land(target, followLast);
     if (target.expectedDirectory().filter(id -> !id.equals(landing.directory().id())).isPresent()) {
-      throw stale("something else has taken the place of its directory");
+      throw stale("the parent directory was replaced");
     }
     if (target.expected().isPresent()
         && !target.expected().equals(landing.entry().map(Dentry::child))) {
-      throw stale("its name no longer stands for it");
+      throw stale("the name no longer refers to this file");
     }
     return landing;
   }
@@ -175,22 +175,22 @@ public final class PathWalk {
     return entry.isPresent() && entry.get().type() == FileType.SYMBOLIC_LINK;
   }
 
-  /// The inode of an entry, which must be there.
+  /// Returns an entry's inode, which must exist.
   public Inode inode(Dentry entry) {
     return state
         .get(Inode.key(entry.namespace(), entry.child()))
         .orElseThrow(() -> new IllegalStateException("no inode for " + entry));
   }
 
-  /// The same of a directory that is only gone through.
+  /// Like {@link #inode}, for a directory that is only traversed.
   Inode way(Dentry entry) {
     return state
         .way(Inode.key(entry.namespace(), entry.child()))
         .orElseThrow(() -> new IllegalStateException("no inode for " + entry));
   }
 
-  /// Whether names lead from the root to something. What lies in a removed tree has a name, too,
-  /// but none that anybody could follow.
+  /// Returns whether a path leads from the root to the inode. Inodes in a deleted tree are linked
+  /// but not reachable.
   public boolean reachable(Inode inode) {
     Inode current = inode;
     try {
@@ -201,17 +201,17 @@ public final class PathWalk {
         current = parent(current);
       }
     } catch (RejectedException e) {
-      return false; // a directory on the way has been removed
+      return false; // an ancestor has been deleted
     }
     return false;
   }
 
-  /// The same of a file, taking for granted that one of several names does.
+  /// Like {@link #isReachable}, but assumes that a file with several links is reachable.
   public boolean named(Inode file) {
     return file.links() > 1 || reachable(file);
   }
 
-  /// Whether a directory is the other or lies above it.
+  /// Returns whether `candidate` is `other` or one of its ancestors.
   public boolean isSameOrAbove(Inode candidate, Inode other) throws RejectedException {
     Inode current = other;
     for (int depth = 0; depth < MAX_DEPTH; depth++) {
@@ -226,7 +226,7 @@ public final class PathWalk {
     throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Directories are nested too deeply");
   }
 
-  /// What the directory has under this name.
+  /// Checks search permission and looks up a name.
   Optional<Dentry> entry(Inode directory, Name name) throws RejectedException {
     steps++;
     requireSearch(directory);
@@ -250,12 +250,13 @@ public final class PathWalk {
     return start;
   }
 
-  /// An inode number is no right: who names one must be able to get there from the root.
+  /// Knowing an inode ID grants no access: the caller must own the file, or be able to reach the
+  /// directory from the root.
   private void requireReachable(Inode start) throws RejectedException {
     if (!start.directory()) {
       if (!Permissions.ownerOrSuperuser(caller, start)) {
         throw new RejectedException(
-            ErrorCode.PERMISSION_DENIED, "Only its owner may name a file by its number");
+            ErrorCode.PERMISSION_DENIED, "Only the owner may access a file by its inode ID");
       }
       return;
     }
@@ -270,7 +271,7 @@ public final class PathWalk {
     }
   }
 
-  /// The directory above; the root is above itself.
+  /// Returns the parent directory. The root is its own parent.
   Inode parent(Inode directory) throws RejectedException {
     steps++;
     return state

@@ -7,12 +7,12 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 
-/// The right to change the content of a file that a target names.
+/// Checks permission to modify a file's data.
 ///
-/// @param session that asks; 0: none
+/// @param session the requesting session; 0 if none
 public record WritePermission(Caller caller, FileTarget target, long session) {
-  /// Refuses whom the file's mode refuses. But whoever has it open for writing goes on, whatever
-  /// its mode is now, as in a commit.
+  /// Requires write permission, unless the caller already has the file open for writing. As with
+  /// commits, an open handle survives mode changes.
   public void require(Overlay state, Inode file) throws RejectedException {
     if (!hasOpen(state, file)) {
       Permissions.require(state, caller, file, Permissions.WRITE);

@@ -1,4 +1,5 @@
-/// DESCRIBE THIS PACKAGE.
+/// Path resolution: request targets, symbolic links, search permission and access through open
+/// handles.
 @NullMarked
 package io.skerry.metadata.rules.path;
 

@@ -12,9 +12,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// What POSIX 1003.1e says of access control lists, as functions on lists of entries.
+/// The POSIX 1003.1e ACL algorithms, as pure functions on lists of entries.
 public final class AclRules {
-  /// Entries of one list.
   public static final int MAX_ENTRIES = 64;
 
   private static final Comparator<Entry> ORDER =
@@ -22,42 +21,42 @@ public final class AclRules {
 
   private AclRules() {}
 
-  /// A list as something new under a directory gets it.
+  /// The access ACL that a new inode inherits.
   ///
-  /// @param mode permission bits that show it
-  /// @param entries what is stored beside them; empty if the bits say it all
+  /// @param mode the resulting mode bits
+  /// @param entries the entries stored in addition to the mode; empty for a minimal ACL
   public record Inherited(int mode, List<Entry> entries) {}
 
-  /// The entries in order, if they make a list: owner, owning group and others once each, a mask
-  /// when anybody is named, nobody twice.
+  /// Validates and sorts an ACL. It needs owner, owning group and other entries, a mask if there
+  /// are named entries, and no duplicates.
   public static List<Entry> checked(List<Entry> entries) throws RejectedException {
     if (entries.size() > MAX_ENTRIES) {
       throw new RejectedException(
-          ErrorCode.NO_SPACE, entries.size() + " entries are more than " + MAX_ENTRIES);
+          ErrorCode.NO_SPACE, entries.size() + " ACL entries exceed the limit of " + MAX_ENTRIES);
     }
     Set<Entry> seen = new TreeSet<>(ORDER);
     boolean named = false;
     for (Entry entry : entries) {
       if (!seen.add(entry)) {
-        throw invalid("it has two entries for the same");
+        throw invalid("duplicate entry");
       }
       if (entry.rights() < 0 || entry.rights() > 7 || entry.id() < 0) {
-        throw invalid("rights are r, w and x, ids are not negative");
+        throw invalid("permissions must be a combination of r, w and x, and IDs must not be negative");
       }
       named |= entry.tag().named();
     }
     for (Tag tag : List.of(Tag.OWNER, Tag.OWNING_GROUP, Tag.OTHER)) {
       if (find(entries, tag).isEmpty()) {
-        throw invalid("it needs an entry each for the owner, the owning group and others");
+        throw invalid("entries for the owner, the owning group and others are required");
       }
     }
     if (named && find(entries, Tag.MASK).isEmpty()) {
-      throw invalid("it names users or groups and has no mask");
+      throw invalid("named user or group entries require a mask");
     }
     return List.copyOf(seen);
   }
 
-  /// The permission bits that show an access list: its mask stands where the group's bits are.
+  /// Returns the mode that corresponds to an access ACL. The mask, if any, becomes the group bits.
   public static int mode(List<Entry> list, int before) {
     int group = find(list, Tag.MASK).or(() -> find(list, Tag.OWNING_GROUP)).orElse(0);
     int rights =
@@ -65,7 +64,8 @@ public final class AclRules {
     return (before & ~0777) | rights;
   }
 
-  /// What is stored of an access list beside the permission bits: nothing without a mask.
+  /// Returns the entries of an access ACL that the mode cannot represent; empty if there is no
+  /// mask.
   public static List<Entry> stored(List<Entry> list) {
     if (find(list, Tag.MASK).isEmpty()) {
       return List.of();
@@ -75,9 +75,9 @@ public final class AclRules {
         .toList();
   }
 
-  /// The whole access list of an inode.
+  /// Reconstructs an inode's complete access ACL.
   ///
-  /// @param stored what is stored beside the bits
+  /// @param stored the entries stored in addition to the mode
   public static List<Entry> whole(int mode, List<Entry> stored) {
     List<Entry> list = new ArrayList<>(stored);
     list.add(new Entry(Tag.OWNER, 0, mode >> 6 & 7));
@@ -87,8 +87,7 @@ public final class AclRules {
     return List.copyOf(list);
   }
 
-  /// What something new with these bits gets from its directory's default list: no more than both
-  /// allow. The umask has no say.
+  /// Intersects the requested mode with a directory's default ACL. The umask does not apply.
   public static Inherited inherited(List<Entry> defaults, int bits) {
     int group = find(defaults, Tag.MASK).or(() -> find(defaults, Tag.OWNING_GROUP)).orElse(0);
     int allowed =
@@ -98,9 +97,9 @@ public final class AclRules {
     return new Inherited(bits & (~0777 | allowed), stored(defaults));
   }
 
-  /// Whether a list grants all of the wanted rights to somebody who is not the owner.
+  /// Returns whether the ACL grants all requested permissions to a caller other than the owner.
   ///
-  /// @param stored what is stored beside the permission bits
+  /// @param stored the entries stored in addition to the mode
   static boolean allow(Caller caller, List<Entry> stored, Inode.Ownership owned, int wanted) {
     int mask = owned.mode() >> 3 & 7;
     boolean member = false;
@@ -120,7 +119,7 @@ public final class AclRules {
             }
           }
         }
-        case OWNER, MASK, OTHER -> throw new IllegalStateException("stored " + entry);
+        case OWNER, MASK, OTHER -> throw new IllegalStateException("unexpected stored ACL entry " + entry);
       }
     }
     return !member && (owned.mode() & wanted) == wanted;
@@ -131,6 +130,6 @@ public final class AclRules {
   }
 
   private static RejectedException invalid(String reason) {
-    return new RejectedException(ErrorCode.INVALID_ARGUMENT, "That is no ACL: " + reason);
+    return new RejectedException(ErrorCode.INVALID_ARGUMENT, "Invalid ACL: " + reason);
   }
 }

@@ -6,7 +6,7 @@ import io.skerry.metadata.state.StateReader;
 import java.util.List;
 import java.util.Optional;
 
-/// The lists that inodes share. The one place that counts their uses.
+/// Deduplicates ACLs and maintains their reference counts.
 public final class Acls {
   private final Overlay state;
   private final int namespace;
@@ -16,17 +16,18 @@ public final class Acls {
     this.namespace = namespace;
   }
 
-  /// The entries of a list; none for id 0.
+  /// Returns an ACL's entries; empty for ID 0.
   public static List<Acl.Entry> entries(StateReader state, int namespace, long id) {
     return id == 0
         ? List.of()
         : state
             .get(Acl.key(namespace, id))
-            .orElseThrow(() -> new IllegalStateException("no ACL " + id))
+            .orElseThrow(() -> new IllegalStateException("missing ACL " + id))
             .entries();
   }
 
-  /// The id of a list with these entries, used once more; 0 if there are none.
+  /// Finds or creates an ACL with these entries, adds a reference and returns its ID. Returns 0 for
+  /// no entries.
   public long use(List<Acl.Entry> entries) {
     if (entries.isEmpty()) {
       return 0;
@@ -46,7 +47,7 @@ public final class Acls {
     }
   }
 
-  /// One inode less uses the list.
+  /// Drops a reference and deletes the ACL with the last one.
   public void release(long id) {
     if (id == 0) {
       return;
@@ -59,8 +60,8 @@ public final class Acls {
     }
   }
 
-  /// Where to look first: equal entries find each other there. A collision moves one on; a list
-  /// that is kept twice because of it does no harm.
+  /// Returns the first ID to probe. Collisions use linear probing, which can store an ACL twice;
+  /// that is harmless.
   private static long place(List<Acl.Entry> entries) {
     long hash = 0xcbf29ce484222325L;
     for (Acl.Entry entry : entries) {

@@ -3,38 +3,39 @@ package io.skerry.metadata.rules.permission;
 import io.skerry.metadata.model.Session;
 import java.util.List;
 
-/// Who asks, as the service knows them: resolved from the certificate by the `rpc` room.
+/// The authenticated identity behind a request, resolved from the client certificate by the RPC
+/// layer.
 ///
-/// @param principal "user/alice"
-/// @param groups supplementary group ids
-/// @param superuser role admin, or the service itself
-/// @param scope what his access token is limited to, in words; empty if nothing limits him
+/// @param principal for example "user/alice"
+/// @param groups supplementary gids
+/// @param superuser true for administrators and for the service itself
+/// @param scope the access token's scope as text; empty if unrestricted
 public record Caller(
     String principal, int uid, int gid, List<Integer> groups, boolean superuser, String scope) {
-  /// The service itself: expiry, maintenance, adoption.
+  /// The identity of internal commands, such as expiry, maintenance and cluster map imports.
   public static final Caller SERVICE = new Caller("metadata/service", 0, 0, List.of(), true);
 
   public Caller {
     groups = List.copyOf(groups);
   }
 
-  /// One whom no token limits.
+  /// Creates a caller without a token scope.
   public Caller(String principal, int uid, int gid, List<Integer> groups, boolean superuser) {
     this(principal, uid, gid, groups, superuser, "");
   }
 
-  /// Whose his sessions are: a token that may do little must not reach the others of its user.
+  /// Returns the owner string for this caller's sessions. It includes the scope, so that a
+  /// restricted token cannot use the user's other sessions.
   public String sessionOwner() {
     return scope.isEmpty() ? principal : principal + " (" + scope + ')';
   }
 
-  /// The principal in what [#sessionOwner] has given.
+  /// Extracts the principal from a [#sessionOwner] string.
   public static String principalOf(String sessionOwner) {
     int scope = sessionOwner.indexOf(" (");
     return scope < 0 ? sessionOwner : sessionOwner.substring(0, scope);
   }
 
-  /// Whether he may use a session.
   public boolean owns(Session session) {
     return session.principal().equals(sessionOwner());
   }

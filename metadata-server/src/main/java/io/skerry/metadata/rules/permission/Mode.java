@@ -1,20 +1,20 @@
 package io.skerry.metadata.rules.permission;
 
-/// The permission bits that something new is asked to have.
+/// The requested mode of a new inode.
 ///
-/// @param umask bits that go, as the caller's process has it
+/// @param umask the umask of the calling process
 public record Mode(int bits, int umask) {
-  /// These bits as they are.
+  /// Returns a mode with no umask.
   public static Mode of(int bits) {
     return new Mode(bits, 0);
   }
 
-  /// All that is asked for, where the mask has no say.
+  /// Returns the requested bits, ignoring the umask.
   public int unmasked() {
     return bits & Permissions.MAX_MODE;
   }
 
-  /// What is left after the mask.
+  /// Returns the bits after applying the umask.
   public int effective() {
     return bits & Permissions.MAX_MODE & ~(umask & 0777);
   }

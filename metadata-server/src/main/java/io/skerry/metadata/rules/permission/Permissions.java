@@ -10,8 +10,8 @@ import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
 
-/// What the permission bits and the ACL of an inode allow a caller, as POSIX has it: without an ACL
-/// the first of owner, group and others that fits decides alone. A superuser may do everything.
+/// POSIX permission checks on modes and ACLs, and namespace role checks. Without an ACL, only the
+/// first matching class (owner, group, other) applies. Superusers bypass the checks.
 public final class Permissions {
   public static final int READ = 4;
   public static final int WRITE = 2;
@@ -28,7 +28,7 @@ public final class Permissions {
 
   private Permissions() {}
 
-  /// Whether all of the bits are granted.
+  /// Returns whether the caller has all the permissions in `bits`.
   public static boolean allow(StateReader state, Caller caller, Inode inode, int bits) {
     if (caller.superuser()) {
       return true;
@@ -46,7 +46,7 @@ public final class Permissions {
     return (granted & bits) == bits;
   }
 
-  /// Refuses unless all of the bits are granted.
+  /// Fails with PERMISSION_DENIED unless the caller has all the permissions in `bits`.
   public static void require(StateReader state, Caller caller, Inode inode, int bits)
       throws RejectedException {
     if (!allow(state, caller, inode, bits)) {
@@ -54,7 +54,8 @@ public final class Permissions {
     }
   }
 
-  /// The same as a program asks for itself: even a superuser executes only what somebody may.
+  /// Like {@link #require}, with access(2) semantics: even a superuser can execute a file only if
+  /// an execute bit is set.
   public static void requireAccess(StateReader state, Caller caller, Inode inode, int bits)
       throws RejectedException {
     boolean executes = inode.directory() || (inode.ownership().mode() & ANY_EXECUTE) != 0;
@@ -64,8 +65,8 @@ public final class Permissions {
     require(state, caller, inode, bits);
   }
 
-  /// Whether the caller has at least this role. Whom a namespace was made for is always an owner,
-  /// so that nobody shuts everybody out.
+  /// Returns whether the caller has at least this role. The namespace's original owner always has
+  /// every role, which prevents a lockout.
   public static boolean hasRole(Caller caller, Namespace namespace, NamespaceRole needed) {
     Roles roles = namespace.roles();
     return roles.everybody().includes(needed)
@@ -76,13 +77,12 @@ public final class Permissions {
             .anyMatch(group -> group.getValue().includes(needed) && caller.in(group.getKey()));
   }
 
-  /// Refuses unless he has.
   public static void requireRole(Caller caller, Namespace namespace, NamespaceRole needed)
       throws RejectedException {
     if (!hasRole(caller, namespace, needed)) {
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED,
-          "Permission denied: this takes the role %s in /%s, which its owners can grant"
+          "Permission denied: the %s role in /%s is required; ask a namespace owner to grant it"
               .formatted(needed, namespace.name()));
     }
   }
@@ -100,29 +100,29 @@ public final class Permissions {
   public static void requireSuperuser(Caller caller) throws RejectedException {
     if (!caller.superuser()) {
       throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, caller.principal() + " is no administrator of the cluster");
+          ErrorCode.NOT_PERMITTED, caller.principal() + " is not a cluster administrator");
     }
   }
 
-  /// Refuses unless the caller may take this entry out of the directory, or replace it.
+  /// Checks that the caller may remove or replace an entry of the directory.
   public static void requireRemovable(
       StateReader state, Caller caller, Inode directory, Inode child) throws RejectedException {
     require(state, caller, directory, WRITE | EXECUTE);
     boolean sticky = (directory.ownership().mode() & STICKY) != 0;
     if (sticky && !ownerOrSuperuser(caller, child) && caller.uid() != directory.ownership().uid()) {
       throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, "The directory is sticky and the entry belongs to someone else");
+          ErrorCode.NOT_PERMITTED, "The directory is sticky and the entry belongs to another user");
     }
   }
 
-  /// Who owns a file after its content has changed: unless a superuser wrote, set-id bits go.
+  /// Clears the setuid and setgid bits after a write, unless the caller is a superuser.
   public static Inode.Ownership afterWrite(Caller caller, Inode.Ownership owned) {
     int mode = caller.superuser() ? owned.mode() : withoutSetId(caller, owned);
     return new Inode.Ownership(owned.uid(), owned.gid(), mode);
   }
 
-  /// The mode without set-user-id, and without set-group-id where that means execution or the
-  /// caller is not in the group; on a file that its group cannot execute it is left alone.
+  /// Clears setuid. Also clears setgid if the file is group-executable or the caller is not in its
+  /// group.
   public static int withoutSetId(Caller caller, Inode.Ownership owned) {
     int kept = owned.mode() & ~SETUID;
     boolean executes = (kept & GROUP_EXECUTE) != 0;
@@ -130,16 +130,15 @@ public final class Permissions {
     return executes || !member ? kept & ~SETGID : kept;
   }
 
-  /// The mode of a new file whose group is its directory's: no set-group-id program for a group
-  /// that the caller is not in.
+  /// Returns the mode of a new file that inherits its directory's group. A caller outside that
+  /// group cannot create a setgid executable.
   public static int inherited(Caller caller, int mode, int gid) {
     int program = SETGID | GROUP_EXECUTE;
     boolean member = caller.superuser() || caller.in(gid);
     return member || (mode & program) != program ? mode : mode & ~SETGID;
   }
 
-  /// The mode that a caller who wants this one gets: set-group-id only for a group the caller is
-  /// in.
+  /// Returns the mode that chmod sets: setgid is cleared unless the caller is in the group.
   public static int granted(Caller caller, int mode, int gid) {
     int bits = mode & MAX_MODE;
     return caller.superuser() || caller.in(gid) ? bits : bits & ~SETGID;

@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// Authorization rules: caller identity, POSIX modes and ACLs, and namespace roles.
 @NullMarked
 package io.skerry.metadata.rules.permission;
 

@@ -22,20 +22,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// What directories with quotas hold, counted where every command passes, by the rows that it has
-/// changed, like what namespaces hold: {@link Usage}.
+/// Updates and enforces directory quotas from the rows that a command changed. `NamespaceUsage`
+/// does the same for namespace quotas.
 public final class DirectoryUsage {
   private final Overlay own;
   private final StateReader before;
   private final Map<RowKey<DirectoryQuota>, Sum> sums = new TreeMap<>();
 
-  /// Files that another directory counts now.
+  /// Inodes that are now charged to a different quota.
   private final Set<InodeId> moved = new TreeSet<>();
 
-  /// Whether something has moved that may have been inside of a first quota all the time.
+  /// Whether an inode crossed the boundary of a quota that is still being scanned. It may have been
+  /// inside all along, so limits are not enforced.
   private boolean overBorder;
 
-  /// What has come to one directory, without what those below it count themselves.
+  /// The usage change of one quota, excluding nested quotas.
   private static final class Sum {
     private final int namespace;
     private final long quota;
@@ -53,13 +54,12 @@ public final class DirectoryUsage {
     this.before = before;
   }
 
-  /// Counts what a command has changed.
+  /// Charges a command's changes to the directory quotas.
   ///
-  /// @param own where the command has written
-  /// @param before the state below
-  /// @param limited whether it may be refused for what it adds
-  /// @throws RejectedException if a directory would hold more than it may and more than before, or
-  ///   too much would have to be counted anew
+  /// @param overlay the command's changes
+  /// @param before the state before the command
+  /// @param enforce whether to enforce the limits
+  /// @throws RejectedException if usage grows beyond a limit, or too many rows would change quota
   public static void settle(Overlay own, StateReader before, boolean limited)
       throws RejectedException {
     if (own.get(Counter.key(Counter.Kind.DIRECTORY_QUOTAS, 0))
@@ -74,14 +74,15 @@ public final class DirectoryUsage {
     usage.write(limited);
   }
 
-  /// Whatever has got a name is counted where its directory is.
+  /// Assigns each newly linked inode to its directory's quota.
   private void places() throws RejectedException {
     QuotaTrees trees = new QuotaTrees(own);
     DentryChanges entries = DentryChanges.of(own.changed(Table.DENTRY), before);
     for (Dentry entry : entries.come()) {
       long quota = quotaAround(entry);
       Inode child = own.get(Inode.key(entry.namespace(), entry.child())).orElseThrow();
-      // One that had names on both sides when a border came may be renamed on either.
+      // A file that already had links on both sides of a new quota boundary may be renamed within
+      // either side.
       boolean stays =
           !child.directory()
               && child.links() > 1
@@ -103,7 +104,7 @@ public final class DirectoryUsage {
     return quota(own.get(Inode.key(entry.namespace(), entry.parent())));
   }
 
-  @SuppressWarnings("unchecked") // a key of the table of inodes names inodes only
+  @SuppressWarnings("unchecked") // keys of the inode table are RowKey<Inode>
   private void inodes() {
     own.changed(Table.INODE)
         .forEach(
@@ -127,14 +128,14 @@ public final class DirectoryUsage {
     return inode.map(it -> it.extras().quota()).orElse(0L);
   }
 
-  /// Of one that was counted anew.
+  /// Returns the total length of a file's extents.
   private static long bytes(StateReader state, Inode inode) {
     return state.scan(Extent.of(inode.namespace(), inode.id()), Integer.MAX_VALUE).stream()
         .mapToLong(Extent::length)
         .sum();
   }
 
-  @SuppressWarnings("unchecked") // a key of the table of extents names extents only
+  @SuppressWarnings("unchecked") // keys of the extent table are RowKey<Extent>
   private void extents() {
     own.changed(Table.EXTENT)
         .forEach(
@@ -188,7 +189,7 @@ public final class DirectoryUsage {
         .toList();
   }
 
-  /// Whether a command has put more into a directory than its quota allows.
+  /// Returns whether a command increased any directory's usage beyond its limit.
   public static boolean anyExceeded(Overlay own, StateReader before) {
     return changed(own).stream().anyMatch(row -> exceeded(row, before));
   }
@@ -207,14 +208,14 @@ public final class DirectoryUsage {
     String name =
         own.get(Inode.key(row.namespace(), row.directory()))
             .map(inode -> "\"" + inode.extras().name() + '"')
-            .orElse("that was removed");
+            .orElse("(deleted)");
     boolean ofBytes = row.limits().bytes() != 0 && row.bytes() > row.limits().bytes();
     return "The directory "
         + name
-        + " may hold "
+        + " is limited to "
         + (ofBytes
             ? row.limits().bytes() + " bytes"
             : row.limits().inodes() + " files and directories")
-        + ", with what lies in the trash: skerry trash empty";
+        + ", including the trash; see skerry trash empty";
   }
 }

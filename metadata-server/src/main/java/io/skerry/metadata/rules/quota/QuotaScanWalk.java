@@ -15,11 +15,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/// Has the entries of directories counted where their directories are, depth first, as far as one
-/// command may. Where it stops it leaves {@link Recount} rows, for {@link QuotaScanStep} (ADR
-/// 0079).
+/// A bounded depth-first traversal that assigns entries to their directory's quota. Unfinished
+/// directories are saved as {@link QuotaScan} rows for `QuotaScanStep` (ADR 0079).
 public final class QuotaScanWalk {
-  /// Read again behind each directory that is entered.
+  /// Small because the page is reread after each subdirectory.
   private static final int PAGE = 32;
 
   private final Overlay state;
@@ -27,13 +26,13 @@ public final class QuotaScanWalk {
   private final long quota;
   private final Deque<QuotaScan> path = new ArrayDeque<>();
 
-  /// Of files with several names, how many of them were not met.
+  /// For each hard-linked file, the number of links not yet visited.
   private final Map<InodeId, Integer> namesLeft = new TreeMap<>();
 
   private int rowsLeft;
 
-  /// @param quota the directory that gets its first one
-  /// @param maxRows inodes and extents to look at, about
+  /// @param quota the directory whose new quota is being scanned
+  /// @param maxRows approximate limit on the inodes and extents read
   public QuotaScanWalk(Overlay state, long quota, int maxRows) {
     this.state = state;
     this.trees = new QuotaTrees(state);
@@ -41,16 +40,16 @@ public final class QuotaScanWalk {
     this.rowsLeft = maxRows;
   }
 
-  /// Has an inode, with all below it, counted by a directory.
+  /// Assigns an inode and its subtree to a quota.
   ///
-  /// @return whether nothing is left for later
+  /// @return whether the traversal finished
   public boolean count(Inode top, long by) throws RejectedException {
     return !take(top, by) || resume(begun(top));
   }
 
-  /// Goes on where a walk has stopped.
+  /// Resumes a saved traversal.
   ///
-  /// @return whether nothing of that is left for later
+  /// @return whether it finished
   public boolean resume(QuotaScan from) throws RejectedException {
     path.push(from);
     while (!path.isEmpty() && rowsLeft > 0) {
@@ -64,7 +63,7 @@ public final class QuotaScanWalk {
     return path.isEmpty();
   }
 
-  /// Whether a file has been met that has names where the walk has not been.
+  /// Returns whether a visited file has links that this traversal has not reached.
   public boolean namesElsewhere() {
     return namesLeft.values().stream().anyMatch(left -> left > 0);
   }
@@ -84,7 +83,7 @@ public final class QuotaScanWalk {
     }
   }
 
-  /// @return whether it has entries that are now counted elsewhere than it is
+  /// @return whether the inode is a directory whose entries must now be reassigned
   private boolean take(Inode inode, long by) throws RejectedException {
     rowsLeft--;
     boolean linked = !inode.directory() && inode.links() > 1;
@@ -104,7 +103,8 @@ public final class QuotaScanWalk {
     return inode.directory() && inode.children() > 0;
   }
 
-  /// No name takes a file out of a quota in which it may have another one.
+  /// Returns whether a hard-linked file may move into the new quota. One link never moves a file
+  /// out of a quota in which it may have another.
   private boolean comesIn(Inode file, long by) {
     long from = file.extras().quota();
     long counting = scannedDirectory(state, file.namespace());
@@ -120,7 +120,7 @@ public final class QuotaScanWalk {
     return new QuotaScan(directory.namespace(), directory.id(), Optional.empty());
   }
 
-  /// The inode of the directory that is being counted in a namespace; 0 for none.
+  /// Returns the inode ID of the directory being scanned in a namespace, or 0 if there is none.
   public static long scannedDirectory(StateReader state, int namespace) {
     return state.get(Counter.key(Counter.Kind.RECOUNTED, namespace)).map(Counter::last).orElse(0L);
   }

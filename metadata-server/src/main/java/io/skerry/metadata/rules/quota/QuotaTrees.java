@@ -12,11 +12,11 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 
-/// Which directory with a quota counts an inode: the nearest one above it. What moves from one tree
-/// to another is counted anew, in the same command, as long as it is little. A directory with a
-/// quota of its own takes what it has along, however much that is.
+/// Keeps each inode assigned to its nearest enclosing directory quota. A small tree that moves
+/// between quotas is reassigned within the same command. A directory with its own quota can move
+/// regardless of size, because only its totals are transferred.
 public final class QuotaTrees {
-  /// Files and directories, and extents of files, that one command may count anew.
+  /// Maximum number of inodes and extents that one command may reassign.
   public static final int MAX_COUNTED = 4_000;
 
   private final Overlay state;
@@ -26,10 +26,9 @@ public final class QuotaTrees {
     this.state = state;
   }
 
-  /// Has an inode, with all below it, counted by another directory; nothing happens if that does so
-  /// already.
+  /// Assigns an inode and its subtree to a quota, unless it already belongs to it.
   ///
-  /// @param quota the directory; 0 for none
+  /// @param quota the quota directory; 0 for none
   void count(Inode top, long quota) throws RejectedException {
     if (top.extras().quota() == quota) {
       return;
@@ -45,7 +44,7 @@ public final class QuotaTrees {
       if (!inode.directory() && inode.links() > 1) {
         throw new RejectedException(
             ErrorCode.CROSS_NAMESPACE,
-            "A file cannot have names in two trees with quotas of their own: copy it");
+            "Hard links cannot span directory quotas; copy the file instead");
       }
       state.put(inode.withExtras(inode.extras().withQuota(quota)));
       spend(1 + extents(inode));
@@ -55,20 +54,20 @@ public final class QuotaTrees {
     }
   }
 
-  /// The same in the background, if that is as good.
+  /// Leaves the reassignment to the running quota scan, if possible.
   ///
-  /// @return whether it is
+  /// @return whether it was deferred
   boolean countLater(Inode top, long quota) throws RejectedException {
     long counting = QuotaScanWalk.scannedDirectory(state, top.namespace());
     boolean later = counting != 0 && overBorder(top, quota, counting);
     if (later) {
-      new QuotaScanWalk(state, counting, /* rowsMax= */ 0).count(top, quota);
+      new QuotaScanWalk(state, counting, /* maxRows= */ 0).count(top, quota);
     }
     return later;
   }
 
-  /// Whether an inode goes to the quota that is being counted from the one around it, or back. That
-  /// border may still lie anywhere, and crossing it changes no other sum.
+  /// Returns whether an inode moves between the quota being scanned and its enclosing quota. That
+  /// boundary is not final yet, and crossing it changes no other total.
   private boolean overBorder(Inode inode, long to, long counting) {
     long from = inode.extras().quota();
     return state
@@ -107,13 +106,12 @@ public final class QuotaTrees {
   private static RejectedException tooMuch() {
     return new RejectedException(
         ErrorCode.CROSS_NAMESPACE,
-        "More than "
+        "Cannot move more than "
             + MAX_COUNTED
-            + " files would have to be counted for another quota at once: move them in parts, or"
-            + " copy them");
+            + " files between directory quotas at once; move them in smaller batches or copy them");
   }
 
-  /// A directory with a quota takes its sums along.
+  /// Transfers a quota directory's usage to a new enclosing quota.
   void moveUnder(Inode directory, long quota) throws RejectedException {
     DirectoryQuota row =
         state.get(DirectoryQuota.key(directory.namespace(), directory.id())).orElseThrow();
@@ -121,7 +119,7 @@ public final class QuotaTrees {
       if (QuotaScanWalk.scannedDirectory(state, row.namespace()) == directory.id().value()) {
         throw new RejectedException(
             ErrorCode.CROSS_NAMESPACE,
-            "A directory cannot come under another quota while its own is being counted");
+            "Cannot move a directory under another quota while its quota scan is running");
       }
       add(row.namespace(), row.outer(), -row.bytes(), -row.inodes());
       add(row.namespace(), quota, row.bytes(), row.inodes());
@@ -129,7 +127,7 @@ public final class QuotaTrees {
     }
   }
 
-  /// Something came to a directory with a quota, or went, and so to those above it.
+  /// Adjusts the usage of a quota and all enclosing quotas.
   void add(int namespace, long quota, long bytes, long inodes) {
     for (long id = quota; id != 0; ) {
       DirectoryQuota row = state.get(DirectoryQuota.key(namespace, new InodeId(id))).orElseThrow();

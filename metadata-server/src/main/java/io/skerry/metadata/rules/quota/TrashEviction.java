@@ -5,19 +5,18 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.StateReader;
 
-/// Whether things must leave the trash of a namespace before their time: its quota has refused
-/// somebody who would have had room without them, or is nearly used up.
+/// Decides whether trash entries must be evicted early, because the namespace quota has rejected a
+/// change or is nearly exhausted.
 public final class TrashEviction {
-  /// A quota is nearly used up when less than this part of it is left.
+  /// A quota is nearly exhausted when less than 1/16 of it is free.
   private static final int SPARE = 16;
 
   private TrashEviction() {}
 
-  /// Notes that a change was refused. What would not even fit into an empty namespace is not worth
-  /// anybody's trash.
+  /// Records a change that the quota rejected, unless it would not fit even in an empty namespace.
   ///
-  /// @param full what there is too much of
-  /// @param missing so much more of it the change would have brought
+  /// @param exceeded the usage counter that exceeded its limit
+  /// @param requested the amount that the change would have added
   public static void want(Overlay state, Counter full, long missing) {
     int namespace = full.scope();
     Namespace.Quota quota = state.get(Namespace.key(namespace)).orElseThrow().quota();
@@ -29,7 +28,6 @@ public final class TrashEviction {
     state.put(new Counter(kind, namespace, Math.max(missing, last(state, kind, namespace))));
   }
 
-  /// Whether more has to go.
   public static boolean lacking(StateReader state, Namespace namespace) {
     int id = namespace.id();
     return lacking(
@@ -46,7 +44,6 @@ public final class TrashEviction {
     return limit != 0 && holds + Math.max(wanted, limit / SPARE) > limit;
   }
 
-  /// Whether somebody was refused and nobody has forgotten it since.
   public static boolean noted(StateReader state, int namespace) {
     return last(state, Counter.Kind.ROOM_WANTED, namespace) > 0
         || last(state, Counter.Kind.INODES_WANTED, namespace) > 0;
@@ -61,7 +58,7 @@ public final class TrashEviction {
     return state.get(Counter.key(kind, namespace)).map(Counter::last).orElse(0L);
   }
 
-  /// Whether the trash of a namespace is known to hold nothing.
+  /// Returns whether the namespace's trash is known to be empty.
   public static boolean isTrashEmpty(StateReader state, int namespace) {
     return last(state, Counter.Kind.TRASH_GONE, namespace)
         == last(state, Counter.Kind.TRASH, namespace);

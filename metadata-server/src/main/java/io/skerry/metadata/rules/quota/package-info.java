@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// Directory quota accounting and enforcement, and early trash eviction under quota pressure.
 @NullMarked
 package io.skerry.metadata.rules.quota;
 

@@ -3,9 +3,10 @@ package io.skerry.proto.types;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/// How a chunk's bytes are cut and sealed: blocks of equal plaintext length, the last one shorter,
-/// each with a 16-byte AES-GCM tag behind its ciphertext. A block whose ciphertext is shorter than
-/// its plaintext was compressed.
+/// Defines how a chunk is split into blocks and encrypted. All blocks have the same plaintext
+/// length, except that the last may be shorter. An encrypted block is its ciphertext followed by a
+/// 16-byte AES-GCM tag. A ciphertext shorter than the plaintext indicates compression. Lengths are
+/// in bytes. Thread-safe.
 public final class BlockLayout {
   public static final int TAG_BYTES = 16;
   public static final int BLOCK_BYTES_DEFAULT = 64 * 1024;
@@ -18,34 +19,34 @@ public final class BlockLayout {
 
   private BlockLayout() {}
 
-  /// Blocks of a chunk of this plaintext length; an empty chunk has none.
+  /// Returns the number of blocks in a chunk of this plaintext length; 0 for an empty chunk.
   public static int blocks(int length, int blockBytes) {
     return (int) (((long) length + blockBytes - 1) / blockBytes);
   }
 
-  /// Plaintext bytes of one block.
+  /// Returns the plaintext length of the block with the zero-based index `block`.
   public static int plainBytes(int length, int blockBytes, int block) {
     return (int) Math.min(blockBytes, length - (long) block * blockBytes);
   }
 
-  /// Whether a block of this plaintext length can have so many sealed bytes.
+  /// Returns whether an encrypted length, including the tag, is valid for the plaintext length.
   public static boolean possible(int encryptedBytes, int plainBytes) {
     return encryptedBytes > TAG_BYTES && encryptedBytes - TAG_BYTES <= plainBytes;
   }
 
-  /// Bytes of all blocks of a chunk of this plaintext length, sealed but not compressed.
+  /// Returns the encrypted size of an uncompressed chunk of this plaintext length.
   public static long encryptedBytes(int length, int blockBytes) {
     return length + (long) blocks(length, blockBytes) * TAG_BYTES;
   }
 
-  /// CRC-32C, by which sealed blocks are checked everywhere.
+  /// Returns the CRC-32C of an encrypted block.
   public static int checksum(byte[] encrypted) {
     CRC32C crc = new CRC32C();
     crc.update(encrypted);
     return (int) crc.getValue();
   }
 
-  /// Format byte and chunk id: what a chunk key is derived from.
+  /// Returns the input for deriving a chunk key: the format byte and the chunk ID.
   public static byte[] chunkContext(ChunkId chunk) {
     return ByteBuffer.allocate(1 + ChunkId.BYTES)
         .put(FORMAT)
@@ -54,12 +55,12 @@ public final class BlockLayout {
         .array();
   }
 
-  /// Associated data of one block: format, chunk id, block number.
+  /// Returns a block's AES-GCM associated data: format, chunk ID and block index.
   public static byte[] associatedData(ChunkId chunk, int block) {
     return associatedData(FORMAT, chunk, block);
   }
 
-  /// The same of a block that was compressed before it was sealed.
+  /// Returns the associated data of a block that was compressed before encryption.
   public static byte[] associatedDataOfCompressed(ChunkId chunk, int block) {
     return associatedData(FORMAT_COMPRESSED, chunk, block);
   }
@@ -73,7 +74,8 @@ public final class BlockLayout {
         .array();
   }
 
-  /// The 12-byte nonce of one block: its number. Every chunk has its own key, so none repeats.
+  /// Returns a block's 12-byte nonce, which is its index. Each chunk has its own key, so a nonce is
+  /// never reused with the same key.
   public static byte[] nonce(int block) {
     return ByteBuffer.allocate(12).putInt(8, block).array();
   }

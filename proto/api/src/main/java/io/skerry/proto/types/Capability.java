@@ -3,13 +3,13 @@ package io.skerry.proto.types;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
-/// The permission for one principal to do one operation on one chunk at one member of its placement
-/// group until it expires. `canonicalBytes` is what the member's capability key signs ({@link
-/// Macs#sign}).
+/// An expiring permission for one principal to perform one operation on one chunk at one storage
+/// node. Its {@link #canonicalBytes} are signed with that node's capability key ({@link
+/// Macs#sign}). Immutable.
 ///
-/// @param principal name in the bearer's certificate, prefixed by its role ("user/alice")
-/// @param node id of the storage node that must accept it
-/// @param expiresAtMillis by the metadata leader's clock
+/// @param principal role and name from the bearer's certificate, such as `user/alice`
+/// @param node ID of the storage node at which the capability is valid
+/// @param expiresAtMillis expiry in epoch milliseconds, on the metadata leader's clock
 public record Capability(
     ChunkId chunk,
     int pg,
@@ -19,7 +19,8 @@ public record Capability(
     int node,
     long expiresAtMillis) {
 
-  /// Format 1: tag, chunk id, pg, epoch, operation, node, expiry, principal; big-endian.
+  /// Returns the bytes to sign, big-endian: format tag 1, chunk ID, pg, epoch, operation, node,
+  /// expiry, principal.
   public byte[] canonicalBytes() {
     byte[] name = principal.getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(1 + ChunkId.BYTES + 16 + 8 + name.length)

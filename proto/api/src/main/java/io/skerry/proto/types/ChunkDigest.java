@@ -4,22 +4,22 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/// A digest of a set of chunks: how many they are, and the sum, modulo 2 to the power of 128, of a
-/// hash of each. It does not depend on their order, and a chunk can be added and taken away without
-/// looking at the others.
+/// An order-independent digest of a set of chunks: their count and the sum of their hashes modulo
+/// 2^128. Chunks can be added and removed incrementally. Immutable.
 ///
 /// @param high the upper 64 bits of the sum
-/// @param low the lower 64 bits
+/// @param low the lower 64 bits of the sum
 public record ChunkDigest(long count, long high, long low) {
-  /// Of no chunk.
+  /// The digest of the empty set.
   public static final ChunkDigest EMPTY = new ChunkDigest(0, 0, 0);
 
   private static final byte FORMAT = 4;
 
-  /// Of one chunk: the first 16 bytes of SHA-256 of format, id, length, checksum; big-endian.
+  /// Returns the digest of one chunk: the first 16 bytes of the SHA-256 of format, ID, length and
+  /// checksum, big-endian.
   ///
-  /// @param length bytes of plaintext
-  /// @param checksum CRC-32C of all sealed blocks in order
+  /// @param length plaintext length in bytes
+  /// @param checksum CRC-32C of all encrypted blocks, in order
   public static ChunkDigest of(ChunkId chunk, int length, int checksum) {
     byte[] content =
         ByteBuffer.allocate(1 + ChunkId.BYTES + 8)
@@ -33,18 +33,18 @@ public record ChunkDigest(long count, long high, long low) {
       ByteBuffer hash = ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(content));
       return new ChunkDigest(1, hash.getLong(), hash.getLong());
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("this Java has no SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
   }
 
-  /// Of the chunks of both, which have none in common.
+  /// Returns the digest of the union. The two sets must be disjoint.
   public ChunkDigest plus(ChunkDigest other) {
     long sum = low + other.low;
     long carry = Long.compareUnsigned(sum, low) < 0 ? 1 : 0;
     return new ChunkDigest(count + other.count, high + other.high + carry, sum);
   }
 
-  /// Without the chunks of the other, which are among these.
+  /// Returns the digest of the difference. `other` must describe a subset of this set.
   public ChunkDigest minus(ChunkDigest other) {
     long difference = low - other.low;
     long borrow = Long.compareUnsigned(low, other.low) < 0 ? 1 : 0;

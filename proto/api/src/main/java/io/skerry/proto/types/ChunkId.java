@@ -1,14 +1,17 @@
 package io.skerry.proto.types;
 
-/// A chunk: incarnation (48 bits), metadata group (16 bits), counter (64 bits). Never used twice.
+/// Identifies a chunk by incarnation (48 bits), metadata group (16 bits) and counter (64 bits). IDs
+/// are never reused and are ordered as unsigned 128-bit integers. Immutable.
 public record ChunkId(long high, long low) implements Comparable<ChunkId> {
-  /// Bytes of the id in keys and associated data, big-endian.
+  /// Length of the big-endian encoding used in keys and associated data.
   public static final int BYTES = 16;
 
-  /// An id of this incarnation and group.
+  /// Creates an ID from its parts.
+  ///
+  /// @throws IllegalArgumentException if the incarnation or group does not fit its field
   public static ChunkId of(long incarnation, int group, long counter) {
     if (incarnation >>> 48 != 0 || group >>> 16 != 0) {
-      throw new IllegalArgumentException("incarnation " + incarnation + " or group " + group);
+      throw new IllegalArgumentException("chunk ID out of range: incarnation " + incarnation + ", group " + group);
     }
     return new ChunkId(incarnation << 16 | group, counter);
   }

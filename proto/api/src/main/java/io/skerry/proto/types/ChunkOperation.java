@@ -1,7 +1,7 @@
 package io.skerry.proto.types;
 
-/// What a capability permits. None permits deletion: only instructions of the metadata service
-/// delete.
+/// The operation that a capability permits. Deletion is absent: only the metadata service can
+/// request it.
 public enum ChunkOperation {
   READ(1),
   WRITE(2);
@@ -20,7 +20,7 @@ public enum ChunkOperation {
     return switch (number) {
       case 1 -> READ;
       case 2 -> WRITE;
-      default -> throw new IllegalArgumentException("chunk operation " + number);
+      default -> throw new IllegalArgumentException("unknown chunk operation " + number);
     };
   }
 }

@@ -2,15 +2,16 @@ package io.skerry.proto.types;
 
 import java.nio.ByteBuffer;
 
-/// A storage node's statement that it holds a chunk durably. `canonicalBytes` is what the node's
-/// receipt key signs ({@link Macs#sign}).
+/// A storage node's confirmation that it has stored a chunk durably. Its {@link #canonicalBytes}
+/// are signed with the node's receipt key ({@link Macs#sign}). Immutable.
 ///
-/// @param length bytes of plaintext
-/// @param checksum CRC-32C of all sealed blocks in order
+/// @param length plaintext length in bytes
+/// @param checksum CRC-32C of all encrypted blocks, in order
 public record ChunkReceipt(
     long incarnation, int pg, int epoch, int node, ChunkId chunk, int length, int checksum) {
 
-  /// Format 2: tag, incarnation, pg, epoch, node, chunk id, length, checksum; big-endian.
+  /// Returns the bytes to sign, big-endian: format tag 2, incarnation, pg, epoch, node, chunk ID,
+  /// length, checksum.
   public byte[] canonicalBytes() {
     return ByteBuffer.allocate(1 + 8 + 12 + ChunkId.BYTES + 8)
         .put((byte) 2)

@@ -3,11 +3,11 @@ package io.skerry.proto.types;
 import java.util.Locale;
 import java.util.Optional;
 
-/// How the blocks of new contents are made smaller before they are sealed.
+/// The compression applied to newly written blocks before encryption.
 public enum Compression {
-  /// Not at all.
+  /// No compression.
   NONE(0),
-  /// Zstandard (RFC 8878), each block alone, where that makes it smaller.
+  /// Zstandard (RFC 8878), per block. A block that does not shrink is stored uncompressed.
   ZSTD(1);
 
   private final int number;
@@ -16,12 +16,12 @@ public enum Compression {
     this.number = number;
   }
 
-  /// The stable number on the wire and in stored rows.
+  /// Returns the stable number used on the wire and on disk.
   public int number() {
     return number;
   }
 
-  /// Empty for one that only newer versions know.
+  /// Returns the constant with this number, or empty if this version does not know it.
   public static Optional<Compression> ofNumber(int number) {
     for (Compression compression : values()) {
       if (compression.number == number) {
@@ -31,7 +31,7 @@ public enum Compression {
     return Optional.empty();
   }
 
-  /// The name that people use.
+  /// Returns the lower-case name used in namespace settings.
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

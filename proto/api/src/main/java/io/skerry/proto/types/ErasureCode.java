@@ -2,14 +2,17 @@ package io.skerry.proto.types;
 
 import java.nio.ByteBuffer;
 
-/// A systematic Reed-Solomon code over GF(2^8): of `data` + `parity` fragments any `data` give all
-/// others (Reed and Solomon, "Polynomial Codes over Certain Finite Fields", 1960). The parity rows
-/// are a Cauchy matrix, every square part of which can be inverted (Blömer et al., "An XOR-Based
-/// Erasure-Resilient Coding Scheme", 1995), scaled so that the first parity is a plain XOR.
+/// A systematic Reed-Solomon code over GF(2^8): any `data` of the `data + parity` shards can
+/// reconstruct the rest (Reed and Solomon, "Polynomial Codes over Certain Finite Fields", 1960).
+/// Immutable and thread-safe.
+///
+/// The parity rows form a Cauchy matrix, in which every square submatrix is invertible (Blömer et
+/// al., "An XOR-Based Erasure-Resilient Coding Scheme", 1995). It is scaled so that the first
+/// parity shard is a plain XOR.
 public final class ErasureCode {
   private static final int FIELD = 256;
 
-  /// x^8 + x^4 + x^3 + x^2 + 1, in which x generates all elements but 0.
+  /// The primitive polynomial x^8 + x^4 + x^3 + x^2 + 1.
   private static final int POLYNOMIAL = 0x11d;
 
   private static final int[] POWERS = new int[2 * FIELD];
@@ -34,13 +37,16 @@ public final class ErasureCode {
 
   private final int data;
 
-  /// One row a fragment, the data fragments first: how it is made of these.
+  /// The generator matrix: one row per shard, data shards first.
   private final int[][] rows;
 
-  /// @throws IllegalArgumentException if there are no such codes
+  /// Creates a code with the given numbers of data and parity shards.
+  ///
+  /// @throws IllegalArgumentException if `data` is below 1, `parity` is negative, or their sum
+  ///   exceeds 256
   public ErasureCode(int data, int parity) {
     if (data < 1 || parity < 0 || data + parity > FIELD) {
-      throw new IllegalArgumentException("no code has " + data + " + " + parity + " fragments");
+      throw new IllegalArgumentException("invalid erasure code: " + data + " + " + parity + " shards");
     }
     this.data = data;
     this.rows = new int[data + parity][data];
@@ -49,7 +55,8 @@ public final class ErasureCode {
     }
     for (int i = 0; i < parity; i++) {
       for (int j = 0; j < data; j++) {
-        // Cauchy: 1 / (x + y), x of the parity, y of the data. The factors make row and column 0 1.
+        // Cauchy entry 1 / (x + y), with x the parity shard and y the data shard, scaled so that
+        // row 0 and column 0 are all ones.
         int cauchy = inverse((data + i) ^ j);
         int column = data ^ j;
         int row = product(data + i, inverse(data));
@@ -58,13 +65,15 @@ public final class ErasureCode {
     }
   }
 
-  /// How a fragment is the sum of others, each times a factor.
+  /// Expresses one shard as a linear combination of others.
   ///
-  /// @param present different fragments, as many as data fragments
-  /// @return a factor for each of them
+  /// @param target index of the shard to compute
+  /// @param present indexes of exactly `data` distinct shards
+  /// @return one coefficient per element of `present`
+  /// @throws IllegalArgumentException if `present` has the wrong length or contains duplicates
   public int[] factors(int wanted, int[] present) {
     if (present.length != data) {
-      throw new IllegalArgumentException(data + " fragments are needed, not " + present.length);
+      throw new IllegalArgumentException(data + " shards are required, got " + present.length);
     }
     int[][] inverse = inverted(present);
     int[] factors = new int[data];
@@ -76,7 +85,7 @@ public final class ErasureCode {
     return factors;
   }
 
-  /// The inverse of the rows of these fragments, by Gauss and Jordan.
+  /// Inverts the submatrix of the given shards by Gauss-Jordan elimination.
   private int[][] inverted(int[] shards) {
     int[][] left = new int[data][];
     int[][] right = new int[data][data];
@@ -90,7 +99,7 @@ public final class ErasureCode {
         pivot++;
       }
       if (pivot == data) {
-        throw new IllegalArgumentException("a fragment is named twice");
+        throw new IllegalArgumentException("duplicate shard index");
       }
       swap(left, column, pivot);
       swap(right, column, pivot);
@@ -132,10 +141,9 @@ public final class ErasureCode {
     return POWERS[FIELD - 1 - LOGARITHMS[of]];
   }
 
-  /// Adds bytes, each times a factor, to others.
+  /// Multiplies `bytes` by `factor` and adds the result to `target`, starting at `offset`.
   ///
-  /// @param bytes whose array is accessible; read by position and limit
-  /// @param at where the first is added
+  /// @param bytes an array-backed buffer, read from position to limit without being consumed
   static void add(int factor, ByteBuffer bytes, byte[] to, int at) {
     byte[] array = bytes.array();
     int from = bytes.arrayOffset() + bytes.position();

@@ -2,30 +2,30 @@ package io.skerry.proto.types;
 
 import java.util.Optional;
 
-/// How a chunk is cut into fragments so that it outlives the loss of some: its sealed blocks, in
-/// order, lie in `data` fragments that are about equally long, and `parity` more hold sums of them.
-/// Each fragment is stored as a chunk of its own. A block at the same place of every fragment
-/// belongs to one row of the code ({@link StripeRow}).
+/// Defines how a chunk is erasure-coded. Its encrypted blocks are split, in order, into `data`
+/// shards of nearly equal length, from which `parity` more shards are computed. Each shard is
+/// stored as a separate chunk. The blocks at the same index in all shards form a {@link StripeRow}.
+/// Immutable.
 ///
-/// @param data fragments that suffice to read the chunk
-/// @param parity fragments that may be lost
+/// @param data number of shards needed to read the chunk; at least 2
+/// @param parity number of shard losses tolerated; at least 1
 public record ErasureScheme(int data, int parity) {
-  /// A chunk with fewer bytes stays in copies: its rows would cost more than they save.
+  /// Smaller chunks stay replicated, because the extra metadata would outweigh the savings.
   public static final int MIN_CHUNK_BYTES = 1 << 20;
 
   private static final String PREFIX = "rs-";
 
-  /// Fragments that a chunk has at most.
+  /// Maximum of `data + parity`.
   public static final int MAX_SHARDS = 32;
 
   public ErasureScheme {
     if (data < 2 || parity < 1 || data + parity > MAX_SHARDS) {
       throw new IllegalArgumentException(
-          "no coding has %d fragments of data and %d of parity".formatted(data, parity));
+          "invalid erasure scheme: %d data and %d parity shards".formatted(data, parity));
     }
   }
 
-  /// What people write, `rs-4-2` for example.
+  /// Parses a scheme such as `rs-4-2`. Returns empty if the text is malformed or out of range.
   public static Optional<ErasureScheme> parse(String text) {
     String[] parts = text.split("-", -1);
     try {
@@ -37,32 +37,33 @@ public record ErasureScheme(int data, int parity) {
     }
   }
 
-  /// All fragments of a chunk.
+  /// Returns the total number of shards.
   public int shards() {
     return data + parity;
   }
 
-  /// Whether a chunk can be cut like this: every fragment gets a block.
+  /// Returns whether a chunk is large enough to encode, with at least one block per data shard, and
+  /// whether the shard block size is within the limit.
   public boolean suits(int chunkBytes, int blockBytes) {
     return chunkBytes >= MIN_CHUNK_BYTES
         && BlockLayout.blocks(chunkBytes, blockBytes) >= data
         && shardBlockBytes(blockBytes) <= BlockLayout.MAX_BLOCK_BYTES;
   }
 
-  /// The first block of the chunk that lies in a data fragment; the one behind the last fragment
-  /// has the number of all blocks.
+  /// Returns the index of the first chunk block in a data shard. For `shard == data`, returns
+  /// `blocks`, the chunk's block count.
   public int firstBlock(int blocks, int shard) {
     return shard * (blocks / data) + Math.min(shard, blocks % data);
   }
 
-  /// Blocks in a fragment. Those of parity are as long as the longest of data.
+  /// Returns the number of blocks in a shard. Parity shards are as long as the longest data shard.
   public int blocksIn(int blocks, int shard) {
     return shard < data
         ? firstBlock(blocks, shard + 1) - firstBlock(blocks, shard)
         : firstBlock(blocks, 1);
   }
 
-  /// The data fragment that has a block of the chunk.
+  /// Returns the index of the data shard that contains a chunk block.
   public int shardOf(int blocks, int block) {
     int longer = blocks % data;
     int bytes = blocks / data;
@@ -70,13 +71,13 @@ public record ErasureScheme(int data, int parity) {
     return block < inLonger ? block / (bytes + 1) : longer + (block - inLonger) / bytes;
   }
 
-  /// Plaintext bytes of a block, as storage nodes are told for fragments: a sum has the lengths of
-  /// its blocks, too.
+  /// Returns the nominal block size declared to storage nodes for shards. It includes the length
+  /// prefix that parity blocks encode.
   public static int shardBlockBytes(int blockBytes) {
     return blockBytes + StripeRow.LENGTH_BYTES;
   }
 
-  /// Plaintext bytes of a fragment, as storage nodes are told.
+  /// Returns the nominal plaintext length of a shard, as declared to storage nodes.
   public int shardBytes(int blocks, int blockBytes, int shard) {
     return blocksIn(blocks, shard) * shardBlockBytes(blockBytes);
   }

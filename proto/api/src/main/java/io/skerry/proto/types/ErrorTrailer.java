@@ -14,29 +14,31 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/// How an error travels: a gRPC status and the detail in the binary trailer "skerry-error-bin".
+/// Encodes and decodes errors as a gRPC status plus an `ErrorDetail` in the binary trailer
+/// `skerry-error-bin`. Thread-safe.
 public final class ErrorTrailer {
   private static final Metadata.Key<ErrorDetail> KEY =
       Metadata.Key.of(
           "skerry-error" + Metadata.BINARY_HEADER_SUFFIX,
           ProtoUtils.metadataMarshaller(ErrorDetail.getDefaultInstance()));
 
-  /// HTTP/2 peers take 8 KiB of trailers; a character can need 4 bytes there, and 9 in a status.
+  /// Limits in characters. HTTP/2 peers accept 8 KiB of trailers, and one character can take 4
+  /// bytes in the detail and 9 in the status description.
   private static final int MAX_MESSAGE = 1_000;
 
   private static final int MAX_DESCRIPTION = 300;
 
-  /// How Netty begins to tell of an error of the system.
+  /// The prefix that Netty adds to system call errors.
   private static final Pattern SYSTEM_CALL = Pattern.compile("^\\w+\\(\\.\\.\\) failed[^:]*: ");
 
   private ErrorTrailer() {}
 
-  /// The exception that a service hands to gRPC.
+  /// Creates the exception with which a service fails a call. Long messages are abbreviated.
   public static StatusRuntimeException exception(ErrorCode code, String message) {
     return exception(code, message, "");
   }
 
-  /// The same with the address of the leader, for NOT_LEADER.
+  /// Creates an exception that carries the leader's address, for `NOT_LEADER`.
   public static StatusRuntimeException exception(ErrorCode code, String message, String leader) {
     return of(code, message, ErrorDetail.newBuilder().setLeaderAddress(leader));
   }
@@ -48,7 +50,7 @@ public final class ErrorTrailer {
         rest.setCode(code.number()).setMessage(shortened(message, MAX_MESSAGE)).build());
   }
 
-  /// Ends a call before its handler has seen it, as a gate does.
+  /// Fails a call from an interceptor, before it reaches its handler. Returns a no-op listener.
   public static <Q> ServerCall.Listener<Q> refuse(
       ServerCall<Q, ?> call, ErrorCode code, String message) {
     StatusRuntimeException failure = exception(code, message);
@@ -57,12 +59,14 @@ public final class ErrorTrailer {
     return new ServerCall.Listener<>() {};
   }
 
-  /// A refusal that says nothing about earlier attempts of the same request.
+  /// Creates a rejection that implies nothing about the outcome of earlier attempts of the same
+  /// request.
   public static StatusRuntimeException unexamined(ErrorCode code, String message) {
     return of(code, message, ErrorDetail.newBuilder().setUnexamined(true));
   }
 
-  /// Without its middle if it is too long: names stand at the beginning, the reason at the end.
+  /// Removes the middle of a long message, keeping the names at the start and the reason at the
+  /// end.
   private static String shortened(String message, int max) {
     int half = max / 2;
     return message.length() <= max
@@ -70,7 +74,7 @@ public final class ErrorTrailer {
         : message.substring(0, half) + " ... " + message.substring(message.length() - half);
   }
 
-  /// Adds the metadata servers to what tells a caller that he has come to the wrong one.
+  /// Adds the metadata server list to a `NOT_LEADER` error. Other errors are left unchanged.
   public static void name(Metadata trailers, ServerList servers) {
     @Nullable ErrorDetail detail = trailers.get(KEY);
     if (detail != null && detail.getCode() == ErrorCode.NOT_LEADER.number()) {
@@ -79,18 +83,19 @@ public final class ErrorTrailer {
     }
   }
 
-  /// The detail of a failed call; empty when the peer did not send one (a broken connection, say).
+  /// Returns the detail of a failed call, or empty if the peer sent none, as after a connection
+  /// failure.
   public static Optional<ErrorDetail> detail(Throwable failure) {
     return Optional.ofNullable(Status.trailersFromThrowable(failure)).flatMap(ErrorTrailer::detail);
   }
 
-  /// The detail in the trailers of a call.
+  /// Returns the error detail in the trailers, if any.
   public static Optional<ErrorDetail> detail(Metadata trailers) {
     return Optional.ofNullable(trailers.get(KEY));
   }
 
-  /// Why a call has failed, in one line for people: in the peer's words if it has sent any, else in
-  /// those of the system. Those of gRPC hide a refused connection behind a list of its own parts.
+  /// Returns a one-line, human-readable reason for a failure. Prefers the peer's message, then the
+  /// operating system's, because gRPC's description buries the cause in internal details.
   public static String reason(Throwable failure) {
     Optional<ErrorDetail> detail = detail(failure);
     if (detail.isPresent()) {
@@ -102,7 +107,7 @@ public final class ErrorTrailer {
     }
     Status status = Status.fromThrowable(failure);
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
-      return "no answer in time";
+      return "request timed out";
     }
     @Nullable Throwable cause = status.getCause();
     if (cause instanceof IOException && cause.getMessage() != null) {
@@ -120,7 +125,7 @@ public final class ErrorTrailer {
     return text.lines().findFirst().orElse(text);
   }
 
-  /// The exception that a status and a detail make, as if they had come by themselves.
+  /// Reconstructs the exception that a call failing with this status and detail would throw.
   public static StatusRuntimeException exception(Status status, ErrorDetail detail) {
     Metadata trailers = new Metadata();
     trailers.put(KEY, detail);

@@ -1,6 +1,6 @@
 package io.skerry.proto.types;
 
-/// What an inode is.
+/// The type of an inode.
 public enum FileType {
   REGULAR(1),
   DIRECTORY(2),
@@ -18,7 +18,7 @@ public enum FileType {
     this.number = number;
   }
 
-  /// The stable number on the wire and in stored rows.
+  /// Returns the stable number used on the wire and on disk.
   public int number() {
     return number;
   }
@@ -29,6 +29,6 @@ public enum FileType {
         return type;
       }
     }
-    throw new IllegalArgumentException("file type " + number);
+    throw new IllegalArgumentException("unknown file type " + number);
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.proto.types;
 
-/// An inode of one namespace.
+/// Identifies an inode within a namespace. The value must be positive.
 public record InodeId(long value) implements Comparable<InodeId> {
   /// The root directory of every namespace.
   public static final InodeId ROOT = new InodeId(1);

@@ -6,23 +6,23 @@ import java.security.MessageDigest;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 
-/// HMAC-SHA-256 (RFC 2104) as capabilities, receipts and chunk keys use it.
+/// HMAC-SHA-256 (RFC 2104) for capabilities, receipts and key derivation. Thread-safe.
 public final class Macs {
   private static final String ALGORITHM = "HmacSHA256";
 
-  /// Has no key, and is only copied: asking a provider for one costs more than the MAC.
+  /// An uninitialized instance to clone. A provider lookup costs more than computing the MAC.
   private static final Mac BLANK = blank();
 
   private Macs() {}
 
-  /// The 32-byte MAC of the data.
+  /// Returns the 32-byte MAC of the data.
   public static byte[] sign(byte[] key, byte[] data) {
     try {
       Mac mac = another();
       mac.init(new SecretKeySpec(key, ALGORITHM));
       return mac.doFinal(data);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java has no " + ALGORITHM, e);
+      throw new IllegalStateException("this JVM does not support " + ALGORITHM, e);
     }
   }
 
@@ -30,7 +30,8 @@ public final class Macs {
     try {
       return (Mac) BLANK.clone();
     } catch (CloneNotSupportedException e) {
-      return Mac.getInstance(ALGORITHM, BLANK.getProvider()); // one that an application has chosen
+      // custom providers may not support cloning
+      return Mac.getInstance(ALGORITHM, BLANK.getProvider()); 
     }
   }
 
@@ -38,16 +39,16 @@ public final class Macs {
     try {
       return Mac.getInstance(ALGORITHM, Mac.getInstance(ALGORITHM).getProvider());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java has no " + ALGORITHM, e);
+      throw new IllegalStateException("this JVM does not support " + ALGORITHM, e);
     }
   }
 
-  /// Whether the MAC is the data's, compared in constant time.
+  /// Returns whether `mac` is valid for the data. The comparison takes constant time.
   public static boolean valid(byte[] key, byte[] data, byte[] mac) {
     return MessageDigest.isEqual(sign(key, data), mac);
   }
 
-  /// A key for one purpose and one storage node, derived from the cluster's secret.
+  /// Derives a 32-byte key for one storage node and purpose from the cluster secret.
   ///
   /// @param purpose "capability" or "receipt"
   public static byte[] deriveNodeKey(byte[] secret, String purpose, int node) {

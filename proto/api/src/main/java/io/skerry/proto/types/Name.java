@@ -5,7 +5,8 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// One name in a directory: 1 to 255 bytes of UTF-8, without '/' and NUL, not "." or "..".
+/// A directory entry name: 1 to 255 bytes of UTF-8, without '/' or NUL, and not "." or "..". The
+/// constructor throws `IllegalArgumentException` for any other string. Immutable.
 public record Name(String value) implements Comparable<Name> {
   public static final int MAX_BYTES = 255;
 
@@ -16,7 +17,7 @@ public record Name(String value) implements Comparable<Name> {
     }
   }
 
-  /// Why this string cannot be a name, if it cannot.
+  /// Returns the error for an invalid name, or empty if the name is valid.
   public static Optional<ErrorCode> problem(String value) {
     if (value.isEmpty() || value.equals(".") || value.equals("..")) {
       return Optional.of(ErrorCode.INVALID_ARGUMENT);
@@ -28,8 +29,8 @@ public record Name(String value) implements Comparable<Name> {
     return bytes > MAX_BYTES ? Optional.of(ErrorCode.NAME_TOO_LONG) : Optional.empty();
   }
 
-  /// Of the UTF-8 form; negative if there is none, or a character that no name has. Every name of
-  /// every call comes here, and most are plain ASCII.
+  /// Returns the UTF-8 length, or -1 for a forbidden or unencodable character. Called for every
+  /// name in every request, so ASCII has a fast path.
   private static int bytes(String value) {
     boolean ascii = true;
     for (int i = 0; i < value.length(); i++) {
@@ -45,7 +46,8 @@ public record Name(String value) implements Comparable<Name> {
     return encodable(value) ? value.getBytes(StandardCharsets.UTF_8).length : -1;
   }
 
-  /// Only half of a surrogate pair cannot be encoded, and an encoder is slow to make.
+  /// Only unpaired surrogates are unencodable, so the costly encoder is created only if there is a
+  /// surrogate.
   private static boolean encodable(String value) {
     for (int i = 0; i < value.length(); i++) {
       if (Character.isSurrogate(value.charAt(i))) {
@@ -55,7 +57,7 @@ public record Name(String value) implements Comparable<Name> {
     return true;
   }
 
-  /// The length of the UTF-8 form.
+  /// Returns the length in UTF-8 bytes.
   public int bytes() {
     return bytes(value);
   }
@@ -64,14 +66,14 @@ public record Name(String value) implements Comparable<Name> {
     return value.getBytes(StandardCharsets.UTF_8);
   }
 
-  /// CRC-32C of the UTF-8 form: names whose digests differ are different.
+  /// Returns the CRC-32C of the UTF-8 bytes. Different names can collide.
   public int digest() {
     CRC32C digest = new CRC32C();
     digest.update(utf8());
     return (int) digest.getValue();
   }
 
-  /// Byte order of the UTF-8 form, the order of listings.
+  /// Compares the unsigned UTF-8 bytes. This is the order of directory listings.
   @Override
   public int compareTo(Name other) {
     return Arrays.compareUnsigned(utf8(), other.utf8());

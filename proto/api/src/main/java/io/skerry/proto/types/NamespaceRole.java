@@ -4,16 +4,16 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/// The most that somebody may do in a namespace. Modes and ACLs decide within that. Numbers are
-/// stored, and each role includes those with lower ones.
+/// The upper bound on a user's access to a namespace. File modes and ACLs restrict it further. Each
+/// role includes those with lower numbers; the numbers are persisted.
 public enum NamespaceRole {
-  /// Nothing at all.
+  /// No access.
   NONE(0),
-  /// Look, read and take shared locks.
+  /// May list, read and acquire shared locks.
   READER(1),
-  /// Change, too.
+  /// May also modify files and directories.
   WRITER(2),
-  /// Give roles to others, too.
+  /// May also grant roles.
   OWNER(3);
 
   private final int number;

@@ -75,13 +75,13 @@ public record NamespaceUpdate(
       return this;
     }
 
-    /// Enables erasure coding. Chunks that are already encoded keep their scheme until recoded.
+    /// Enables erasure coding. Chunks that are already encoded keep their scheme until transcoded.
     public Builder erasureCoding(ErasureScheme value) {
       erasureCoding = Optional.of(value);
       return this;
     }
 
-    /// Stops encoding chunks. Chunks that are already encoded stay so until recoded.
+    /// Stops encoding chunks. Chunks that are already encoded remain so until transcoded.
     public Builder disableErasureCoding() {
       disableErasureCoding = true;
       return this;

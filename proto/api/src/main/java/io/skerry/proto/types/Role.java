@@ -3,15 +3,15 @@ package io.skerry.proto.types;
 import java.util.Locale;
 import java.util.Optional;
 
-/// What a certificate entitles its holder to be.
+/// The role that a certificate grants its holder.
 public enum Role {
   /// A metadata server: hosts Raft groups and signs certificates.
   METADATA(1),
-  /// A storage node: keeps sealed chunks.
+  /// A storage node: stores encrypted chunks.
   STORAGE(2),
   /// A worker: a server process built on the client library.
   WORKER(3),
-  /// A person or an application.
+  /// A human user or an application.
   USER(4),
   /// An administrator: superuser of every namespace and allowed to change the cluster.
   ADMIN(5);
@@ -22,22 +22,22 @@ public enum Role {
     this.number = number;
   }
 
-  /// The stable number used in stored rows.
+  /// Returns the stable number used on disk.
   public int number() {
     return number;
   }
 
-  /// The lower-case word used in certificates and on the command line.
+  /// Returns the lower-case name used in certificates and on the command line.
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /// Whether the holder is a server process that listens on a port.
+  /// Returns whether the holder is a server process.
   public boolean server() {
     return this == METADATA || this == STORAGE || this == WORKER;
   }
 
-  /// The role of this word, if there is one.
+  /// Returns the role with this [#label], if any.
   public static Optional<Role> ofWord(String word) {
     for (Role role : values()) {
       if (role.word().equals(word)) {
@@ -47,7 +47,7 @@ public enum Role {
     return Optional.empty();
   }
 
-  /// The role of this number, if there is one.
+  /// Returns the role with this number, if any.
   public static Optional<Role> ofNumber(int number) {
     for (Role role : values()) {
       if (role.number == number) {

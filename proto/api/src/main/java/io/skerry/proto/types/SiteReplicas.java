@@ -7,9 +7,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/// At which sites the copies of a chunk lie, and nowhere else. As text: `berlin=2,paris=1`.
+/// A site constraint: the number of replicas that each site stores. Unlisted sites store none. The
+/// text form is `berlin=2,paris=1`. Immutable.
 ///
-/// @param ofReplicas the site of each copy, sorted; none if copies may lie anywhere
+/// @param replicaSites one site name per replica, sorted; empty if placement is unconstrained
 public record SiteReplicas(List<String> ofReplicas) {
   public static final SiteReplicas ANYWHERE = new SiteReplicas(List.of());
 
@@ -19,14 +20,16 @@ public record SiteReplicas(List<String> ofReplicas) {
     ofReplicas = ofReplicas.stream().sorted().toList();
   }
 
-  /// @throws IllegalArgumentException with a line for a person
+  /// Parses the text form. Each site must appear once, with 1 to 9 replicas.
+  ///
+  /// @throws IllegalArgumentException if the text is invalid; the message is suitable for users
   public static SiteReplicas parse(String text) {
     List<String> sites = new ArrayList<>();
     for (String part : text.split(",", -1)) {
       Matcher found = PART.matcher(part);
       if (!found.matches() || sites.contains(found.group(1))) {
         throw new IllegalArgumentException(
-            "invalid sites: \"" + text + "\"; name each once with its copies: berlin=2,paris=1");
+            "invalid sites: \"" + text + "\"; list each site once with its replica count, as in berlin=2,paris=1");
       }
       sites.addAll(Collections.nCopies(Integer.parseInt(found.group(2)), found.group(1)));
     }
@@ -37,22 +40,22 @@ public record SiteReplicas(List<String> ofReplicas) {
     return ofReplicas.isEmpty();
   }
 
-  /// The sites, each once.
+  /// Returns the distinct site names, sorted.
   public List<String> names() {
     return ofReplicas.stream().distinct().toList();
   }
 
-  /// How many copies are bound to a site.
+  /// Returns the number of replicas assigned to the site.
   public int at(String site) {
     return Collections.frequency(ofReplicas, site);
   }
 
-  /// Whether every site has at least as many copies here as there.
+  /// Returns whether every site has at least as many replicas as in `required`.
   public boolean covers(SiteReplicas wanted) {
     return wanted.names().stream().allMatch(site -> at(site) >= wanted.at(site));
   }
 
-  /// Whether any copy may lie at a site.
+  /// Returns whether the site may store a replica.
   public boolean allows(String site) {
     return anywhere() || ofReplicas.contains(site);
   }

@@ -3,10 +3,12 @@ package io.skerry.proto.types;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/// Makes blocks of one fragment of those at the same place in others. Blocks may differ in length,
-/// since some were compressed, and one fragment may end before another: in the code a block counts
-/// as its length, four bytes, big-endian, then its bytes, then zeros. Data fragments hold the bytes
-/// alone.
+/// Computes a block of one shard from the blocks at the same index in other shards. Used for both
+/// encoding and reconstruction. Immutable and thread-safe.
+///
+/// Blocks can differ in length because of compression, and one shard may end before another. For
+/// coding, a data block is therefore prefixed with its 4-byte big-endian length and padded with
+/// zeros. Data shards store neither prefix nor padding.
 public final class StripeRow {
   static final int LENGTH_BYTES = 4;
 
@@ -15,8 +17,8 @@ public final class StripeRow {
   private final int[] present;
   private final int[] factors;
 
-  /// @param wanted fragment whose blocks are to be made
-  /// @param present fragments that are there, as many as data fragments, none twice
+  /// @param target index of the shard to compute
+  /// @param present indexes of exactly `scheme.data()` distinct source shards
   public StripeRow(ErasureScheme coding, int wanted, int... present) {
     this.data = coding.data();
     this.wanted = wanted;
@@ -24,12 +26,12 @@ public final class StripeRow {
     this.factors = new ErasureCode(data, coding.parity()).factors(wanted, present);
   }
 
-  /// The block of the wanted fragment.
+  /// Computes the target shard's block.
   ///
-  /// @param blocks of the fragments that are there, in their order; one without bytes is none.
-  ///   Their arrays must be accessible
-  /// @return empty if the fragment has no block here
-  /// @throws IllegalArgumentException if these were never blocks of one row
+  /// @param blocks one array-backed buffer per source shard, in the order of `present`; an empty
+  ///   buffer if that shard has no block in this row
+  /// @return the block, or empty if the target shard has no block in this row
+  /// @throws IllegalArgumentException if the lengths show that the blocks are not from the same row
   public Optional<byte[]> block(ByteBuffer... blocks) {
     int bytes = bytes(blocks);
     byte[] sum = new byte[bytes];
@@ -46,7 +48,7 @@ public final class StripeRow {
     return wanted < data ? withoutLength(sum) : Optional.of(sum);
   }
 
-  /// Bytes of a sum of this row: all sums are as long as the longest block with its length.
+  /// Returns the length of this row's parity blocks: the longest data block plus its prefix.
   private int bytes(ByteBuffer... blocks) {
     int longest = 0;
     int ofSums = -1;
@@ -55,13 +57,13 @@ public final class StripeRow {
       if (present[i] < data) {
         longest = Math.max(longest, count + LENGTH_BYTES);
       } else if (ofSums >= 0 && ofSums != count) {
-        throw new IllegalArgumentException("sums of " + ofSums + " and " + count + " bytes");
+        throw new IllegalArgumentException("parity blocks differ in length: " + ofSums + " and " + count + " bytes");
       } else {
         ofSums = count;
       }
     }
     if (ofSums >= 0 && longest > ofSums) {
-      throw new IllegalArgumentException("a block is longer than its sum of " + ofSums + " bytes");
+      throw new IllegalArgumentException("data block is longer than its parity block of " + ofSums + " bytes");
     }
     return ofSums >= 0 ? ofSums : longest;
   }
@@ -69,7 +71,7 @@ public final class StripeRow {
   private static Optional<byte[]> withoutLength(byte[] sum) {
     int length = sum.length < LENGTH_BYTES ? -1 : ByteBuffer.wrap(sum).getInt();
     if (length < 0 || length > sum.length - LENGTH_BYTES) {
-      throw new IllegalArgumentException("a block of " + length + " bytes in " + sum.length);
+      throw new IllegalArgumentException("invalid reconstructed block length: " + length + " bytes in a row of " + sum.length);
     }
     byte[] block = new byte[length];
     System.arraycopy(sum, LENGTH_BYTES, block, 0, length);

@@ -2,12 +2,12 @@ package io.skerry.proto.types;
 
 import java.util.List;
 
-/// What the bearer of an access token may do of what its user may.
+/// Restricts an access token to a subset of its user's permissions. Immutable.
 ///
-/// @param readOnly whether he changes nothing
-/// @param namespace the only one whose files he gets to; empty: all
+/// @param readOnly whether modifications are forbidden
+/// @param namespace the only accessible namespace; empty for all
 public record TokenScope(boolean readOnly, String namespace) {
-  /// Everything.
+  /// No restrictions.
   public static final TokenScope FULL = new TokenScope(false, "");
 
   private static final String READS = "reads";
@@ -17,12 +17,12 @@ public record TokenScope(boolean readOnly, String namespace) {
     return namespace.isEmpty() || namespace.equals(name);
   }
 
-  /// As parts of a URI.
+  /// Encodes the scope as URI segments; empty for [#FULL].
   public List<String> parts() {
     return equals(FULL) ? List.of() : List.of(readOnly ? READS : WRITES, namespace);
   }
 
-  /// Reads the parts. What is not understood permits as little as it can.
+  /// Decodes the result of [#parts]. Unrecognized input gets the most restrictive interpretation.
   public static TokenScope of(List<String> parts) {
     if (parts.isEmpty()) {
       return FULL;
@@ -30,7 +30,7 @@ public record TokenScope(boolean readOnly, String namespace) {
     return new TokenScope(!parts.get(0).equals(WRITES), parts.size() > 1 ? parts.get(1) : "/");
   }
 
-  /// For people: "all", "read only, /photos".
+  /// Returns a description such as "all" or "read only, /photos".
   @Override
   public String toString() {
     String where = namespace.isEmpty() ? "" : "/" + namespace;

@@ -1,6 +1,6 @@
-/// The few values that two processes must agree on: ids, error codes, capabilities, receipts, block
-/// layout. Plain Java without I/O, logging or clocks; a type enters only if both ends would be
-/// wrong when they disagreed about it.
+/// Value types shared by clients and servers: IDs, error codes, capabilities, receipts, block
+/// layout and erasure coding. Contains no I/O, logging or clocks. A type belongs here only if
+/// correctness requires both sides to agree on it.
 @NullMarked
 package io.skerry.proto.types;
 

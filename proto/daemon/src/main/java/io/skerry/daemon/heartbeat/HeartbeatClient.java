@@ -22,7 +22,7 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Sends a heartbeat to the leader of group 0 every second, on its own thread. The responses also
+/// Sends a heartbeat to the root group leader every second, on its own thread. The responses also
 /// update the list of metadata servers and renew the certificate. Thread-safe.
 public final class HeartbeatClient implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(HeartbeatClient.class);
@@ -95,7 +95,7 @@ public final class HeartbeatClient implements AutoCloseable {
       return registration.get();
     } catch (ExecutionException e) {
       String reason = ErrorTrailer.reason(Objects.requireNonNullElse(e.getCause(), e));
-      throw new StartRefusedException("the cluster refuses this node: " + reason, e);
+      throw new StartRefusedException("the cluster rejected this node: " + reason, e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new StartRefusedException("interrupted while joining the cluster", e);
@@ -115,7 +115,7 @@ public final class HeartbeatClient implements AutoCloseable {
   /// Registers the heartbeat counters.
   public void registerMetrics(ServerMetrics metrics) {
     String name = "skerry_heartbeats_total";
-    String help = "Heartbeats to the leader of group 0, by result: success or failure.";
+    String help = "Heartbeats to the root group leader, by result: success or failure.";
     metrics.withLabel("result", "success").counter(name, help, successes::sum);
     metrics.withLabel("result", "failure").counter(name, help, failures::sum);
   }

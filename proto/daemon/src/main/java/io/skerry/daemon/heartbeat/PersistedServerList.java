@@ -13,9 +13,11 @@ import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// The metadata servers as a node knows them. It keeps them in a file, the version and then one
-/// address a line, so that it finds the cluster after a restart though all that it was configured
-/// with are gone. A file that cannot be read or written costs no more than that.
+/// A node's list of metadata servers, persisted so that the node can find the cluster after a
+/// restart even if all configured servers have been replaced. Thread-safe.
+///
+/// The file contains the version, then one address per line. I/O errors are logged and otherwise
+/// ignored.
 public final class PersistedServerList {
   private static final Logger LOG = LoggerFactory.getLogger(PersistedServerList.class);
   private static final String FILE = "metadata-servers";
@@ -24,24 +26,29 @@ public final class PersistedServerList {
   private final Executor writer;
   private final KnownServers known;
 
-  /// @param directory where the node may keep a file
+  /// Loads the list. Updates are written on the calling thread.
+  ///
+  /// @param configured `host:port` addresses from the configuration file
+  /// @param directory writable directory that holds the file
   public PersistedServerList(List<String> configured, Path directory) {
     this(configured, directory, Runnable::run);
   }
 
-  /// @param writer runs the writes of the file, one at a time
+  /// Loads the list.
+  ///
+  /// @param writer executes file writes; must run them one at a time
   public PersistedServerList(List<String> configured, Path directory, Executor writer) {
     this.writer = writer;
     this.file = directory.resolve(FILE);
     this.known = new KnownServers(configured, read());
   }
 
-  /// Where to look for a leader, the likeliest first; never empty.
+  /// Returns the addresses at which to look for a leader, most likely first. Never empty.
   public List<String> all() {
     return known.all();
   }
 
-  /// Takes note of what a metadata server says.
+  /// Applies a list received from a metadata server unless it is stale, and persists any change.
   public synchronized void learn(ServerList list) {
     List<String> before = known.told().addresses();
     if (known.learn(list) && !known.told().addresses().equals(before)) {

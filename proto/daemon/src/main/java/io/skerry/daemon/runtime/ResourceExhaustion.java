@@ -2,26 +2,26 @@ package io.skerry.daemon.runtime;
 
 import org.jspecify.annotations.Nullable;
 
-/// Tells what a process lacks for a while from what is broken (ADR 0135). RocksDB and Java say it
-/// in words only.
+/// Distinguishes transient resource exhaustion from real faults (ADR 0135). RocksDB and the JDK
+/// report it only in the message text.
 public final class ResourceExhaustion {
   private ResourceExhaustion() {}
 
-  /// Whether a message tells of EMFILE or ENFILE.
+  /// Returns whether an error message indicates `EMFILE` or `ENFILE`.
   public static boolean ofDescriptors(@Nullable String message) {
     return message != null && message.contains("Too many open files");
   }
 
-  /// Whether a thread could not be started, which `-XX:+ExitOnOutOfMemoryError` passes over.
+  /// Returns whether thread creation failed, which `-XX:+ExitOnOutOfMemoryError` ignores.
   private static boolean ofThreads(Throwable failure) {
     return failure instanceof OutOfMemoryError
         && String.valueOf(failure.getMessage()).contains("native thread");
   }
 
-  /// Ends this process when one of its threads dies for want of another: a server that is started
-  /// again is better than one that looks well without one of its loops.
+  /// Halts the process if a thread dies because it could not start another thread. A restart is
+  /// safer than a server that appears healthy while one of its loops is dead.
   ///
-  /// @param log is told of every thread that dies
+  /// @param log receives every uncaught exception
   static void endWithoutThreads(Thread.UncaughtExceptionHandler log) {
     Thread.setDefaultUncaughtExceptionHandler(
         (thread, failure) -> {

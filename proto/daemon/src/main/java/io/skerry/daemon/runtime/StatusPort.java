@@ -14,15 +14,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 
-/// Plain HTTP for monitoring, meant for the loopback address: `GET /health` answers JSON, `GET
-/// /metrics` the text format of Prometheus.
+/// Unauthenticated HTTP server for monitoring, intended for a loopback address. `GET /health`
+/// returns JSON and `GET /metrics` returns the Prometheus text format.
 public final class StatusPort implements AutoCloseable {
   private static final int MAX_CONNECTIONS = 32;
   private static final String REQUEST_SECONDS = "5";
   private static final String RESPONSE_SECONDS = "30";
 
   static {
-    // Java reads them once for the process, and has no bounds without them.
+    // The JDK reads these properties once per process and has no limits by default.
     Properties all = System.getProperties();
     all.putIfAbsent("jdk.httpserver.maxConnections", Integer.toString(MAX_CONNECTIONS));
     all.putIfAbsent("sun.net.httpserver.maxReqTime", REQUEST_SECONDS);
@@ -31,13 +31,15 @@ public final class StatusPort implements AutoCloseable {
 
   private final HttpServer http;
 
-  /// One for each connection that sends slowly.
+  /// Grows on demand, because each slow client occupies a thread.
   private final ExecutorService threads =
       Executors.newCachedThreadPool(new DefaultThreadFactory("status", true));
 
-  /// Begins to answer.
+  /// Binds the address and starts serving. The suppliers may be called concurrently.
   ///
-  /// @param health answered with 503 if its field "status" is "failed"
+  /// @param health supplies the JSON fields; the HTTP status is 503 if `status` is `failed`,
+  ///   otherwise 200
+  /// @param metrics supplies the Prometheus text
   /// @throws StartRefusedException if the address cannot be bound
   public StatusPort(HostPort listen, Supplier<Map<String, Object>> health, Supplier<String> metrics)
       throws StartRefusedException {
@@ -71,7 +73,7 @@ public final class StatusPort implements AutoCloseable {
             if (exchange.getRequestMethod().equals("GET")) {
               get.handle(exchange);
             } else {
-              answer(exchange, 405, "text/plain", "only GET is served here\n");
+              answer(exchange, 405, "text/plain", "only GET is supported\n");
             }
           }
         });
@@ -81,7 +83,8 @@ public final class StatusPort implements AutoCloseable {
       throws IOException {
     byte[] body = text.getBytes(StandardCharsets.UTF_8);
     exchange.getResponseHeaders().set("Content-Type", type);
-    exchange.getResponseHeaders().set("Connection", "close"); // idle ones would take all places
+    // idle connections would use up the limit
+    exchange.getResponseHeaders().set("Connection", "close"); 
     exchange.sendResponseHeaders(code, body.length);
     exchange.getResponseBody().write(body);
   }

@@ -1,4 +1,5 @@
-/// Process-level support for servers: the status port and fatal error handling.
+/// Process-level support for servers: startup and shutdown, logging, metrics, the status port and
+/// fatal error handling.
 @NullMarked
 package io.skerry.daemon.runtime;
 

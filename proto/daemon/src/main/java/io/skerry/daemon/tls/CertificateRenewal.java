@@ -17,14 +17,14 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/// Keeps the certificate of a server valid while it runs (ADR 0048). In the last third of its life
-/// it goes with a heartbeat, the answer brings the next one, and every connection from then on
-/// shows that.
+/// Renews a running server's certificate (ADR 0048). In the last third of its lifetime, the
+/// certificate is sent with a heartbeat and the response carries its replacement, which all new
+/// connections then use. Thread-safe.
 public final class CertificateRenewal {
-  /// The last part of its life, in which the next is asked for.
+  /// Renewal starts when the lifetime divided by this value remains.
   private static final int PART = 3;
 
-  /// Until it is asked for again after it was not given, or could not be kept.
+  /// Delay before retrying a renewal that was not granted or could not be saved.
   private static final Duration PAUSE = Duration.ofMinutes(10);
 
   private final MutualTls tls;
@@ -32,24 +32,24 @@ public final class CertificateRenewal {
   private final InstantSource clock;
   private Optional<Instant> asked = Optional.empty();
 
-  /// @param file where the certificate is read from at the next start
+  /// @param file the certificate file that the server loads at startup; replaced on renewal
   public CertificateRenewal(MutualTls tls, Path file, InstantSource clock) {
     this.tls = tls;
     this.file = file;
     this.clock = clock;
   }
 
-  /// When the present one ends.
+  /// Returns the expiry time of the current certificate.
   public Instant ends() {
     return own().getNotAfter().toInstant();
   }
 
-  /// How long it is valid still.
+  /// Returns the time until expiry; negative if the certificate has expired.
   public Duration left() {
     return Duration.between(clock.instant(), ends());
   }
 
-  /// Whether it is time for the next one.
+  /// Returns whether a renewal should be requested now.
   public synchronized boolean due() {
     Instant now = clock.instant();
     boolean lately =
@@ -57,13 +57,13 @@ public final class CertificateRenewal {
     return !lately && old(own().getNotBefore().toInstant(), ends(), now);
   }
 
-  /// Whether a certificate is in the last part of its life.
+  /// Returns whether a certificate is in the last third of its lifetime.
   public static boolean old(Instant since, Instant until, Instant now) {
     return now.isAfter(until.minus(Duration.between(since, until).dividedBy(PART)));
   }
 
-  /// The present one if it is time for the next, to be sent with the heartbeat that begins now;
-  /// empty otherwise.
+  /// If renewal is due, records the attempt and returns the current certificate as PEM, to send
+  /// with the next heartbeat. Otherwise returns an empty string.
   public synchronized String offer() {
     if (!due()) {
       return "";
@@ -72,13 +72,14 @@ public final class CertificateRenewal {
     return encoded(own());
   }
 
-  /// Takes the certificate that an answer has brought: into the file first, so that no restart goes
-  /// back to the old one.
+  /// Installs the certificate from a heartbeat response. Saves it first, so that a restart does not
+  /// revert to the old one. On failure, the old certificate stays in use.
   ///
-  /// @param chain empty: it has brought none
-  /// @return whether there is another one now
-  /// @throws GeneralSecurityException if it is not the next one of this server; the old one stays
-  /// @throws IOException if it cannot be written; the old one stays
+  /// @param chain PEM certificate chain; empty if the response had none
+  /// @return whether a new certificate was installed
+  /// @throws GeneralSecurityException if the chain is not a valid renewal of the current
+  ///   certificate
+  /// @throws IOException if the file cannot be written
   public synchronized boolean take(String chain) throws GeneralSecurityException, IOException {
     if (chain.isEmpty()) {
       return false;
@@ -86,7 +87,7 @@ public final class CertificateRenewal {
     List<X509Certificate> next = Pem.certificates(chain);
     check(next.get(0));
     Path fresh = file.resolveSibling(file.getFileName() + ".next");
-    // On the disk before it takes the old one's place: a server with an empty one does not start.
+    // Sync before the rename: a server with an empty certificate file cannot start.
     Files.writeString(
         fresh,
         chain,
@@ -106,7 +107,7 @@ public final class CertificateRenewal {
         || !PeerIdentity.of(next).equals(PeerIdentity.of(own()))
         || clock.instant().isBefore(next.getNotBefore().toInstant())
         || !next.getNotAfter().toInstant().isAfter(ends())) {
-      throw new GeneralSecurityException("the certificate that came is not the next of this one");
+      throw new GeneralSecurityException("the received certificate is not a valid renewal of the current one");
     }
   }
 
@@ -118,7 +119,7 @@ public final class CertificateRenewal {
     try {
       return Pem.encode("CERTIFICATE", certificate.getEncoded());
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a certificate that is in use cannot be encoded", e);
+      throw new IllegalStateException("cannot encode the current certificate", e);
     }
   }
 }

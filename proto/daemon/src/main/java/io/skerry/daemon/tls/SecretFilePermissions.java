@@ -7,7 +7,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/// Who may read the keys and tokens of a server.
+/// Checks the permissions of files that contain keys or tokens.
 public final class SecretFilePermissions {
   private static final Set<PosixFilePermission> OF_OWNER =
       PosixFilePermissions.fromString("rwx------");
@@ -15,8 +15,11 @@ public final class SecretFilePermissions {
 
   private SecretFilePermissions() {}
 
-  /// Whether anybody but its owner may read or write a file. Root may lend one to a group by mode
-  /// 0440: so secrets are mounted into containers, where nobody can change that.
+  /// Returns whether users other than the owner can access the file. A root-owned file with mode
+  /// 0440 counts as private, because container platforms mount secrets that way and the mode cannot
+  /// be changed.
+  ///
+  /// @throws IOException if the file's attributes cannot be read
   public static boolean openToOthers(Path file) throws IOException {
     Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
     return !OF_OWNER.containsAll(mode)

@@ -70,7 +70,7 @@ public final class ServerCredentials {
     try {
       if (SecretFilePermissions.openToOthers(file)) {
         throw new StartRefusedException(
-            "key " + file + " may be read by others; run: chmod 600 " + file);
+            "key " + file + " is accessible to other users; run: chmod 600 " + file);
       }
     } catch (IOException e) {
       throw new StartRefusedException("cannot read the mode of " + file + ": " + e, e);
@@ -81,7 +81,7 @@ public final class ServerCredentials {
     try {
       return Files.readString(file, StandardCharsets.ISO_8859_1);
     } catch (NoSuchFileException e) {
-      throw new StartRefusedException("no file " + file, e);
+      throw new StartRefusedException("no such file: " + file, e);
     } catch (IOException e) {
       throw new StartRefusedException("cannot read " + file + ": " + e, e);
     }
@@ -97,22 +97,22 @@ public final class ServerCredentials {
               + file
               + " expired at "
               + certificate.getNotAfter().toInstant()
-              + ", this machine's clock says "
+              + " (current time: "
               + now
-              + ": set the clock right, or "
+              + "); correct the clock, or "
               + (role == Role.METADATA ? "renew the certificate" : "join again with a new token"),
           e);
     } catch (CertificateNotYetValidException e) {
       throw new StartRefusedException(
           "certificate "
               + file
-              + " is valid only from "
+              + " is not valid until "
               + certificate.getNotBefore().toInstant()
-              + ", this machine's clock says "
+              + " (current time: "
               + now
-              + " and is at least "
+              + "); the clock is at least "
               + Duration.between(now, certificate.getNotBefore().toInstant()).toDays()
-              + " days behind: set it right",
+              + " days behind and must be corrected",
           e);
     }
   }
@@ -134,9 +134,9 @@ public final class ServerCredentials {
       throw new StartRefusedException(
           "certificate "
               + file
-              + " is of "
-              + found.map(PeerIdentity::uri).orElse("nobody in a Skerry cluster")
-              + ", not of "
+              + " identifies "
+              + found.map(PeerIdentity::uri).orElse("no Skerry principal")
+              + ", expected "
               + expected.uri());
     }
   }
@@ -159,6 +159,6 @@ public final class ServerCredentials {
           "key " + files.key() + " cannot be used: " + e.getMessage(), e);
     }
     throw new StartRefusedException(
-        "key " + files.key() + " does not belong to certificate " + files.certificate());
+        "key " + files.key() + " does not match certificate " + files.certificate());
   }
 }

@@ -1,4 +1,4 @@
-/// Certificate renewal and checks on the secret files of a server.
+/// Loads, validates and renews a server's TLS credentials.
 @NullMarked
 package io.skerry.daemon.tls;
 

@@ -3,10 +3,11 @@ package io.skerry.transport.marshal;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
-/// Arrays that are used again: a stream would otherwise leave as much garbage as it moves, each
-/// array would be cleared first, and the collector would copy what is in flight. Keeps arrays of
-/// one size, the one that is asked for: another one is when it has been so many times in a row, so
-/// that a single large message does not spoil it for all others.
+/// A pool of byte arrays for streamed messages. Avoids allocating, zeroing and garbage-collecting
+/// one array per message. Thread-safe.
+///
+/// Only one array size is pooled. It changes after a run of requests for other sizes, so that a
+/// single unusual message does not flush the pool.
 public final class ArrayPool {
   private static final int MAX_OTHERS = 16;
 
@@ -15,12 +16,12 @@ public final class ArrayPool {
   private int size;
   private int others;
 
-  /// @param maxIdleBytes of arrays that nobody uses
+  /// @param maxIdleBytes maximum total size of the pooled arrays
   public ArrayPool(long maxIdleBytes) {
     this.maxIdleBytes = maxIdleBytes;
   }
 
-  /// An array of this length; what is in it is undefined.
+  /// Returns an array of exactly this length, with undefined contents.
   public byte[] take(int length) {
     synchronized (this) {
       follow(length);
@@ -40,7 +41,7 @@ public final class ArrayPool {
     }
   }
 
-  /// Nobody but the caller may hold the array any more.
+  /// Returns an array to the pool. No reference to it may be used afterwards.
   public synchronized void giveBack(byte[] array) {
     if (array.length == size && (idle.size() + 1L) * size <= maxIdleBytes) {
       idle.push(array);

@@ -7,8 +7,8 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.Arrays;
 
-/// Consecutive sealed blocks inside an array: the message `SealedBlocks`. Whoever hands one on must
-/// not change the bytes any more.
+/// A zero-copy view of consecutive encrypted blocks in an array, wire-compatible with the chunk
+/// service's `blocks` fields. The array must not be modified once the run has been passed on.
 public final class BlockRun {
   private static final int NUMBER_BYTES = 4;
   private static final int FIRST_BLOCK_FIELD = 1;
@@ -24,14 +24,16 @@ public final class BlockRun {
   private final int offset;
   private final int length;
 
-  /// Blocks of which none was compressed.
+  /// Creates a run of uncompressed blocks.
   ///
+  /// @param firstBlock index of the first block within its chunk
   /// @param checksums CRC-32C of each block
-  /// @param bytes holds the blocks, one behind the other, from the offset on
+  /// @param bytes contains the blocks contiguously, starting at `offset`; not copied
+  /// @throws IllegalArgumentException if the range is outside the array
   public BlockRun(int firstBlock, int[] checksums, byte[] bytes, int offset, int length) {
     if (offset < 0 || length < 0 || offset > bytes.length - length) {
       throw new IllegalArgumentException(
-          length + " bytes at " + offset + " of " + bytes.length + " cannot be a run");
+          length + " bytes at offset " + offset + " do not fit in an array of " + bytes.length + " bytes");
     }
     this.firstBlock = firstBlock;
     this.checksums = checksums.clone();
@@ -50,12 +52,13 @@ public final class BlockRun {
     this.length = blocks.length;
   }
 
-  /// The same blocks, of which some were compressed.
+  /// Returns a run with explicit block lengths, as required if any block is compressed.
   ///
-  /// @param each sealed bytes of each block
+  /// @param blockLengths encrypted length of each block, in bytes
+  /// @throws IllegalArgumentException unless there is exactly one length per block
   public BlockRun withLengths(int[] each) {
     if (each.length != checksums.length) {
-      throw new IllegalArgumentException(each.length + " lengths for " + checksums.length);
+      throw new IllegalArgumentException(each.length + " block lengths, expected " + checksums.length);
     }
     return new BlockRun(this, each);
   }
@@ -72,17 +75,18 @@ public final class BlockRun {
     return checksums[index];
   }
 
-  /// Whether the blocks say how long they are: one was compressed.
+  /// Returns whether the run has explicit block lengths.
   public boolean measured() {
     return lengths.length > 0;
   }
 
-  /// Sealed bytes of one block of a measured run, as its sender says: they may be any number.
+  /// Returns the encrypted length of one block; requires [#hasLengths]. The value comes from the
+  /// sender and is not validated.
   public int length(int index) {
     return lengths[index];
   }
 
-  /// The array that holds the blocks, and maybe more.
+  /// Returns the backing array, which may be larger than the run.
   public byte[] bytes() {
     return bytes;
   }
@@ -95,7 +99,7 @@ public final class BlockRun {
     return length;
   }
 
-  /// Bytes of the message.
+  /// Returns the serialized size in bytes.
   int encodedBytes() {
     return headBytes() + length;
   }
@@ -115,7 +119,7 @@ public final class BlockRun {
         + packed;
   }
 
-  /// Writes the message up to its payload, which must follow.
+  /// Writes everything before the payload. The caller must write the payload next.
   void writeHead(CodedOutputStream out) throws IOException {
     out.writeUInt32(FIRST_BLOCK_FIELD, firstBlock);
     writePacked(out, CHECKSUMS_FIELD, checksums);
@@ -135,7 +139,7 @@ public final class BlockRun {
     }
   }
 
-  /// Reads the message that lies in an array; the payload stays where it is.
+  /// Parses a serialized run without copying its payload.
   static BlockRun parse(byte[] array, int from, int count) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(array, from, count);
     int firstBlock = 0;
@@ -175,7 +179,7 @@ public final class BlockRun {
     if (packedBytes < 0
         || packedBytes % NUMBER_BYTES != 0
         || (in.getBytesUntilLimit() >= 0 && packedBytes > in.getBytesUntilLimit())) {
-      throw new InvalidProtocolBufferException(packedBytes + " bytes are no packed numbers");
+      throw new InvalidProtocolBufferException(packedBytes + " is not a valid length for a packed fixed32 field");
     }
     int at = known.length;
     int[] all = Arrays.copyOf(known, at + packedBytes / NUMBER_BYTES);
@@ -187,7 +191,7 @@ public final class BlockRun {
 
   private static void skip(CodedInputStream in, int tag) throws IOException {
     if (!in.skipField(tag)) {
-      throw new InvalidProtocolBufferException("a group ends that never began");
+      throw new InvalidProtocolBufferException("unexpected end-group tag");
     }
   }
 }

@@ -15,11 +15,12 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 
-/// Turns messages with blocks into bytes and back. Sending hands the array that holds the blocks to
-/// the transport; receiving reads the whole message into one array, in which the blocks stay.
+/// Marshals messages that carry blocks. Sending passes the blocks' array directly to the transport.
+/// Receiving reads the message into one array and leaves the blocks in place.
 final class BulkMarshaller<M extends MessageLite>
     implements MethodDescriptor.Marshaller<BulkMessage<M>> {
-  /// Of all that is no block: capabilities and addresses. Decoded it may take many times as much.
+  /// Size limit for all fields other than the blocks, such as capabilities and addresses. Their
+  /// decoded form can be many times larger.
   static final int MAX_ENVELOPE_BYTES = 16 << 10;
 
   private static final int POOLED_FROM = 1 << 16;
@@ -29,8 +30,8 @@ final class BulkMarshaller<M extends MessageLite>
   private final int blocksTag;
   private final ArrayPool arrays;
 
-  /// @param blocksField number of the field of type SealedBlocks
-  /// @param arrays for what is received
+  /// @param blocksField field number of the message's `blocks` field
+  /// @param arrays pool of receive buffers
   BulkMarshaller(M prototype, int blocksField, ArrayPool arrays) {
     this.prototype = prototype;
     this.arrays = arrays;
@@ -76,18 +77,18 @@ final class BulkMarshaller<M extends MessageLite>
       int length = stream.available();
       byte[] bytes = arrays.take(roundedUp(length));
       if (stream.readNBytes(bytes, 0, length) != length) {
-        throw new EOFException("the message is cut short");
+        throw new EOFException("truncated message");
       }
       return parse(bytes, length);
     } catch (IOException e) {
       throw Status.INTERNAL
-          .withDescription("the message cannot be read: " + e.getMessage())
+          .withDescription("cannot parse message: " + e.getMessage())
           .withCause(e)
           .asRuntimeException();
     }
   }
 
-  /// Frames of a stream differ by some bytes; their arrays are all alike.
+  /// Rounds large lengths up, so that frames differing by a few bytes share one pooled array size.
   private static int roundedUp(int length) {
     return length < POOLED_FROM ? length : (length + STEP - 1) / STEP * STEP;
   }
@@ -100,7 +101,7 @@ final class BulkMarshaller<M extends MessageLite>
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (tag == blocksTag) {
         if (run.isPresent()) {
-          throw new InvalidProtocolBufferException("blocks are there twice");
+          throw new InvalidProtocolBufferException("duplicate blocks field");
         }
         int blocks = in.readRawVarint32();
         int from = in.getTotalBytesRead();
@@ -108,7 +109,7 @@ final class BulkMarshaller<M extends MessageLite>
         run = Optional.of(BlockRun.parse(bytes, from, blocks));
       } else {
         if (!in.skipField(tag)) {
-          throw new InvalidProtocolBufferException("a group ends that never began");
+          throw new InvalidProtocolBufferException("unexpected end-group tag");
         }
         others.write(bytes, at, in.getTotalBytesRead() - at);
       }
@@ -120,7 +121,7 @@ final class BulkMarshaller<M extends MessageLite>
   @SuppressWarnings("unchecked")
   private M envelope(byte[] bytes) throws IOException {
     if (bytes.length > MAX_ENVELOPE_BYTES) {
-      throw new InvalidProtocolBufferException(bytes.length + " bytes are no blocks");
+      throw new InvalidProtocolBufferException(bytes.length + " bytes of non-block fields exceed the limit");
     }
     return bytes.length == 0 ? prototype : (M) prototype.getParserForType().parseFrom(bytes);
   }

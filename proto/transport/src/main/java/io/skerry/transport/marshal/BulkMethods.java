@@ -9,13 +9,14 @@ import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.rpc.WriteFrame;
 
-/// The methods of the chunk service that carry blocks, with marshallers that do not copy them.
+/// Descriptors for the chunk service methods that carry blocks, with marshallers that avoid copying
+/// them. Thread-safe.
 public final class BulkMethods {
-  /// What four fast streams have fetched ahead comes and goes by as much; small heaps keep less.
+  /// Covers the fluctuation in read-ahead of four fast streams. Smaller on small heaps.
   private static final long MAX_IDLE_BYTES =
       Math.max(8 << 20, Math.min(32 << 20, Runtime.getRuntime().maxMemory() / 32));
 
-  /// For messages that are received. Whoever is done with one may give its array back.
+  /// Receive buffers. Returning one with [#release] is optional.
   private static final ArrayPool ARRAYS = new ArrayPool(MAX_IDLE_BYTES);
 
   private static final MethodDescriptor<BulkMessage<WriteFrame>, Receipt> WRITE =
@@ -64,8 +65,8 @@ public final class BulkMethods {
     return READ;
   }
 
-  /// Nobody may read these blocks any more, nor others that came with the same message: their array
-  /// is used again.
+  /// Recycles the buffer of a received run. No block from the same message may be accessed
+  /// afterwards.
   public static void release(BlockRun received) {
     ARRAYS.giveBack(received.bytes());
   }

@@ -8,8 +8,8 @@ import java.io.OutputStream;
 import java.util.Objects;
 import java.util.Optional;
 
-/// The bytes of one message on their way to the transport: a short head, then the blocks from the
-/// array where they lie.
+/// Streams one serialized message to the transport: a short header, then the blocks directly from
+/// their array.
 final class BulkStream extends InputStream implements KnownLength, Drainable {
   private static final byte[] NOTHING = new byte[0];
 

@@ -6,8 +6,8 @@ import io.grpc.Status;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Messages without blocks on a port that takes messages of blocks: they are not decoded if they
-/// are as long.
+/// Rejects oversized messages before decoding. Used for messages without blocks on a port whose
+/// size limit is set for bulk data.
 record SizeLimitedMessages<M>(MethodDescriptor.Marshaller<M> plain)
     implements MethodDescriptor.Marshaller<M> {
   @Override
@@ -21,7 +21,7 @@ record SizeLimitedMessages<M>(MethodDescriptor.Marshaller<M> plain)
       if (!(stream instanceof KnownLength)
           || stream.available() > BulkMarshaller.MAX_ENVELOPE_BYTES) {
         throw Status.INTERNAL
-            .withDescription("the message is too long, or compressed")
+            .withDescription("message is too large or is compressed")
             .asRuntimeException();
       }
       return plain.parse(stream);

@@ -6,9 +6,9 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLSessionContext;
 
-/// Engines that open all TLS records which have arrived in one call. Netty gives those to its own
-/// handlers only; gRPC asks for a bare engine, which like Java's takes one record of 16 KiB at a
-/// time, with a buffer of its own and a pass through HTTP/2 for each.
+/// Creates TLS engines that decrypt all available records in one call. Netty normally enables this
+/// only for its own handlers. The bare engine that gRPC requests processes one 16 KiB record at a
+/// time, like the JDK's, with a separate buffer and HTTP/2 pass for each.
 final class BatchingSslEngine extends SslContext {
   private final SslContext context;
 
@@ -37,7 +37,7 @@ final class BatchingSslEngine extends SslContext {
   }
 
   @Override
-  @SuppressWarnings("deprecation") // abstract, and gRPC asks for it
+  @SuppressWarnings("deprecation") // abstract method that gRPC calls
   public io.netty.handler.ssl.ApplicationProtocolNegotiator applicationProtocolNegotiator() {
     return context.applicationProtocolNegotiator();
   }

@@ -9,29 +9,32 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import java.util.Optional;
 
-/// How every channel finds its server (ADR 0132).
+/// Creates channel builders with Skerry's name resolution (ADR 0132). Thread-safe.
 public final class ChannelResolver {
-  /// Whether Java's proxy for HTTPS is meant for the cluster, too. Mostly it is for the Internet.
+  /// System property that routes cluster traffic through the JVM's HTTPS proxy. Off by default,
+  /// because that proxy is usually meant for the Internet.
   private static final String BY_PROXY = "skerry.proxy";
 
-  /// Then the next address of a name is tried.
+  /// After this timeout, the host's next address is tried.
   private static final int CONNECT_MILLIS = 3_000;
 
-  /// One for the process, as Java's own cache: a new channel knows what others have found.
+  /// Shared by all channels in the process, like the JVM's own DNS cache.
   private static final DnsCache NAMES = new DnsCache(InetAddress::getAllByName);
 
   private ChannelResolver() {}
 
-  /// A channel to host:port, whose certificate must carry the name.
+  /// Returns a channel builder for a server.
   ///
-  /// @throws IllegalArgumentException if the address is not host:port
+  /// @param address the `host:port` to connect to
+  /// @param serverName the DNS name that the server's certificate must contain
+  /// @throws IllegalArgumentException if the address is not `host:port`
   public static NettyChannelBuilder to(String address, String serverName) {
     return to(HostPort.parse(address), serverName, NAMES)
         .overrideAuthority(serverName)
         .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
   }
 
-  @SuppressWarnings("deprecation") // a registry of resolvers is global, or forbids our own TLS
+  @SuppressWarnings("deprecation") // a resolver registry is global or precludes custom TLS
   static NettyChannelBuilder to(HostPort target, String serverName, DnsCache names) {
     if (Boolean.getBoolean(BY_PROXY)) {
       return NettyChannelBuilder.forAddress(target.host(), target.port());
@@ -44,14 +47,14 @@ public final class ChannelResolver {
     NettyChannelBuilder channel =
         NettyChannelBuilder.forTarget(name.getDefaultScheme() + ":///" + serverName)
             .nameResolverFactory(name);
-    // TLS tells storage nodes apart, and takes any metadata server for another.
+    // TLS verifies a storage node's individual name, but all metadata servers share one name.
     return serverName.equals(ServerNames.ofRole(Role.METADATA))
         ? channel.intercept(new StaleAddressInterceptor(name))
         : channel;
   }
 
-  /// Looks up, in the background, servers that are called only when their leader is lost: the DNS
-  /// may be lost with it. What is not host:port is passed over.
+  /// Resolves host names in the background, so that failover still works if DNS fails together with
+  /// the leader. Malformed addresses are ignored.
   public static void lookAhead(List<String> addresses) {
     for (String address : addresses) {
       HostPort.tryParse(address)

@@ -3,22 +3,22 @@ package io.skerry.transport.net;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// The time that the calls to one peer have lost because their line is thin or full. It is not held
-/// against a call that is silent: its bytes wait behind those of the others (ADR 0129). Safe from
-/// any thread.
+/// Accumulates the delay caused by a slow or saturated link to one peer. Callers exclude this time
+/// from their timeouts, because a call's bytes may just be queued behind those of other calls (ADR
+/// 0129). Thread-safe.
 public final class Congestion {
-  /// Whatever a peer does or says, a wait gets only so many times as long.
+  /// A timeout is extended by at most this factor, whatever the peer does or reports.
   private static final int MAX_STRETCH = 100;
 
-  /// A loss is known when it is over, and counts so far back.
+  /// A delay is reported after it ends and is credited at most this far into the past.
   private static final long BACK_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// Congestion lasts while more than one part of the time in so many is lost.
+  /// The link stays congested while delays exceed the elapsed time divided by this value.
   private static final int LASTING_PARTS = 4;
 
   private static final long MAX_LASTING_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /// One long gap shows little: this process may have stood still.
+  /// Limits the weight of a single gap, which could be a local process pause.
   private static final long MAX_SINGLE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final LongSupplier clock;
@@ -26,7 +26,7 @@ public final class Congestion {
   private volatile long lastsUntil;
   private volatile long lost;
 
-  /// Of a line that has lost nothing yet.
+  /// Creates a tracker with no recorded delay.
   public Congestion() {
     this(System::nanoTime);
   }
@@ -37,17 +37,17 @@ public final class Congestion {
     this.lastsUntil = countedUntil;
   }
 
-  /// All so far; it only grows.
+  /// Returns the total delay so far. The value never decreases.
   public long lostNanos() {
     return lost;
   }
 
-  /// Whether the line has been the limit a moment ago.
+  /// Returns whether the link was recently the bottleneck.
   public boolean lasts() {
     return lastsUntil - clock.getAsLong() > 0;
   }
 
-  /// No moment is lost twice, though both directions are full.
+  /// Overlapping delays count once, even if both directions are congested.
   synchronized void lose(long nanos) {
     long now = clock.getAsLong();
     long open = Math.min(now - countedUntil, BACK_NANOS);

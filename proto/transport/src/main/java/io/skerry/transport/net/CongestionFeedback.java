@@ -7,11 +7,13 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2FrameListenerDecorator;
 import java.util.concurrent.TimeUnit;
 
-/// A sender does not see its bytes trickle out of the buffers on their way, so a server tells its
-/// client what they have lost: in HTTP/2 pings, which every client answers, and takes as a sign of
-/// life while its own is stuck behind its blocks. On the connection's thread.
+/// Reports upload congestion from server to client, because a sender cannot observe queuing in
+/// intermediate buffers. The reports are HTTP/2 pings, which also keep the connection alive while
+/// the client's own keepalive ping is queued behind its data. Confined to the connection's event
+/// loop.
 final class CongestionFeedback extends Http2FrameListenerDecorator {
-  /// The upper half of such a ping, "slow"; the lower half are milliseconds.
+  /// Upper 32 bits of a feedback ping (ASCII "slow"). The lower 32 bits are the delay in
+  /// milliseconds.
   private static final long MARK = 0x736c6f77;
 
   private static final long TOLD_FROM_MILLIS = 200;
@@ -22,7 +24,7 @@ final class CongestionFeedback extends Http2FrameListenerDecorator {
   private final TcpUserTimeout timeout;
   private long untoldNanos;
 
-  /// @param own the place of the frames' handler
+  /// @param http2Context pipeline context of the HTTP/2 handler
   CongestionFeedback(
       Http2ConnectionHandler frames, ChannelHandlerContext own, Congestion congestion) {
     super(frames.decoder().frameListener());
@@ -32,9 +34,10 @@ final class CongestionFeedback extends Http2FrameListenerDecorator {
     this.timeout = new TcpUserTimeout(own.channel());
   }
 
-  /// Bytes have come so much too late.
+  /// Records a delay of incoming data, and reports it once enough has accumulated.
   void lost(long nanos) {
-    // gRPC's servers bear few pings, and none may pile up for a client that does not read.
+    // Only servers send feedback, because gRPC servers limit incoming pings. Pings must not pile up
+    // for a client that is not reading.
     if (!frames.connection().isServer() || !own.channel().isWritable()) {
       return;
     }

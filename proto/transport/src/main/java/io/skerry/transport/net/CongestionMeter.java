@@ -7,14 +7,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 
-/// Tells a slow line from a slow peer, by the bytes of a connection before TLS opens them. A record
-/// (RFC 8446, 5.1) is written whole, so who waits in the midst of one waits for the line.
+/// Distinguishes a slow link from a slow peer by timing incoming bytes before decryption. A TLS
+/// record (RFC 8446, 5.1) is written in one piece, so a gap within a record is caused by the link.
 final class CongestionMeter extends ChannelInboundHandlerAdapter {
-  /// Nothing is lost from 10 MB a second on: each of the 128 calls that a connection may have gets
-  /// a frame within 5 s then.
+  /// No delay is counted at 10 MB/s or more. At that rate, each of a connection's 128 possible
+  /// calls gets a frame within 5 s.
   private static final long NANOS_PER_BYTE = 100;
 
-  /// Bytes come in bursts, which make up for so much of the pauses around them.
+  /// Data arrives in bursts. A burst offsets up to this much of the gaps around it.
   private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private static final int HEADER_BYTES = 5;
@@ -29,7 +29,7 @@ final class CongestionMeter extends ChannelInboundHandlerAdapter {
   private long arrivedAt;
   private long late;
 
-  /// @param lost is told nanoseconds, when the bytes that were waited for have come
+  /// @param onDelay receives the delay in nanoseconds when the late bytes arrive
   CongestionMeter(LongSupplier nanoClock, LongConsumer lost) {
     this.clock = nanoClock;
     this.lost = lost;
@@ -69,7 +69,7 @@ final class CongestionMeter extends ChannelInboundHandlerAdapter {
 
   private void header(int next) {
     if (inHeader == 0 && (next < MIN_TYPE || next > MAX_TYPE)) {
-      return; // the answer of an HTTP proxy comes before the first record
+      return; // skip an HTTP proxy's response before the first record
     }
     length = (length << Byte.SIZE | next) & 0xffff;
     if (++inHeader == HEADER_BYTES) {

@@ -16,16 +16,17 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// The addresses of host names, and while the DNS fails those that they had last (as RFC 8767).
+/// Resolves host names asynchronously and serves stale addresses while DNS is failing (see RFC
+/// 8767). Thread-safe.
 final class DnsCache {
-  /// How long the DNS is waited for if there is an earlier answer.
+  /// How long to wait for DNS if a stale result is available.
   private static final long TIMEOUT_MILLIS = 250;
 
   private static final long PREFETCH_NANOS = TimeUnit.MINUTES.toNanos(5);
   private static final int MAX_NAMES = 16_384;
   private static final int THREADS = 16;
 
-  /// Asks the DNS and waits.
+  /// A blocking DNS lookup.
   interface Lookup {
     InetAddress[] addresses(String name) throws UnknownHostException;
   }
@@ -34,13 +35,13 @@ final class DnsCache {
   private final Map<String, Known> known = new LinkedHashMap<>(16, 0.75f, true);
   private final Map<String, CompletableFuture<List<InetAddress>>> asked = new HashMap<>();
 
-  /// Somebody waits for these, so they do not queue behind renewals that hang.
+  /// Callers wait for first lookups, so these must not queue behind hung refreshes.
   private final Executor firstLookups = threads();
 
   private final Executor renewals = threads();
 
-  /// @param addresses none if the name has never had any
-  /// @param askedNanos when the last lookup ended, well or not
+  /// @param addresses empty if the name has never been resolved
+  /// @param lookedUpNanos when the last lookup finished, successfully or not
   private record Known(List<InetAddress> addresses, long askedNanos) {}
 
   DnsCache(Lookup lookup) {
@@ -60,9 +61,9 @@ final class DnsCache {
     return threads;
   }
 
-  /// Never waits. The result fails only for a name that has never had an address.
+  /// Resolves a name without blocking. The future fails only if the name has never been resolved.
   ///
-  /// @param hurried whether an earlier answer is better than a late one
+  /// @param preferStale whether to return a stale result if the lookup is slow
   synchronized CompletableFuture<List<InetAddress>> addresses(String name, boolean hurried) {
     List<InetAddress> last = last(name);
     if (last.isEmpty()) {
@@ -75,11 +76,11 @@ final class DnsCache {
         : response;
   }
 
-  /// Asks in the background, unless somebody has done so lately.
+  /// Starts a background lookup unless one finished recently.
   synchronized void prefetch(String name) {
     Known last = known.get(name);
     if (last == null || System.nanoTime() - last.askedNanos() > PREFETCH_NANOS) {
-      CompletableFuture<?> unused = addresses(name, /* hurried= */ false);
+      CompletableFuture<?> unused = addresses(name, /* preferStale= */ false);
     }
   }
 
@@ -91,7 +92,8 @@ final class DnsCache {
     try {
       return asked.computeIfAbsent(
           name, any -> CompletableFuture.supplyAsync(() -> ask(name), threads));
-    } catch (RejectedExecutionException | OutOfMemoryError e) { // gRPC would give the channel up
+    // throwing would permanently fail the gRPC channel
+    } catch (RejectedExecutionException | OutOfMemoryError e) { 
       return CompletableFuture.failedFuture(e);
     }
   }

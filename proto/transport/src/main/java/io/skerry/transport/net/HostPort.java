@@ -5,19 +5,20 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 
-/// An address as configuration and certificates name it; IPv6 addresses stand in brackets.
+/// A host name or IP address with a port from 1 to 65535. In text form, IPv6 addresses are enclosed
+/// in brackets. Immutable.
 public record HostPort(String host, int port) {
   private static final int MAX_PORT = 65_535;
 
   public HostPort {
     if (host.isEmpty() || port < 1 || port > MAX_PORT) {
-      throw new IllegalArgumentException("no address: host \"" + host + "\", port " + port);
+      throw new IllegalArgumentException("invalid address: host \"" + host + "\", port " + port);
     }
   }
 
-  /// Reads "host:port".
+  /// Parses `host:port`.
   ///
-  /// @throws IllegalArgumentException if it is not that, with a message for a person
+  /// @throws IllegalArgumentException if the text is malformed; the message is suitable for users
   public static HostPort parse(String text) {
     int colon = text.lastIndexOf(':');
     if (colon < 1) {
@@ -34,7 +35,7 @@ public record HostPort(String host, int port) {
     }
   }
 
-  /// The same; empty if it is not that.
+  /// Like [#parse], but returns empty for malformed text.
   static Optional<HostPort> tryParse(String text) {
     try {
       return Optional.of(parse(text));
@@ -43,17 +44,17 @@ public record HostPort(String host, int port) {
     }
   }
 
-  /// A host without the brackets that it may have.
+  /// Removes the brackets around an IPv6 address, if present.
   public static String bare(String host) {
     return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
   }
 
-  /// The host's IP address; empty if it is a name.
+  /// Returns the host's address if it is an IP literal. Performs no DNS lookup.
   public Optional<InetAddress> literal() {
     return Optional.ofNullable(NetUtil.createInetAddressFromIpAddressString(host));
   }
 
-  /// For binding; waits for the DNS if the host is a name.
+  /// Returns a socket address for binding. Blocks on DNS if the host is a name.
   public InetSocketAddress socketAddress() {
     return new InetSocketAddress(host, port);
   }

@@ -6,45 +6,48 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
-/// The metadata servers as one process knows them: those of its configuration, and before them
-/// those that it was told last.
+/// The metadata server addresses known to a process: the list most recently advertised by the
+/// cluster, followed by the configured addresses. Thread-safe.
 public final class KnownServers {
   private static final int MAX_SERVERS = 64;
 
   private final List<String> configured;
   private volatile List<String> told;
 
-  /// What is older is not believed; 0 says that the teller does not know.
+  /// Lists with a lower version are ignored. At least 1, because version 0 means that the sender
+  /// has no list.
   private long version;
 
-  /// What outlives the process.
+  /// The advertised list, in a form that can be persisted.
   ///
-  /// @param version of the cluster's map
-  /// @param addresses host:port
+  /// @param version cluster map version
+  /// @param addresses `host:port` of each server
   public record Told(long version, List<String> addresses) {
     public Told {
       addresses = List.copyOf(addresses);
     }
   }
 
-  /// @param last what was told last, maybe to an earlier process; may be nothing, and garbled
+  /// @param configured `host:port` addresses from the configuration
+  /// @param last the last persisted list; may be empty, and malformed addresses are dropped
   public KnownServers(List<String> configured, Told last) {
     this.configured = List.copyOf(configured);
     this.told = usable(last.addresses());
     this.version = Math.max(1, last.version());
   }
 
-  /// Where to look for a leader, the likeliest first: what was configured stays a last resort.
+  /// Returns the addresses at which to look for a leader. Configured addresses come last, as a
+  /// fallback.
   public List<String> all() {
     Set<String> ordered = new LinkedHashSet<>(told);
     ordered.addAll(configured);
     return new ArrayList<>(ordered);
   }
 
-  /// Takes note of what a metadata server says. One that has just started, or is cut off, may say
-  /// what was true once.
+  /// Applies an advertised list unless it is stale, empty or oversized. A restarted or partitioned
+  /// server may advertise a stale list.
   ///
-  /// @return whether it was believed
+  /// @return whether the list was accepted
   public synchronized boolean learn(ServerList list) {
     List<String> usable = usable(list.getAddressesList());
     if (list.getVersion() < version || usable.isEmpty() || usable.size() > MAX_SERVERS) {
@@ -55,7 +58,7 @@ public final class KnownServers {
     return true;
   }
 
-  /// What was told last.
+  /// Returns the last accepted list.
   public synchronized Told told() {
     return new Told(version, told);
   }
@@ -64,7 +67,7 @@ public final class KnownServers {
     return addresses.stream().filter(KnownServers::wellFormed).toList();
   }
 
-  /// Whether this is of the form host:port.
+  /// Returns whether the address has the form `host:port`.
   public static boolean wellFormed(String address) {
     return HostPort.tryParse(address).isPresent();
   }

@@ -17,13 +17,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/// Tells one channel the addresses of its host name. It goes on asking while all is well: after a
-/// restart the old address may have led to another server, which answers and never hangs up.
+/// Resolves the host name of one channel. Keeps polling even while connected: after a restart, the
+/// old address may belong to a different server that keeps the connection open.
 final class PollingNameResolver extends NameResolver.Factory {
   private static final long MIN_PAUSE_MILLIS = 1_000;
   private static final long MAX_PAUSE_MILLIS = 300_000;
 
-  /// A pause is this part of the time since a connection has failed.
+  /// The polling interval grows by the time since the last connection failure, divided by this
+  /// value.
   private static final int PAUSE_PART = 4;
 
   private final HostPort target;
@@ -35,7 +36,7 @@ final class PollingNameResolver extends NameResolver.Factory {
     this.names = names;
   }
 
-  /// Whether the channel would still connect there.
+  /// Returns whether the address is in the latest result.
   boolean leadsTo(SocketAddress address) {
     return told.contains(address);
   }
@@ -50,7 +51,7 @@ final class PollingNameResolver extends NameResolver.Factory {
     return new Resolver(channel);
   }
 
-  /// Lives until the channel is idle, and runs in its synchronisation context.
+  /// Exists until the channel goes idle, and runs in the channel's synchronization context.
   private final class Resolver extends NameResolver {
     private final Args channel;
     private Optional<Listener2> listener = Optional.empty();
@@ -77,7 +78,7 @@ final class PollingNameResolver extends NameResolver.Factory {
     @Override
     public void refresh() {
       long now = System.nanoTime();
-      // Callers have a channel that has failed try again with each of their calls.
+      // Rate-limit lookups: callers make a failed channel reconnect on every call.
       if (next.isEmpty() || now - troubleNanos > TimeUnit.MILLISECONDS.toNanos(MIN_PAUSE_MILLIS)) {
         troubleNanos = now;
         ask();
@@ -92,7 +93,7 @@ final class PollingNameResolver extends NameResolver.Factory {
       next.ifPresent(ScheduledHandle::cancel);
       CompletableFuture<?> unused =
           names
-              .addresses(target.host(), /* hurried= */ first)
+              .addresses(target.host(), /* preferStale= */ first)
               .handle(this::outcome)
               .thenAcceptAsync(this::answered, channel.getSynchronizationContext());
     }
@@ -102,9 +103,9 @@ final class PollingNameResolver extends NameResolver.Factory {
       if (found != null) {
         return to -> tell(to, found);
       }
-      String words = "no address was found for " + target.host();
+      String words = "cannot resolve host " + target.host();
       return to -> {
-        first = true; // the channel drops its addresses, and needs even the same ones again
+        first = true; // the channel drops its addresses, so publish even unchanged ones
         to.onError(Status.UNAVAILABLE.withDescription(words).withCause(failure));
       };
     }

@@ -33,24 +33,25 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// Connections of our own event loops: by Linux's interface where its library is there, since
-/// Java's wakes each loop twice (ADR 0069). HTTP/2 frames are made of the pieces that TLS delivers
-/// without copying them together: nearly every frame of a stream of blocks begins in one piece and
-/// ends in the next one.
+/// Creates Netty channels tuned for bulk transfer. Thread-safe.
+///
+/// Uses epoll where available, because NIO wakes each event loop twice (ADR 0069). Assembles HTTP/2
+/// frames as composite buffers instead of copying, because nearly every data frame spans two TLS
+/// output buffers.
 public final class Sockets {
-  /// A message of blocks is one frame, written and read with a few system calls (ADR 0080).
+  /// Large enough for a message of blocks to fit in one frame and need few system calls (ADR 0080).
   private static final int FRAME_BYTES = 512 << 10;
 
-  /// gRPC gives a connection the window of one stream, which all its streams then share over a long
-  /// line. It bounds no memory, since it is refilled as bytes arrive; those of streams do.
+  /// gRPC sizes the connection window like a single stream's, which limits throughput on
+  /// high-latency links. Enlarging it is safe: it is refilled as bytes arrive, and only the stream
+  /// windows bound memory.
   private static final int MORE_WINDOW_BYTES = 64 << 20;
 
   private static final WriteBufferWaterMark UNWRITTEN =
       new WriteBufferWaterMark(FRAME_BYTES / 2, FRAME_BYTES);
 
-  /// Pieces that Netty takes memory in, as a power of two of pages. A stream's frames would fill a
-  /// quarter of the two MiB that gRPC sets, and be given back to the system and asked for again all
-  /// the time.
+  /// Allocator chunk size, as log2 of the page count. With gRPC's 2 MiB chunks, a frame would fill
+  /// a quarter of a chunk, and chunks would constantly be freed and reallocated.
   private static final int MEMORY_ORDER = 10;
 
   private static final int MAX_ARENAS = 8;
@@ -67,9 +68,9 @@ public final class Sockets {
           PooledByteBufAllocator.defaultUseCacheForAllThreads());
 
   static {
-    // Netty wraps some buffers to find leaks: stack traces, and one more type for the compiler at
-    // every call of a buffer. A Netty that we share is the application's to set; a relocated one
-    // is ours.
+    // Leak detection records stack traces and adds a wrapper type to every buffer call site, which
+    // hinders JIT inlining. Disable it only in a shaded Netty; the application configures a shared
+    // one.
     if (ResourceLeakDetector.class.getName().startsWith("io.skerry.")) {
       ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
     }
@@ -77,47 +78,48 @@ public final class Sockets {
 
   private Sockets() {}
 
-  /// Each keeps a piece, and Netty reckons with pieces of half the size.
+  /// Halves Netty's default, which assumes chunks of half this size. Each arena retains one chunk.
   private static int arenas(int ofNetty) {
     return Math.min(MAX_ARENAS, (ofNetty + 1) / 2);
   }
 
-  /// TLS for these connections, and for no others.
+  /// Adapts a TLS context for [#client] and [#server] channels. Do not use the result with other
+  /// channels.
   public static SslContext tls(SslContext context) {
     return new BatchingSslEngine(context);
   }
 
-  /// Where these connections take their buffers from.
+  /// Returns the shared buffer allocator for these channels.
   public static ByteBufAllocator memory() {
     return MEMORY;
   }
 
-  /// What the loops of these connections run on.
+  /// Returns the I/O handler factory that the event loops of these channels must use.
   public static IoHandlerFactory loops() {
     return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
   }
 
-  /// A connection that is not open yet.
+  /// Creates an unconnected client channel.
   ///
-  /// @param congestion gets what is lost on it, in either direction
+  /// @param congestion receives the congestion delays of both directions
   public static Channel client(Congestion congestion) {
     Channel connection = Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
     gather(connection, congestion, opened -> {});
     return connection;
   }
 
-  /// A connection whose handshake is over.
+  /// A connection that has completed its handshake.
   public record Opened(Channel channel, Http2ConnectionHandler frames, Congestion congestion) {}
 
-  /// A port that is not bound yet.
+  /// Creates an unbound server channel for bulk transfer.
   ///
-  /// @param opened told of each connection after its handshake, on its thread
+  /// @param opened called on each connection's event loop after its handshake
   public static ServerChannel server(Consumer<Opened> opened) {
     return port(accepted -> gather(accepted, new Congestion(), opened));
   }
 
-  /// A port for short messages. Its connections are as gRPC makes them, but for the bound on those
-  /// of strangers.
+  /// Creates an unbound server channel for small messages. Uses gRPC's defaults, plus the limit on
+  /// unauthenticated connections.
   public static ServerChannel plainServer() {
     return port(accepted -> {});
   }
@@ -162,7 +164,7 @@ public final class Sockets {
     }
   }
 
-  /// Waits for gRPC's handler, which comes into the pipeline after the handshake.
+  /// Tunes the connection once gRPC adds its HTTP/2 handler after the handshake.
   private static final class Gathering extends ChannelInboundHandlerAdapter {
     private final Consumer<Opened> opened;
     private final Congestion congestion;
@@ -183,7 +185,8 @@ public final class Sockets {
       Http2ConnectionHandler frames = context.pipeline().get(Http2ConnectionHandler.class);
       SslHandler tls = context.pipeline().get(SslHandler.class);
       if (tls != null && tls.engine() instanceof ReferenceCountedOpenSslEngine) {
-        // A stranger who sent a record byte by byte would have all its pieces walked for each.
+        // Merge buffers until the peer is authenticated: with a composite buffer, a record sent
+        // byte by byte takes quadratic time.
         tls.setCumulator(
             frames == null
                 ? ByteToMessageDecoder.MERGE_CUMULATOR
@@ -217,8 +220,8 @@ public final class Sockets {
     }
   }
 
-  /// Netty cuts what is written into records before TLS sees it, each with a buffer and a promise
-  /// of its own. That gathers short messages, and is a waste for blocks: these go to TLS whole.
+  /// Passes large writes to TLS unsplit. By default Netty splits writes into records, each with its
+  /// own buffer and promise, which helps to coalesce small messages but is wasteful for blocks.
   private static final class Wrapping extends ChannelOutboundHandlerAdapter {
     private static final int RECORD_BYTES = 16 << 10;
     private static final int UNCUT = 0;

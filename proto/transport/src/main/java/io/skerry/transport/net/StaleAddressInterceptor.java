@@ -12,8 +12,9 @@ import io.grpc.MethodDescriptor;
 import java.net.SocketAddress;
 import java.util.Optional;
 
-/// Cancels a stream when it is used on an address that its server's name no longer has. gRPC moves
-/// only new calls, and streams of calls or log entries last for ever.
+/// Cancels a stream on its next send if the server's host name no longer resolves to the connected
+/// address. gRPC uses new addresses only for new calls, but multiplexed-call and Raft streams stay
+/// open indefinitely.
 record StaleAddressInterceptor(PollingNameResolver name) implements ClientInterceptor {
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
@@ -47,7 +48,7 @@ record StaleAddressInterceptor(PollingNameResolver name) implements ClientInterc
     public void sendMessage(Q message) {
       cancelled |= !remote.map(name::leadsTo).orElse(true);
       if (cancelled) {
-        cancel("the server has another address now", null);
+        cancel("the server's address has changed", null);
       } else {
         super.sendMessage(message);
       }

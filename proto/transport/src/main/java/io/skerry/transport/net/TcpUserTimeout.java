@@ -5,9 +5,10 @@ import io.netty.channel.epoll.EpollChannelOption;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// Linux's `TCP_USER_TIMEOUT` of one connection, which gRPC sets to find dead peers. It also ends a
-/// connection whose window stays shut for so long, as that of a proxy before a thin line does while
-/// it passes on what it holds (tcp(7)). On the connection's thread.
+/// Suspends a connection's `TCP_USER_TIMEOUT` while data is known to be arriving. gRPC sets this
+/// Linux option to detect dead peers, but it also fires when the receive window stays closed
+/// (tcp(7)), as it does while a proxy drains its buffer into a low-bandwidth link. Confined to the
+/// connection's event loop.
 final class TcpUserTimeout {
   private static final int NONE = 0;
 
@@ -18,7 +19,8 @@ final class TcpUserTimeout {
     this.connection = connection;
   }
 
-  /// The peer says that our bytes arrive: the timeout is off until it has not said so for as long.
+  /// Called when the peer confirms progress. Disables the timeout until one timeout period passes
+  /// without another confirmation.
   void moved() {
     movedNanos = System.nanoTime();
     Integer millis =

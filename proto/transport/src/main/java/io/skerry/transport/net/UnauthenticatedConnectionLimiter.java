@@ -20,13 +20,14 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
-/// The connections that have shown no certificate. When they are too many, the address with the
-/// most loses its oldest: so whoever comes has the time for a handshake (ADR 0135).
+/// Limits the number of connections that have not presented a client certificate. Above the limit,
+/// closes the oldest connection of the address with the most connections, so that new clients still
+/// have time to complete a handshake (ADR 0135). Thread-safe.
 final class UnauthenticatedConnectionLimiter {
-  /// So many are borne without asking for the limit, which takes long the first time.
+  /// Allowed without querying the file descriptor limit, which is slow the first time.
   private static final int FEW = 64;
 
-  /// Each has memory for a handshake.
+  /// Bounds the memory used by handshakes.
   private static final int MOST = 16_384;
 
   static final UnauthenticatedConnectionLimiter OF_PROCESS =
@@ -41,7 +42,7 @@ final class UnauthenticatedConnectionLimiter {
   private long arrivals;
   private int count;
 
-  /// @param connections the oldest first
+  /// @param connections oldest first
   private record Origin(InetAddress address, long arrival, Set<Channel> connections) {}
 
   UnauthenticatedConnectionLimiter(LongSupplier allowed) {
@@ -54,7 +55,7 @@ final class UnauthenticatedConnectionLimiter {
         : MOST;
   }
 
-  /// For the pipeline of one connection, before TLS.
+  /// Returns a handler for one connection. Install it before the TLS handler.
   ChannelHandler watch(InetAddress from) {
     return new ChannelInboundHandlerAdapter() {
       @Override
@@ -81,7 +82,7 @@ final class UnauthenticatedConnectionLimiter {
     };
   }
 
-  /// Past TLS and HTTP/2, which would wait for the other side.
+  /// Bypasses the TLS and HTTP/2 handlers, whose graceful close would wait for the peer.
   private static void dismiss(Channel connection) {
     ChannelHandlerContext first = connection.pipeline().firstContext();
     if (first != null) {
@@ -89,7 +90,7 @@ final class UnauthenticatedConnectionLimiter {
     }
   }
 
-  /// @return the one that has to go
+  /// Registers a connection and returns the one to evict, if any.
   private synchronized Optional<Channel> add(InetAddress from, Channel connection) {
     change(from, all -> all.add(connection));
     if (count <= FEW || count <= allowed.getAsLong()) {

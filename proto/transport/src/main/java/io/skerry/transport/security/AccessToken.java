@@ -3,11 +3,11 @@ package io.skerry.transport.security;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
-/// What a program shows that acts for a user without a certificate of its own: whose it is, and
-/// where it is exchanged for certificates that live an hour at most, as often as wanted. As text:
-/// "ska1.", the user and what a join token has, each in base64url.
+/// A reusable credential with which a program acts as a user. It is exchanged for certificates that
+/// are valid for at most one hour. The text form is `ska1.USER.PAYLOAD`, both parts in base64url,
+/// with the payload of a [JoinToken]. Immutable.
 ///
-/// @param place cluster, authority and secret
+/// @param joinToken the cluster, CA fingerprint, join addresses and secret
 public record AccessToken(String user, JoinToken place) {
   private static final String PREFIX = "ska1.";
 
@@ -19,14 +19,14 @@ public record AccessToken(String user, JoinToken place) {
     return PREFIX + name + '.' + place.text().substring(JoinToken.PREFIX.length());
   }
 
-  /// Whether the text says of itself that it is an access token.
+  /// Returns whether the text starts with the access token prefix. Does not validate the rest.
   public static boolean claimed(String text) {
     return text.strip().startsWith(PREFIX);
   }
 
-  /// Reads the text form.
+  /// Parses the text form.
   ///
-  /// @throws IllegalArgumentException if it is not one, with a message for a person
+  /// @throws IllegalArgumentException if the text is malformed; the message is suitable for users
   public static AccessToken parse(String text) {
     if (!claimed(text)) {
       throw new IllegalArgumentException("not an access token: it must begin with " + PREFIX);
@@ -39,11 +39,11 @@ public record AccessToken(String user, JoinToken place) {
       String user = new String(Base64.getUrlDecoder().decode(parts[1]), StandardCharsets.UTF_8);
       return new AccessToken(user, JoinToken.parse(JoinToken.PREFIX + parts[2]));
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("not an access token: it is damaged", e);
+      throw new IllegalArgumentException("not an access token: it is malformed", e);
     }
   }
 
-  /// Without the secret.
+  /// Omits the secret.
   @Override
   public String toString() {
     return "AccessToken[" + user + " at " + place.cluster() + ']';

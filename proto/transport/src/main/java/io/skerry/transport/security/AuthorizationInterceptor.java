@@ -15,17 +15,18 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Refuses every call whose caller's certificate does not fit the service. Identity is checked at
-/// each call, not only at the handshake. A service that the table does not name serves nobody.
+/// Rejects calls unless the caller's certificate belongs to this cluster and has a role that the
+/// service allows. The check runs on every call, not only at the handshake. Unlisted services are
+/// denied to all callers. Thread-safe.
 public final class AuthorizationInterceptor implements ServerInterceptor {
-  /// The service of Raft traffic, whose methods `metadata.raft.transport` defines by hand.
+  /// Name of the Raft service, whose methods are defined manually in `metadata.raft.transport`.
   public static final String RAFT_SERVICE = "skerry.raft.v1.RaftTransport";
 
   private static final Set<Role> ADMINS = Set.of(Role.ADMIN);
 
   private static final Set<Role> PEOPLE = Set.of(Role.USER, Role.ADMIN);
 
-  /// Workers see of files what a task gives them, and nothing by themselves.
+  /// Workers have no direct file access; they see only what their tasks contain.
   private static final Set<Role> CLIENTS = Set.of(Role.USER, Role.ADMIN, Role.WORKER);
 
   private static final Map<String, Set<Role>> ROLES =
@@ -63,7 +64,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
     Optional<PeerIdentity> identity = certificate.flatMap(PeerCertificate::identity);
     if (identity.isEmpty() || !identity.get().cluster().equals(cluster)) {
       return ErrorTrailer.refuse(
-          call, ErrorCode.UNAUTHENTICATED, "no certificate of cluster " + cluster);
+          call, ErrorCode.UNAUTHENTICATED, "no valid client certificate for cluster " + cluster);
     }
     PeerIdentity caller = identity.get();
     if (certificate.get().lapsed(Instant.now())) {
@@ -75,7 +76,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
     if (!allowed.contains(caller.role())) {
       String reason =
           allowed.equals(ADMINS)
-              ? caller.principal() + " is no administrator of this cluster"
+              ? caller.principal() + " is not an administrator of this cluster"
               : "role %s may not call %s"
                   .formatted(caller.role().word(), call.getMethodDescriptor().getFullMethodName());
       return ErrorTrailer.refuse(call, ErrorCode.ROLE_REFUSED, reason);

@@ -6,25 +6,25 @@ import io.grpc.Metadata;
 import java.util.List;
 import java.util.Optional;
 
-/// Whom a caller says it acts for, by POSIX numbers of the user's process. Whether it may is for
-/// the metadata server to decide, at each call (ADR 0031).
+/// The POSIX credentials of the user that a caller asks to impersonate. The metadata server
+/// authorizes the impersonation on every call (ADR 0031). IDs must not be negative. Immutable.
 ///
-/// @param groups supplementary
+/// @param groups supplementary group IDs; at most [#MAX_GROUPS]
 public record Impersonation(int uid, int gid, List<Integer> groups) {
-  /// The header of a call; its value is a message `Impersonation`.
+  /// The request header that carries the result of [#bytes].
   public static final Metadata.Key<byte[]> HEADER =
-      Metadata.Key.of("skerry-behalf-bin", Metadata.BINARY_BYTE_MARSHALLER);
+      Metadata.Key.of("skerry-impersonation-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
-  /// What the header of the present call says.
-  public static final Context.Key<Impersonation> CLAIM = Context.key("skerry-behalf");
+  /// The impersonation requested by the current call, if any.
+  public static final Context.Key<Impersonation> CLAIM = Context.key("skerry-impersonation");
 
-  /// More do not fit into the headers of a call.
+  /// Limited by the maximum size of the request headers.
   public static final int MAX_GROUPS = 512;
 
   public Impersonation {
     groups = List.copyOf(groups);
     if (uid < 0 || gid < 0 || groups.size() > MAX_GROUPS || groups.stream().anyMatch(g -> g < 0)) {
-      throw new IllegalArgumentException("no user of a machine: " + uid + ':' + gid);
+      throw new IllegalArgumentException("invalid impersonation (negative ID or too many groups): " + uid + ':' + gid);
     }
   }
 
@@ -37,7 +37,7 @@ public record Impersonation(int uid, int gid, List<Integer> groups) {
         .toByteArray();
   }
 
-  /// Empty for bytes that are none.
+  /// Parses a header value. Returns empty if it is malformed.
   public static Optional<Impersonation> parse(byte[] bytes) {
     try {
       io.skerry.proto.rpc.Behalf message = io.skerry.proto.rpc.Behalf.parseFrom(bytes);

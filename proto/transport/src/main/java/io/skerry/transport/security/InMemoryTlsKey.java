@@ -10,16 +10,15 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/// The one key of a process, for TLS as it is. By way of a key store, as TLS libraries do on their
-/// own, it would be encrypted under a password and decrypted again, at the cost of a login: a third
-/// of a second for a process that has just begun.
+/// A key manager that supplies the process's private key directly. TLS libraries otherwise pass the
+/// key through a password-protected key store, which adds about 300 ms to startup.
 final class InMemoryTlsKey extends X509ExtendedKeyManager {
   private static final String ALIAS = "own";
 
   private final PrivateKey key;
   private final Supplier<List<X509Certificate>> chain;
 
-  /// @param chain asked at every handshake
+  /// @param chain queried on every handshake
   InMemoryTlsKey(PrivateKey key, Supplier<List<X509Certificate>> chain) {
     this.key = key;
     this.chain = chain;
@@ -27,7 +26,7 @@ final class InMemoryTlsKey extends X509ExtendedKeyManager {
 
   private @Nullable String choose(String... types) {
     for (String type : types) {
-      // BoringSSL's names of key types say more than the algorithm: EC_EC.
+      // BoringSSL key types can have a suffix, as in EC_EC.
       if (type.startsWith(key.getAlgorithm())) {
         return ALIAS;
       }

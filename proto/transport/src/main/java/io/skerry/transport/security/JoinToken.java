@@ -7,12 +7,12 @@ import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
 
-/// What an administrator hands to somebody who shall join: where to ask, whom to trust, and a
-/// secret that works once. As text: "skj1." and base64url of the fields, one a line.
+/// A single-use credential that an administrator issues to a joining node or user. The text form is
+/// `skj1.` followed by the base64url encoding of the newline-separated fields. Immutable.
 ///
-/// @param authorityFingerprint SHA-256 of the authority's certificate, lower-case hex
-/// @param servers join addresses, host:port
-/// @param secret base64url
+/// @param caFingerprint SHA-256 of the CA certificate, in lower-case hex
+/// @param servers join addresses, as `host:port`
+/// @param secret the base64url-encoded secret
 public record JoinToken(
     String cluster, String authorityFingerprint, List<String> servers, String secret) {
   static final String PREFIX = "skj1.";
@@ -30,9 +30,9 @@ public record JoinToken(
             .encodeToString(plain.getBytes(StandardCharsets.UTF_8));
   }
 
-  /// Reads the text form.
+  /// Parses the text form.
   ///
-  /// @throws IllegalArgumentException if it is not one, with a message for a person
+  /// @throws IllegalArgumentException if the text is malformed; the message is suitable for users
   public static JoinToken parse(String text) {
     String trimmed = text.strip();
     if (!trimmed.startsWith(PREFIX)) {
@@ -43,7 +43,7 @@ public record JoinToken(
       byte[] plain = Base64.getUrlDecoder().decode(trimmed.substring(PREFIX.length()));
       fields = new String(plain, StandardCharsets.UTF_8).split("\n", -1);
     } catch (IllegalArgumentException e) {
-      throw new IllegalArgumentException("not a join token: it is damaged", e);
+      throw new IllegalArgumentException("not a join token: it is malformed", e);
     }
     if (fields.length != 4) {
       throw new IllegalArgumentException("not a join token: it is incomplete");
@@ -51,7 +51,7 @@ public record JoinToken(
     return new JoinToken(fields[0], fields[1], List.of(fields[2].split(",")), fields[3]);
   }
 
-  /// The fingerprint that tokens carry.
+  /// Returns the fingerprint of a CA certificate in the format of [#caFingerprint].
   public static String fingerprint(X509Certificate authority) throws GeneralSecurityException {
     byte[] digest = MessageDigest.getInstance("SHA-256").digest(authority.getEncoded());
     StringBuilder hex = new StringBuilder();

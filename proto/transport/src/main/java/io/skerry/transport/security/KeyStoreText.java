@@ -10,9 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// What stands in a key store: the master keys that a metadata server may use, one a line, the
-/// newest last. Everything is wrapped by one of them; the others are on their way in or out. Lines
-/// that begin with `#` say something to people.
+/// The contents of a master key file: one key per line, newest last. One key is active; the others
+/// are being introduced or retired by a rotation. Lines that start with `#` are comments.
 public record KeyStoreText(List<Entry> entries) {
   private static final String LOCAL = "skerry-master-key-v1:";
   private static final String TRANSIT = "skerry-transit-key-v1:";
@@ -25,19 +24,19 @@ public record KeyStoreText(List<Entry> entries) {
 
   /// One master key.
   public sealed interface Entry permits Local, Transit {
-    /// By which people and servers tell it from others; says nothing about the key.
+    /// Returns an identifier that reveals no key material.
     String name();
 
-    /// As it stands in the file, without an end of line.
+    /// Returns the entry's line in the file, without a line terminator.
     String line();
   }
 
-  /// A key that stands in the file itself.
-  @SuppressWarnings("ArrayRecordComponent") // handed over, not changed; compared by content
+  /// A 256-bit key stored in the file itself.
+  @SuppressWarnings("ArrayRecordComponent") // never modified; equals compares the contents
   public record Local(byte[] key) implements Entry {
     public Local {
       if (key.length != KEY_BYTES) {
-        throw new IllegalArgumentException("a master key has " + KEY_BYTES + " bytes");
+        throw new IllegalArgumentException("a master key must be " + KEY_BYTES + " bytes");
       }
     }
 
@@ -68,14 +67,14 @@ public record KeyStoreText(List<Entry> entries) {
     }
   }
 
-  /// A key that a Transit engine keeps, as HashiCorp Vault and OpenBao have it.
+  /// A key managed by the Transit engine of HashiCorp Vault or OpenBao.
   ///
-  /// @param address of the service, `https://host:port`
-  /// @param mount where the engine is, mostly `transit`
-  /// @param key its name there
-  /// @param namespace of the service; empty: none
-  /// @param tokenFile that holds the token to show; read for every request
-  /// @param authorityFile certificates, PEM, that the service's is checked by; empty: those of Java
+  /// @param address service URL, `https://host:port`
+  /// @param mount mount path of the engine, usually `transit`
+  /// @param key name of the key in the engine
+  /// @param namespace Vault namespace; empty for none
+  /// @param tokenFile file containing the Vault token; read for every request
+  /// @param caFile PEM certificates that verify the service; empty to use the JVM's trust store
   public record Transit(
       String address,
       String mount,
@@ -90,11 +89,11 @@ public record KeyStoreText(List<Entry> entries) {
       }
       for (String word : List.of(address, mount, key, namespace, tokenFile, authorityFile)) {
         if (word.chars().anyMatch(Character::isWhitespace)) {
-          throw new IllegalArgumentException("\"" + word + "\" must be without spaces");
+          throw new IllegalArgumentException("\"" + word + "\" must not contain whitespace");
         }
       }
       if (mount.isEmpty() || key.isEmpty() || tokenFile.isEmpty()) {
-        throw new IllegalArgumentException("address, mount, key and token are needed");
+        throw new IllegalArgumentException("address, mount, key and token are required");
       }
     }
 
@@ -124,9 +123,10 @@ public record KeyStoreText(List<Entry> entries) {
     }
   }
 
-  /// Reads a key store.
+  /// Parses a master key file.
   ///
-  /// @throws IllegalArgumentException naming the line that is none, and never what stands in it
+  /// @throws IllegalArgumentException if there is no key or a line is malformed; the message gives
+  ///   the line number but no key material
   public static KeyStoreText parse(String text) {
     List<Entry> entries = new ArrayList<>();
     int number = 0;
@@ -138,7 +138,7 @@ public record KeyStoreText(List<Entry> entries) {
       }
     }
     if (entries.isEmpty()) {
-      throw new IllegalArgumentException("it has no key");
+      throw new IllegalArgumentException("the file contains no key");
     }
     return new KeyStoreText(entries);
   }
@@ -154,10 +154,10 @@ public record KeyStoreText(List<Entry> entries) {
     } catch (IllegalArgumentException e) {
       boolean secret = line.startsWith(LOCAL);
       throw new IllegalArgumentException(
-          "line " + number + " is damaged" + (secret ? "" : ": " + e.getMessage()), e);
+          "line " + number + " is malformed" + (secret ? "" : ": " + e.getMessage()), e);
     }
     throw new IllegalArgumentException(
-        "line " + number + " is no master key: it must begin with " + LOCAL + " or " + TRANSIT);
+        "line " + number + " is not a master key: it must begin with " + LOCAL + " or " + TRANSIT);
   }
 
   private static Transit transit(String words) {
@@ -165,7 +165,7 @@ public record KeyStoreText(List<Entry> entries) {
     for (String word : words.split("\\s+", -1)) {
       int at = word.indexOf('=');
       if (at < 1) {
-        throw new IllegalArgumentException("\"" + word + "\" is no NAME=VALUE");
+        throw new IllegalArgumentException("\"" + word + "\" is not of the form NAME=VALUE");
       }
       given.put(word.substring(0, at), word.substring(at + 1));
     }
@@ -178,7 +178,7 @@ public record KeyStoreText(List<Entry> entries) {
             taken(given, "token", ""),
             taken(given, "authority", ""));
     if (!given.isEmpty()) {
-      throw new IllegalArgumentException("nobody knows " + String.join(", ", given.keySet()));
+      throw new IllegalArgumentException("unknown options: " + String.join(", ", given.keySet()));
     }
     return made;
   }
@@ -188,14 +188,14 @@ public record KeyStoreText(List<Entry> entries) {
     return value == null ? fallback : value;
   }
 
-  /// The file's text.
+  /// Returns the file contents, without comments.
   public String text() {
     StringBuilder text = new StringBuilder();
     entries.forEach(entry -> text.append(entry.line()).append('\n'));
     return text.toString();
   }
 
-  /// The same with one more, which is the newest.
+  /// Returns a copy with the entry appended as the newest key.
   public KeyStoreText with(Entry entry) {
     List<Entry> more = new ArrayList<>(entries);
     more.add(entry);

@@ -17,12 +17,12 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
-/// Answers requests that cannot be read with INVALID_ARGUMENT. By itself gRPC tells the caller
-/// nothing and logs a defect of the server, as often as somebody wishes.
+/// Rejects unparsable requests with `INVALID_ARGUMENT`. By default, gRPC gives the caller no reason
+/// and logs a server error, which lets any client flood the log.
 public final class MalformedRequests {
   private MalformedRequests() {}
 
-  /// The same service, whose callers are told.
+  /// Wraps all methods of a service so that they reject malformed requests.
   public static ServerServiceDefinition refused(ServerServiceDefinition service) {
     ServerServiceDefinition.Builder same =
         ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
@@ -30,7 +30,7 @@ public final class MalformedRequests {
     return same.build();
   }
 
-  /// The same method, whose callers are told.
+  /// Wraps one method so that it rejects malformed requests.
   public static <Q, R> ServerMethodDefinition<?, R> refused(ServerMethodDefinition<Q, R> method) {
     MethodDescriptor<Q, R> plain = method.getMethodDescriptor();
     MethodDescriptor<Request<Q>, R> own =
@@ -44,12 +44,13 @@ public final class MalformedRequests {
         });
   }
 
-  /// The request in what an interceptor of the server is handed; empty if it cannot be read.
+  /// Extracts the request from a message seen by a server interceptor. Returns empty if it was
+  /// malformed.
   public static Optional<?> request(Object arrived) {
     return arrived instanceof Request<?> wrapped ? wrapped.message() : Optional.of(arrived);
   }
 
-  /// What came, or why it cannot be read.
+  /// A parsed request or its parse error.
   private record Request<Q>(Optional<Q> message, String failure) {}
 
   private record Reader<Q>(MethodDescriptor.Marshaller<Q> plain)
@@ -75,10 +76,11 @@ public final class MalformedRequests {
     private final OneClose<Q, R> call;
     private final ServerCall.Listener<Q> listener;
 
-    /// The caller has his answer, and gates count the call as over: nothing may be done for it.
+    /// Once set, the response has been sent and interceptors consider the call finished, so no more
+    /// work may be done for it.
     private boolean refused;
 
-    @SuppressWarnings("unchecked") // requests are the only events with a type, and go another way
+    @SuppressWarnings("unchecked") // only onMessage is typed, and it is overridden
     Requests(OneClose<Q, R> call, ServerCall.Listener<Q> listener) {
       super((ServerCall.Listener<Request<Q>>) (ServerCall.Listener<?>) listener);
       this.call = call;
@@ -104,21 +106,21 @@ public final class MalformedRequests {
       refused = true;
       StatusRuntimeException response =
           ErrorTrailer.exception(
-              ErrorCode.INVALID_ARGUMENT, "the request cannot be read: " + request.failure());
+              ErrorCode.INVALID_ARGUMENT, "malformed request: " + request.failure());
       @Nullable Metadata trailers = response.getTrailers();
       call.close(response.getStatus(), trailers == null ? new Metadata() : trailers);
-      listener.onCancel(); // frees what it has begun
+      listener.onCancel(); // lets the handler release its resources
     }
   }
 
-  /// The call as its handler knows it. Either of them may end it; what comes from the other one
-  /// afterwards is dropped, as if the caller had gone.
+  /// The call as seen by its handler. Either the handler or the listener may close it; later
+  /// messages and closes are dropped, as after a cancellation.
   private static final class OneClose<Q, R>
       extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
     private final MethodDescriptor<Q, R> method;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    @SuppressWarnings("unchecked") // a call takes no requests itself
+    @SuppressWarnings("unchecked") // ServerCall never handles request messages
     OneClose(ServerCall<Request<Q>, R> call, MethodDescriptor<Q, R> method) {
       super((ServerCall<Q, R>) (ServerCall<?, R>) call);
       this.method = method;

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/// One process's certificate chain, private key and the cluster's authority, and the only TLS
-/// contexts that Skerry uses: version 1.3, both sides authenticated.
+/// Holds a process's private key, certificate chain and cluster CA, and builds its TLS contexts.
+/// All use TLS 1.3, with mutual authentication except on the join port. Thread-safe.
 public final class MutualTls {
-  /// The native one needs no warming up by Java's compilers, which a short-lived process never
-  /// ends.
+  /// The native provider needs no JIT warm-up, which a short-lived process would never finish.
   private static final SslProvider PROVIDER =
       OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
 
   private static final String PROTOCOL = "TLSv1.3";
 
-  /// For Java's TLS; the native one lets nobody choose among its three suites of version 1.3.
+  /// Applies to the JDK provider only. The native provider's three TLS 1.3 suites are not
+  /// configurable.
   private static final List<String> CIPHERS =
       List.of("TLS_AES_256_GCM_SHA384", "TLS_AES_128_GCM_SHA256");
 
@@ -30,7 +30,8 @@ public final class MutualTls {
   private final X509Certificate authority;
   private volatile List<X509Certificate> chain;
 
-  /// @param chain own certificate first
+  /// @param chain certificate chain, leaf first
+  /// @param ca the only trust anchor for peer certificates
   public MutualTls(PrivateKey key, List<X509Certificate> chain, X509Certificate authority) {
     this.key = key;
     this.chain = List.copyOf(chain);
@@ -41,7 +42,7 @@ public final class MutualTls {
     return key;
   }
 
-  /// The own certificate first.
+  /// Returns the current certificate chain, leaf first.
   public List<X509Certificate> chain() {
     return chain;
   }
@@ -50,13 +51,13 @@ public final class MutualTls {
     return authority;
   }
 
-  /// Shows another certificate of the same key from now on, to whoever connects or is connected to;
-  /// connections that are open stay as they are.
+  /// Replaces the certificate chain for future handshakes. It must certify the same key. Open
+  /// connections are unaffected.
   public void show(List<X509Certificate> next) {
     chain = List.copyOf(next);
   }
 
-  /// For a port that demands a certificate of this authority.
+  /// Builds a server context that requires a client certificate issued by the cluster CA.
   public SslContext serverContext() throws SSLException {
     return finish(
         SslContextBuilder.forServer(new InMemoryTlsKey(key, this::chain))
@@ -64,16 +65,15 @@ public final class MutualTls {
             .clientAuth(ClientAuth.REQUIRE));
   }
 
-  /// For the join port: the server proves itself, the caller cannot yet. The caller knows nothing
-  /// but the authority's fingerprint, so the authority's certificate is shown behind the server's
-  /// own.
+  /// Builds the context for the join port, where only the server authenticates. The CA certificate
+  /// is appended to the chain, because a joining client knows only its fingerprint.
   public SslContext joinContext() throws SSLException {
     InMemoryTlsKey own =
         new InMemoryTlsKey(key, () -> Stream.concat(chain.stream(), Stream.of(authority)).toList());
     return finish(SslContextBuilder.forServer(own).clientAuth(ClientAuth.NONE));
   }
 
-  /// For calling other processes of the cluster.
+  /// Builds a client context for connections to the cluster's servers.
   public SslContext clientContext() throws SSLException {
     return finish(
         GrpcSslContexts.forClient()

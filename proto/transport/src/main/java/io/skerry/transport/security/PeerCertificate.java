@@ -10,21 +10,22 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
-/// What the certificate of whoever is at the other end of a connection says. It is read once for
-/// each connection; what follows from it is decided anew at each call.
+/// The relevant fields of a peer's certificate. They are parsed once per connection; authorization
+/// is evaluated on every call. Immutable.
 ///
-/// @param identity empty when the certificate carries none of ours
-/// @param since when the certificate began to be valid
-/// @param until when it ends to be
-/// @param token the access token that it was given for; empty for most
+/// @param identity empty if the certificate has no Skerry identity
+/// @param notBefore start of the validity period
+/// @param notAfter end of the validity period
+/// @param token the access token for which the certificate was issued, if any
 public record PeerCertificate(
     Optional<PeerIdentity> identity, Instant since, Instant until, Optional<PresentedToken> token) {
-  /// What the caller showed, in every server call that passed {@link AuthorizationInterceptor}.
+  /// The caller's certificate. Set in every server call that passed {@link
+  /// AuthorizationInterceptor}.
   public static final Context.Key<PeerCertificate> SHOWN = Context.key("skerry-certificate");
 
   private static final String KEPT = PeerCertificate.class.getName();
 
-  /// The certificate behind the attributes of a call; empty if there is none.
+  /// Returns the peer certificate from a call's attributes, or empty if the peer presented none.
   public static Optional<PeerCertificate> of(Attributes attributes) {
     @Nullable SSLSession session = attributes.get(Grpc.TRANSPORT_ATTR_SSL_SESSION);
     if (session == null) {
@@ -38,8 +39,8 @@ public record PeerCertificate(
     return read;
   }
 
-  /// Whether it is a person's and has ended. Connections, and calls that carry many requests, may
-  /// outlive the certificate that they were opened with.
+  /// Returns whether the certificate has expired; always false for server roles. Connections and
+  /// multiplexed calls can outlive the certificate with which they were opened.
   public boolean lapsed(Instant now) {
     return until.isBefore(now) && identity.filter(own -> own.role().server()).isEmpty();
   }

@@ -10,8 +10,8 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
-/// Who a certificate says its holder is: the URI `skerry://CLUSTER/ROLE/NAME` among its alternative
-/// names.
+/// The identity of a certificate holder, encoded as the subject alternative name
+/// `skerry://CLUSTER/ROLE/NAME`. Immutable.
 public record PeerIdentity(String cluster, Role role, String name) {
   /// The identity of the caller, in every server call that passed {@link AuthorizationInterceptor}.
   public static final Context.Key<PeerIdentity> CALLER = Context.key("skerry-caller");
@@ -19,28 +19,28 @@ public record PeerIdentity(String cluster, Role role, String name) {
   private static final int URI_NAME = 6;
   private static final String TOKEN = "token";
 
-  /// The form in certificates.
+  /// Returns the URI used in certificates.
   public String uri() {
     return "skerry://" + cluster + '/' + role.word() + '/' + name;
   }
 
-  /// The form in capabilities and audit lines: "user/alice".
+  /// Returns the form used in capabilities and audit records, such as `user/alice`.
   public String principal() {
     return role.word() + '/' + name;
   }
 
-  /// The form in certificates of the access token that they were given for.
+  /// Returns the URI that binds a certificate to the ID and scope of an access token.
   public String tokenUri(String token, TokenScope scope) {
     String uri = "skerry://" + cluster + '/' + TOKEN + '/' + token;
     return scope.parts().isEmpty() ? uri : uri + '/' + String.join("/", scope.parts());
   }
 
-  /// Reads the identity; empty when the certificate carries none of ours.
+  /// Returns the certificate's Skerry identity, if it has one.
   public static Optional<PeerIdentity> of(X509Certificate certificate) {
     return uris(certificate).stream().flatMap(uri -> parse(uri).stream()).findFirst();
   }
 
-  /// The access token that a certificate was given for; empty for most.
+  /// Returns the access token for which the certificate was issued, if any.
   static Optional<PresentedToken> token(X509Certificate certificate) {
     return uris(certificate).stream()
         .map(uri -> List.of(uri.split("/", -1)))
@@ -65,7 +65,7 @@ public record PeerIdentity(String cluster, Role role, String name) {
     }
   }
 
-  /// Reads the URI form.
+  /// Parses the URI form. Returns empty if it is malformed.
   public static Optional<PeerIdentity> parse(String text) {
     URI uri;
     try {

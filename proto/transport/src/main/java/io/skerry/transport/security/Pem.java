@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 
-/// PEM text of certificates and PKCS #8 keys (RFC 7468).
+/// Encodes and parses PEM certificates and keys (RFC 7468). Thread-safe.
 public final class Pem {
   private static final int LINE = 64;
 
@@ -27,9 +27,9 @@ public final class Pem {
     return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
   }
 
-  /// All certificates of the text, in order.
+  /// Parses all certificates in the text, in order.
   ///
-  /// @throws GeneralSecurityException if there is none or one cannot be read
+  /// @throws GeneralSecurityException if there is none or one is malformed
   public static List<X509Certificate> certificates(String text) throws GeneralSecurityException {
     CertificateFactory factory = CertificateFactory.getInstance("X.509");
     List<X509Certificate> certificates = new ArrayList<>();
@@ -44,17 +44,17 @@ public final class Pem {
     return certificates;
   }
 
-  /// The one elliptic-curve private key of the text.
+  /// Parses an elliptic-curve private key.
   ///
-  /// @throws GeneralSecurityException if it is not an unencrypted PKCS #8 key of type EC
+  /// @throws GeneralSecurityException if the text has no unencrypted PKCS #8 EC key
   public static PrivateKey privateKey(String text) throws GeneralSecurityException {
     byte[] der = body(text, "PRIVATE KEY");
     return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(der));
   }
 
-  /// The one elliptic-curve public key of the text.
+  /// Parses an elliptic-curve public key.
   ///
-  /// @throws GeneralSecurityException if there is none or it is not of type EC
+  /// @throws GeneralSecurityException if the text has no EC public key
   public static PublicKey publicKey(String text) throws GeneralSecurityException {
     byte[] der = body(text, "PUBLIC KEY");
     return KeyFactory.getInstance("EC").generatePublic(new X509EncodedKeySpec(der));

@@ -7,14 +7,15 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 
-/// Which certificates are refused: all that a person or server was given up to a moment, and all
-/// that an access token was exchanged for. Dates in certificates are whole seconds, so one of the
-/// very second of the revocation is refused, too.
+/// A revocation list. It covers all certificates issued to a user or server up to a given time, and
+/// all certificates issued for a revoked access token. Certificate times have one-second
+/// resolution, so a certificate issued in the same second as the revocation is also revoked.
+/// Immutable.
 public final class Revocations {
-  /// Certificates begin to be valid this long before they are issued, for clocks that are behind.
+  /// A certificate's validity starts this long before it is issued, to tolerate clock skew.
   public static final Duration BACKDATING = Duration.ofMinutes(5);
 
-  /// Nobody's.
+  /// The empty revocation list.
   public static final Revocations NONE = new Revocations(Map.of(), Set.of());
 
   private static final long SECOND = 1_000;
@@ -22,15 +23,15 @@ public final class Revocations {
   private final Map<String, Long> atMillis;
   private final Set<String> tokens;
 
-  /// @param atMillis by the name of the person, or role/name of the server, when the certificates
-  ///   were revoked
-  /// @param tokens ids of access tokens
+  /// @param atMillis revocation time in epoch milliseconds, keyed by user name or by a server's
+  ///   `ROLE/NAME`
+  /// @param tokens IDs of revoked access tokens
   public Revocations(Map<String, Long> atMillis, Set<String> tokens) {
     this.atMillis = new HashMap<>(atMillis);
     this.tokens = new HashSet<>(tokens);
   }
 
-  /// Whether a certificate is refused.
+  /// Returns whether the certificate's holder or access token has been revoked.
   public boolean refuse(PeerCertificate certificate) {
     return certificate.token().map(PresentedToken::id).filter(tokens::contains).isPresent()
         || certificate
@@ -40,16 +41,16 @@ public final class Revocations {
             .isPresent();
   }
 
-  /// Whether a certificate was issued before the revocation.
+  /// Returns whether a certificate was issued no later than the second of a revocation.
   ///
-  /// @param revokedAtMillis 0: there was none
+  /// @param revokedAtMillis revocation time in epoch milliseconds; 0 if never revoked
   public static boolean revoked(Instant since, long revokedAtMillis) {
     return revokedAtMillis > 0
         && since.plus(BACKDATING).getEpochSecond() <= Math.floorDiv(revokedAtMillis, SECOND);
   }
 
-  /// The date of issue of a certificate that was asked for at this moment: after a revocation it is
-  /// not of the same second.
+  /// Returns the issue time for a new certificate. A request made after a revocation is dated to a
+  /// later second, so that the revocation does not cover it.
   public static Instant issue(long askedAtMillis, long revokedAtMillis) {
     long next = (Math.floorDiv(revokedAtMillis, SECOND) + 1) * SECOND;
     boolean after = revokedAtMillis > 0 && askedAtMillis >= revokedAtMillis;

@@ -2,18 +2,17 @@ package io.skerry.transport.security;
 
 import io.skerry.proto.types.Role;
 
-/// The DNS names inside server certificates. A caller asks TLS to verify the name of the role or
-/// node it wants to reach, whatever address it dials: a storage node can never pose as a metadata
-/// server.
+/// The DNS names in server certificates. Clients verify the name of the intended role or node
+/// rather than the dialed address, so a storage node cannot impersonate a metadata server.
 public final class ServerNames {
   private ServerNames() {}
 
-  /// Carried by every server of the role: "metadata.skerry".
+  /// Returns the name shared by all servers of a role, such as `metadata.skerry`.
   public static String ofRole(Role role) {
     return role.word() + ".skerry";
   }
 
-  /// Carried by one node only: "s1.storage.skerry".
+  /// Returns the name unique to one node, such as `s1.storage.skerry`.
   public static String ofNode(Role role, String node) {
     return node + '.' + role.word() + ".skerry";
   }

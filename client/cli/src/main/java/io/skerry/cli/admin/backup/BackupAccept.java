@@ -6,16 +6,14 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 
-/// Ends the time after a restore in which nothing unknown is deleted.
+/// Ends the quarantine of unreferenced chunks that follows a restore.
 @Command(
-    name = "accept",
-    header = "Say that a restored cluster is as it should be.",
+    name = "finalize-restore",
+    header = "Confirm a restore and delete unreferenced data.",
     description =
-        "What was written after the backup, or deleted before it, may still be on the storage"
-            + " nodes, where nobody knows it. From now on it is deleted: other backups of the lost"
-            + " cluster cannot be restored any more.",
+        "After a restore, storage nodes may hold data that was written after the backup or deleted before it. This command deletes that data. Other backups of the original cluster can then no longer be restored.",
     footerHeading = "%nExamples:%n",
-    footer = {"  skerry --as admin backup accept"})
+    footer = {"  skerry --as admin backup finalize-restore"})
 public final class BackupAccept implements Callable<Integer> {
   private final CommandContext shell;
 
@@ -29,7 +27,7 @@ public final class BackupAccept implements Callable<Integer> {
         shell,
         cluster -> {
           cluster.backups().acceptRestored();
-          shell.terminal().line("accepted; chunks that nobody knows are being deleted");
+          shell.terminal().line("restore finalized; unreferenced chunks are being deleted");
         });
   }
 }

@@ -4,10 +4,10 @@ import io.skerry.cli.setup.BackupRestore;
 import io.skerry.cli.setup.BackupSalvage;
 import picocli.CommandLine.Command;
 
-/// Commands about backups of the metadata.
+/// Parent of the metadata backup commands.
 @Command(
     name = "backup",
-    header = "Back up the metadata, and restore it when the metadata servers are lost.",
+    header = "Back up and restore metadata.",
     subcommands = {
       BackupCreate.class,
       BackupList.class,

@@ -20,10 +20,9 @@ import picocli.CommandLine.Parameters;
 /// Writes a backup of the metadata.
 @Command(
     name = "create",
-    header = "Write a backup of all metadata to a file, while the cluster goes on.",
+    header = "Write an online backup of all metadata to a file.",
     description =
-        "Names, permissions, users, placement and the wrapped keys; contents stay on the storage"
-            + " nodes. The file is sealed: restoring needs the cluster's master key.",
+        "The backup contains the directory trees, permissions, users, placement and wrapped keys. File data stays on the storage nodes. The backup is encrypted; restoring it requires the cluster's master key.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin backup create /backups/monday.skerry",
@@ -32,22 +31,22 @@ import picocli.CommandLine.Parameters;
 public final class BackupCreate implements Callable<Integer> {
   private static final int MAX_DAYS = 3_650;
 
-  @Parameters(paramLabel = "FILE", description = "Where to write it, best on another machine.")
+  @Parameters(paramLabel = "FILE", description = "Output file, preferably outside the cluster's machines.")
   private String file = "";
 
   @Option(
       names = {"-f", "--force"},
-      description = "Replace a file that is there, once the new backup is complete.")
+      description = "Replace an existing file once the new backup is complete.")
   private boolean force;
 
   @Option(
       names = "--keep",
       paramLabel = "DAYS",
       description =
-          "How long what is deleted after the backup is held on the storage nodes for it (30).")
+          "Days for which storage nodes retain deleted data that the backup refers to (default: 30).")
   private int days = 30;
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;
@@ -63,10 +62,10 @@ public final class BackupCreate implements Callable<Integer> {
     }
     Path target = shell.local(file);
     if (Files.isDirectory(target)) {
-      throw CommandException.of(file + ": is a directory; name the file to write");
+      throw CommandException.of(file + ": is a directory; specify a file name");
     }
     if (!force && Files.exists(target)) {
-      throw CommandException.of(file + ": exists already (use -f to replace it)");
+      throw CommandException.of(file + ": already exists (use -f to replace it)");
     }
     Path dir = target.getParent();
     if (dir == null || !Files.isDirectory(dir)) {
@@ -86,6 +85,6 @@ public final class BackupCreate implements Callable<Integer> {
       return;
     }
     terminal.line("backup %d: %s, %s".formatted(backup.id(), target, Quantity.ofBytes(bytes)));
-    terminal.line("data that is deleted from now on is held for it until " + backup.expires());
+    terminal.line("data that this backup refers to is retained until " + backup.expires());
   }
 }

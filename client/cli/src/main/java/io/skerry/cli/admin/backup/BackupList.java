@@ -14,14 +14,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Lists the backups that data is held for.
+/// Lists the backups for which data is retained.
 @Command(
     name = "list",
-    header = "List the backups for which deleted data is held, and how much that is.",
+    header = "List backups and the amount of deleted data retained for them.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin backup list", "  skerry --as admin backup list --json"})
 public final class BackupList implements Callable<Integer> {
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;
@@ -40,27 +40,27 @@ public final class BackupList implements Callable<Integer> {
     long held = cluster.backups().heldBytes();
     if (json) {
       List<?> objects = backups.stream().map(BackupList::json).toList();
-      shell.terminal().line(Json.text(Json.object("backups", objects, "heldBytes", held)));
+      shell.terminal().line(Json.text(Json.object("backups", objects, "retainedBytes", held)));
       return;
     }
-    Table table = new Table("ID", "TAKEN", "HELD UNTIL", "BY", "STATE");
+    Table table = new Table("ID", "CREATED", "EXPIRES", "CREATED BY", "STATE");
     for (BackupStatus backup : backups) {
       table.row(backup.id(), backup.taken(), backup.expires(), backup.by(), state(backup));
     }
     table.print(shell.terminal());
-    shell.terminal().line("deleted data held for them: " + Quantity.ofBytes(held));
+    shell.terminal().line("deleted data retained for backups: " + Quantity.ofBytes(held));
   }
 
   private static String state(BackupStatus backup) {
-    return backup.complete() ? "complete" : "being read";
+    return backup.complete() ? "complete" : "in progress";
   }
 
   public static Map<String, Object> json(BackupStatus backup) {
     return Json.object(
         "id", backup.id(),
-        "taken", backup.taken().toString(),
-        "heldUntil", backup.expires().toString(),
-        "by", backup.by(),
+        "created", backup.taken().toString(),
+        "expires", backup.expires().toString(),
+        "createdBy", backup.by(),
         "complete", backup.complete());
   }
 }

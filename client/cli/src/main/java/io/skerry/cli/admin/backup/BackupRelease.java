@@ -7,15 +7,15 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Gives a backup up.
+/// Stops retaining data for a backup.
 @Command(
     name = "release",
-    header = "Give a backup up: what was deleted after it is held for it no longer.",
-    description = "Its file can then restore only those files that are still there anyway.",
+    header = "Stop retaining deleted data for a backup.",
+    description = "Afterward, the backup can restore only files whose data still exists.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin backup release 3"})
 public final class BackupRelease implements Callable<Integer> {
-  @Parameters(paramLabel = "ID", description = "As: skerry backup list shows it.")
+  @Parameters(paramLabel = "ID", description = "Backup ID, as shown by skerry backup list.")
   private long id;
 
   private final CommandContext shell;

@@ -17,14 +17,8 @@ import picocli.CommandLine.Parameters;
 /// Adds a master key to a key store.
 @Command(
     name = "add",
-    header = "Add a new master key to a master key file. It is not used yet.",
-    description = {
-      "Metadata servers read their file (masterKey in conf/metadata.yaml) again by themselves."
-          + " When",
-      "all of them have the new key: skerry key rotate --master. With --transit the key stays in a",
-      "Transit engine of HashiCorp Vault or OpenBao, where you have made it; the file then says",
-      "where that is, and is made if there is none: for skerry init --master-key FILE."
-    },
+    header = "Add a key to a master key file without activating it.",
+    description = {"Metadata servers reload this file (masterKey in conf/metadata.yaml) automatically. Once all of them have the new key, activate it with skerry key rotate --master.", "With --transit, the file only refers to an existing key in a HashiCorp Vault or OpenBao Transit engine. A missing file is then created, for use with skerry init --master-key FILE."},
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry key add master.key",
@@ -37,28 +31,28 @@ public final class KeyAdd implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "The master key file of a metadata server.")
   private String file = "";
 
-  @Option(names = "--transit", paramLabel = "URL", description = "Address of the key service.")
+  @Option(names = "--transit", paramLabel = "URL", description = "URL of the Vault or OpenBao server.")
   private String address = "";
 
-  @Option(names = "--mount", paramLabel = "PATH", description = "Of the engine (transit).")
+  @Option(names = "--mount", paramLabel = "PATH", description = "Mount path of the Transit engine (default: transit).")
   private String mount = "transit";
 
-  @Option(names = "--key", paramLabel = "NAME", description = "Of the key there (skerry).")
+  @Option(names = "--key", paramLabel = "NAME", description = "Name of the Transit key (default: skerry).")
   private String key = "skerry";
 
-  @Option(names = "--vault-namespace", paramLabel = "NAME", description = "Of the service.")
+  @Option(names = "--vault-namespace", paramLabel = "NAME", description = "Vault namespace of the Transit engine.")
   private String namespace = "";
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      description = "With the token to show, on every metadata server.")
+      description = "File containing the Vault token. Must exist on every metadata server.")
   private String token = "";
 
   @Option(
-      names = "--authority",
+      names = "--ca",
       paramLabel = "FILE",
-      description = "Certificates that the service's is checked by (default: those of Java).")
+      description = "CA certificates for verifying the Vault server (default: the Java trust store).")
   private String authority = "";
 
   private final CommandContext shell;
@@ -73,19 +67,19 @@ public final class KeyAdd implements Callable<Integer> {
     KeyStoreFile store = new KeyStoreFile(shell.local(file));
     if (!address.isEmpty() && !Files.exists(store.path())) {
       store.write(new KeyStoreText(List.of(entry)));
-      shell.terminal().line("made " + store.path() + " with master key " + entry.name());
+      shell.terminal().line("created " + store.path() + " with master key " + entry.name());
       return ExitCode.DONE;
     }
     KeyStoreText text = store.read();
     if (text.entries().stream().anyMatch(known -> known.name().equals(entry.name()))) {
-      throw CommandException.of(store.path() + " has master key " + entry.name() + " already");
+      throw CommandException.of(store.path() + " already contains master key " + entry.name());
     }
     store.write(text.with(entry));
     Terminal terminal = shell.terminal();
     terminal.line("added master key " + entry.name());
     terminal.line(
-        "next: copy " + store.path() + " to the same place on every metadata server, and");
-    terminal.line("to where you keep a copy outside the cluster; then: skerry key rotate --master");
+        "next: copy " + store.path() + " to the same path on every metadata server and");
+    terminal.line("to a safe location outside the cluster, then run: skerry key rotate --master");
     return ExitCode.DONE;
   }
 
@@ -97,7 +91,7 @@ public final class KeyAdd implements Callable<Integer> {
 
   private KeyStoreText.Entry kept() {
     if (token.isEmpty()) {
-      throw CommandException.usage("--transit needs --token-file FILE");
+      throw CommandException.usage("--transit requires --token-file FILE");
     }
     try {
       return new KeyStoreText.Transit(

@@ -2,10 +2,10 @@ package io.skerry.cli.admin.key;
 
 import picocli.CommandLine.Command;
 
-/// Commands about keys.
+/// Parent of the key management commands.
 @Command(
     name = "key",
-    header = "Change and destroy the keys that protect the keys of files.",
+    header = "Manage namespace keys and the master key.",
     subcommands = {
       KeyList.class,
       KeyShow.class,

@@ -13,14 +13,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Takes former master keys out of a key store.
+/// Removes retired master keys from a key store.
 @Command(
     name = "drop",
-    header = "Take the master keys out of a master key file that the cluster needs no more.",
+    header = "Remove retired keys from a master key file.",
     description =
-        "Backups that were taken under a former key can be restored only with it: keep a copy with"
-            + " them. What was erased (skerry key erase) is gone for good when every copy of the"
-            + " former keys is destroyed.",
+        "Restoring a backup requires the master key that was active when it was created, so keep that key as long as you need the backup. skerry key erase becomes final only when every copy of the retired keys is destroyed.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin key drop master.key"})
 public final class KeyDrop implements Callable<Integer> {
@@ -46,30 +44,30 @@ public final class KeyDrop implements Callable<Integer> {
     for (MasterKeyStatus.Server server : master.servers()) {
       if (!server.up() || server.version() != master.version()) {
         throw CommandException.of(
-            "metadata server %s may need a former master key to start again: %s"
+            "metadata server %s may still need a retired master key to restart; %s"
                 .formatted(
                     server.name(),
-                    server.up() ? "try again in a moment" : "start it, and try again"));
+                    server.up() ? "try again in a moment" : "start it and try again"));
       }
     }
     List<String> names = text.entries().stream().map(KeyStoreText.Entry::name).toList();
     int used = names.indexOf(master.name());
     if (used < 0) {
       throw CommandException.of(
-          "%s does not have master key %s, which the cluster uses"
+          "%s does not contain the active master key %s"
               .formatted(store.path(), master.name()));
     }
     Terminal terminal = shell.terminal();
     if (used == 0) {
       terminal.line(
-          "%s has no former master key; %s is in use".formatted(store.path(), master.name()));
+          "%s contains no retired master keys; %s is active".formatted(store.path(), master.name()));
       return;
     }
-    // What comes behind the one in use is to replace it.
+    // Keep the keys after the active one: they are staged for the next rotation.
     store.write(new KeyStoreText(text.entries().subList(used, names.size())));
     names.subList(0, used).forEach(name -> terminal.line("dropped master key " + name));
     master
         .since()
-        .ifPresent(since -> terminal.line("backups from before " + since + " still need it"));
+        .ifPresent(since -> terminal.line("backups created before " + since + " still require the dropped keys"));
   }
 }

@@ -19,23 +19,22 @@ import picocli.CommandLine.Parameters;
 /// Destroys the key of a namespace.
 @Command(
     name = "erase",
-    header = "Destroy the key of a namespace: nobody can read its files any more.",
+    header = "Destroy a namespace key, making all its files unreadable.",
     description =
-        "It cannot be taken back. Names stay until they are removed; new files can be stored after:"
-            + " skerry key rotate NAMESPACE. What to do about backups is said at the end.",
+        "Cannot be undone. File names remain until you delete them. To store new files afterward, run skerry key rotate NAMESPACE. The output lists the backups that still contain the key.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin key erase /old-project --confirm old-project"})
 public final class KeyErase implements Callable<Integer> {
   @Option(
       names = "--confirm",
       paramLabel = "NAME",
-      description = "The name of the namespace again: without it nothing happens.")
+      description = "Repeat the namespace name to confirm (required).")
   private String confirmation = "";
 
-  @Parameters(paramLabel = "NAMESPACE", description = "Whose files are to be lost for ever.")
+  @Parameters(paramLabel = "NAMESPACE", description = "Namespace whose key to destroy.")
   private String namespace = "";
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;
@@ -52,7 +51,7 @@ public final class KeyErase implements Callable<Integer> {
           String name = NamespaceShow.find(cluster, namespace).name();
           if (!confirmation.equals(name)) {
             throw CommandException.usage(
-                "this makes every file in /%s unreadable for ever; if you want that: --confirm %s"
+                "this makes every file in /%s permanently unreadable; to proceed, add --confirm %s"
                     .formatted(name, name));
           }
           report(name, cluster.keys().erase(name, confirmation));
@@ -68,16 +67,16 @@ public final class KeyErase implements Callable<Integer> {
               Json.object("namespace", name, "backups", backups, "servers", erased.servers())));
       return;
     }
-    terminal.line("the key of /" + name + " is destroyed; its files cannot be read any more");
-    terminal.line("Copies of it are left, which the master key of their time opens, in");
+    terminal.line("destroyed the key of /" + name + "; its files can no longer be read");
+    terminal.line("The key still exists, wrapped by the master key active at the time, in:");
     for (BackupStatus backup : erased.backups()) {
-      terminal.line("  backup " + backup.id() + " of " + backup.taken() + ", and its copies");
+      terminal.line("  backup " + backup.id() + " created " + backup.taken() + ", and any copy of that file");
     }
-    terminal.line("  every older backup file that the cluster has forgotten");
+    terminal.line("  older backup files that the cluster no longer tracks");
     terminal.line(
         "  Raft logs and snapshots of metadata servers " + String.join(", ", erased.servers()));
-    terminal.line("To make it final: give the cluster another master key (skerry key add, key");
-    terminal.line("rotate --master, key drop), take a new backup, and destroy the former master");
-    terminal.line("key with all its copies. Or destroy those backups and disks.");
+    terminal.line("To complete the erasure, replace the master key (skerry key add, key rotate");
+    terminal.line("--master, key drop), create a new backup, and destroy every copy of the retired");
+    terminal.line("master key. Alternatively, destroy the backups and disks listed above.");
   }
 }

@@ -16,11 +16,11 @@ import picocli.CommandLine.Option;
 /// Lists the keys of namespaces.
 @Command(
     name = "list",
-    header = "List the keys of namespaces: their versions, and how far a change of key is.",
+    header = "List namespace key versions and rotation progress.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin key list", "  skerry --as admin key list --json"})
 public final class KeyList implements Callable<Integer> {
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;
@@ -57,8 +57,8 @@ public final class KeyList implements Callable<Integer> {
     return key.erased()
         ? "erased"
         : key.formerVersions() == 0
-            ? "in use"
-            : "in use, with %d %% of the file keys under it".formatted(key.percent());
+            ? "active"
+            : "active, %d%% of file keys rewrapped".formatted(key.percent());
   }
 
   static Object json(MasterKeyStatus master) {
@@ -82,7 +82,7 @@ public final class KeyList implements Callable<Integer> {
     return Json.object(
         "namespace", key.namespace(),
         "version", key.version(),
-        "formerVersions", key.formerVersions(),
+        "retiredVersions", key.formerVersions(),
         "percent", key.percent(),
         "erased", key.erased());
   }

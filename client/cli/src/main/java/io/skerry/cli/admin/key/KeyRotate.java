@@ -14,16 +14,11 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Gives a namespace another key.
+/// Rotates a namespace key or the master key.
 @Command(
     name = "rotate",
-    header = "Give a namespace another key, or the cluster another master key.",
-    description = {
-      "Everybody works on meanwhile, and no file is read or written. New files are under the new",
-      "key at once; the servers put the keys of all others under it by themselves, and then forget",
-      "the former one. A new master key has to be in the file of every metadata server before:",
-      "skerry key add."
-    },
+    header = "Rotate a namespace key or the master key.",
+    description = {"Rotation runs online and does not touch file data. New files use the new key immediately. The servers rewrap existing file keys in the background and then delete the retired key.", "Before rotating the master key, add the new key to every metadata server (skerry key add)."},
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin key rotate /demo",
@@ -31,13 +26,13 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin key rotate --master"
     })
 public final class KeyRotate implements Callable<Integer> {
-  @Parameters(paramLabel = "NAMESPACE", arity = "0..1", description = "Whose key.")
+  @Parameters(paramLabel = "NAMESPACE", arity = "0..1", description = "Namespace whose key to rotate.")
   private String namespace = "";
 
-  @Option(names = "--master", description = "The master key, to the newest that was added.")
+  @Option(names = "--master", description = "Activate the most recently added master key.")
   private boolean master;
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;
@@ -49,7 +44,7 @@ public final class KeyRotate implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     if (master == !namespace.isEmpty()) {
-      throw CommandException.usage("name a namespace, or use --master");
+      throw CommandException.usage("specify either a namespace or --master");
     }
     return master ? AsAdmin.run(shell, this::rotateMaster) : rotateNamespace();
   }
@@ -59,15 +54,15 @@ public final class KeyRotate implements Callable<Integer> {
     MasterKeyStatus now = cluster.keys().rotateMaster();
     if (now.version() == before) {
       throw CommandException.of(
-          "everything is under master key %s, the newest; add one: skerry key add FILE"
+          "the newest master key, %s, is already active; add a new one with: skerry key add FILE"
               .formatted(now.name()));
     }
     if (json) {
       shell.terminal().line(Json.text(KeyList.json(now)));
       return;
     }
-    shell.terminal().line("everything is under master key " + now.name() + " now");
-    shell.terminal().line("then, on every metadata server: skerry --as admin key drop FILE");
+    shell.terminal().line("master key " + now.name() + " is now active");
+    shell.terminal().line("next, run on every metadata server: skerry --as admin key drop FILE");
   }
 
   private int rotateNamespace() throws IOException {

@@ -13,17 +13,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows the key of one namespace, without the key itself.
+/// Shows the status of a namespace key. Never prints key material.
 @Command(
     name = "show",
-    header = "Show the version of a namespace's key, and how far a change of it is.",
+    header = "Show the version and rotation progress of a namespace key.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin key show /demo", "  skerry --as admin key show /demo --json"})
 public final class KeyShow implements Callable<Integer> {
-  @Parameters(paramLabel = "NAMESPACE", description = "Whose key.")
+  @Parameters(paramLabel = "NAMESPACE", description = "Name of the namespace.")
   private String namespace = "";
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;

@@ -15,8 +15,7 @@ import java.nio.file.attribute.FileOwnerAttributeView;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 
-/// A file with master keys, as a person changes it. Its owner stays, and whoever reads it meanwhile
-/// sees it before or after.
+/// Reads and atomically replaces a master key file, preserving its owner.
 record KeyStoreFile(Path path) {
   KeyStoreText read() throws IOException {
     if (!Files.isRegularFile(path)) {
@@ -46,7 +45,7 @@ record KeyStoreFile(Path path) {
       out.force(true);
     }
     if (Files.exists(path)) {
-      // The folder's owner could put a link here, and be given any file by root.
+      // Do not follow links: the directory's owner could plant one to make root chown any file.
       Files.getFileAttributeView(fresh, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
           .setOwner(Files.getOwner(path));
     }

@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// The `skerry key` commands, which inspect, rotate and erase keys and edit master key files.
 @NullMarked
 package io.skerry.cli.admin.key;
 

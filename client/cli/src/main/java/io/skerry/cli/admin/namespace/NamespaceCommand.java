@@ -2,7 +2,7 @@ package io.skerry.cli.admin.namespace;
 
 import picocli.CommandLine.Command;
 
-/// Commands about namespaces.
+/// Parent of the namespace commands.
 @Command(
     name = "namespace",
     header = "List, create, show and configure namespaces.",

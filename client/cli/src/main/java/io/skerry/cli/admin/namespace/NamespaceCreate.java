@@ -27,53 +27,53 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin namespace create photos --owner alice",
       "  skerry --as admin namespace create scratch --owner alice --replicas 2 --min-replicas 1",
       "  skerry --as admin namespace create films --owner alice --compression none",
-      "  skerry --as admin namespace create lake --owner alice --own-group",
+      "  skerry --as admin namespace create lake --owner alice --dedicated-group",
       "  skerry --as admin namespace create patients --owner alice --sites berlin=2,paris=1"
     })
 public final class NamespaceCreate implements Callable<Integer> {
-  @Option(names = "--owner", paramLabel = "USER", description = "Owner (default: you).")
+  @Option(names = "--owner", paramLabel = "USER", description = "Owner (default: the current user).")
   private String owner = "";
 
-  @Option(names = "--group", paramLabel = "GROUP", description = "Group (default: the owner's).")
+  @Option(names = "--group", paramLabel = "GROUP", description = "Owning user group (default: the owner's primary group).")
   private String group = "";
 
-  @Option(names = "--mode", paramLabel = "MODE", description = "Octal mode (default: 755).")
+  @Option(names = "--mode", paramLabel = "MODE", description = "Octal mode of the root directory (default: 755).")
   private String mode = "0";
 
   @Option(
       names = "--replicas",
       paramLabel = "N",
-      description = "Replicas of every chunk (default: 3; on a standalone server 1).")
+      description = "Replicas of each chunk (default: 3, or 1 on a standalone server).")
   private Optional<String> replicas = Optional.empty();
 
-  @Option(names = "--min-replicas", paramLabel = "N", description = "Replicas a write waits for.")
+  @Option(names = "--min-replicas", paramLabel = "N", description = "Replicas that must be durable before a write is acknowledged.")
   private Optional<String> minReplicas = Optional.empty();
 
   @Option(
       names = "--sites",
       paramLabel = "SITE=N,...",
-      description = "Replicas at each site, and none elsewhere (default: anywhere).")
+      description = "Store this many replicas at each site and none elsewhere (default: anywhere).")
   private Optional<String> sites = Optional.empty();
 
   @Option(
       names = "--inline-threshold",
       paramLabel = "SIZE",
-      description = "Keep files up to this size with the metadata, like 4K; or disabled.")
+      description = "Store files up to this size on the metadata servers: a size such as 4K, or disabled.")
   private Optional<String> inlineThreshold = Optional.empty();
 
   @Option(
       names = "--compression",
-      paramLabel = "HOW",
-      description = "Compress contents: zstd (default), or none.")
+      paramLabel = "ALGORITHM",
+      description = "Data compression: zstd (default) or none.")
   private Optional<String> compression = Optional.empty();
 
-  @Option(names = "--own-group", description = "Make a metadata group for it alone, for ever.")
+  @Option(names = "--dedicated-group", description = "Create a metadata group (Raft group) for this namespace only. Cannot be changed later.")
   private boolean ownGroup;
 
   @Parameters(paramLabel = "NAME", description = "Name of the namespace.")
   private String name = "";
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;
@@ -127,7 +127,7 @@ public final class NamespaceCreate implements Callable<Integer> {
     return settings.build();
   }
 
-  /// Whether the cluster has exactly one metadata server and one storage node, up or down.
+  /// Returns whether the cluster has exactly one metadata server and one storage node, up or down.
   private static boolean singleNode(ClusterAdmin cluster) throws IOException {
     List<String> roles = cluster.describe().nodes().stream().map(node -> node.role()).toList();
     return Collections.frequency(roles, "metadata") == 1

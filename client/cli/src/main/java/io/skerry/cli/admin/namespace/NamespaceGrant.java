@@ -13,14 +13,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Gives somebody a role in a namespace.
+/// Grants a namespace role to a user, a user group or all users.
 @Command(
     name = "grant",
-    header = "Say who may read, change or manage a namespace.",
+    header = "Grant a role to read, write or manage a namespace.",
     description = {
-      "A role is the most that somebody may do; modes and ACLs decide within it.",
-      "Owners grant roles. Of those that fit somebody the highest counts, and at first",
-      "everybody is a writer: lower that to shut anybody out."
+      "A role is an upper limit on access; file modes and ACLs still apply. Owners can grant roles.",
+      "If several grants match a user, the highest role applies. The grantee \"everybody\" starts",
+      "as a writer, so lower its role to restrict access."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -29,13 +29,13 @@ import picocli.CommandLine.Parameters;
       "  skerry namespace grant photos user:bob reader"
     })
 public final class NamespaceGrant implements Callable<Integer> {
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the namespace.")
   private String name = "";
 
-  @Parameters(index = "1", paramLabel = "WHO", description = "everybody, user:NAME or group:NAME.")
+  @Parameters(index = "1", paramLabel = "GRANTEE", description = "everybody, user:NAME or group:NAME.")
   private String grantee = "";
 
   @Parameters(index = "2", paramLabel = "ROLE", description = "owner, writer, reader or none.")
@@ -54,7 +54,7 @@ public final class NamespaceGrant implements Callable<Integer> {
             .orElseThrow(
                 () ->
                     CommandException.usage(
-                        "no role \"" + role + "\": owner, writer, reader or none"));
+                        "unknown role \"" + role + "\"; expected owner, writer, reader or none"));
     return AsAdmin.run(
         shell,
         cluster -> {
@@ -64,7 +64,7 @@ public final class NamespaceGrant implements Callable<Integer> {
           shell.terminal().line(json ? Json.text(NamespaceList.json(changed)) : line);
           NamespaceRole all = changed.roles().getOrDefault("everybody", NamespaceRole.NONE);
           if (!wanted.includes(all)) {
-            shell.terminal().error(grantee + " stays a " + all + " as long as everybody is one");
+            shell.terminal().error(grantee + " still has the role " + all + " because it is granted to everybody");
           }
         });
   }

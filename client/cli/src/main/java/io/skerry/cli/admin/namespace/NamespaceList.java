@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {"  skerry namespace list", "  skerry namespace list --json"})
 public final class NamespaceList implements Callable<Integer> {
-  @Option(names = "--json", description = "A JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
   private final CommandContext shell;
@@ -42,14 +42,14 @@ public final class NamespaceList implements Callable<Integer> {
       shell.terminal().line(Json.text(namespaces.stream().map(NamespaceList::json).toList()));
       return;
     }
-    Table table = new Table("NAMESPACE", "OWNER", "GROUP", "MODE", "REPLICAS", "METADATA GROUP");
+    Table table = new Table("NAMESPACE", "OWNER", "USER GROUP", "MODE", "REPLICAS", "MIN REPLICAS", "METADATA GROUP");
     for (NamespaceStatus namespace : namespaces) {
       table.row(
           '/' + namespace.name(),
           namespace.owner(),
           namespace.group(),
           octal(namespace),
-          namespace.minReplicas() + " of " + namespace.replicas(),
+          namespace.replicas(), namespace.minReplicas(),
           namespace.metadataGroup());
     }
     table.print(shell.terminal());
@@ -87,9 +87,9 @@ public final class NamespaceList implements Callable<Integer> {
         settings,
         "roles",
         roles,
-        "codedBytes",
+        "erasureCodedBytes",
         namespace.codedBytes(),
-        "recodingBytes",
+        "transcodeRemainingBytes",
         namespace.transcodeBytes());
   }
 }

@@ -13,26 +13,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Has fragments of former codings written anew.
+/// Starts or stops converting erasure-coded data to the namespace's current scheme.
 @Command(
-    name = "recode",
-    header = "Bring fragments of former codings to the present one, or back into copies.",
-    description = {
-      "Workers write these contents anew, as copies, and cut them again if the namespace has a",
-      "coding. Files stay as they are and in use. Each clone gets contents of its own, and backups",
-      "keep the former fragments until they end: both take room. It waits while too few storage",
-      "nodes have a tenth of their room free, and ends by itself; skerry health says what is left."
-    },
+    name = "transcode",
+    header = "Convert erasure-coded data to the current scheme, or back to replicas.",
+    description = {"Workers rewrite the data as replicas and encode it again if erasure-coding is set. Files remain available. Use skerry health to see progress.", "Transcoding needs extra space: clones stop sharing data, and backups retain the old shards until they expire. It pauses while too few storage nodes have 10 percent free space."},
     footerHeading = "%nExamples:%n",
     footer = {
-      "  skerry --as admin namespace recode demo",
-      "  skerry --as admin namespace recode demo --stop"
+      "  skerry --as admin namespace transcode demo",
+      "  skerry --as admin namespace transcode demo --stop"
     })
 public final class NamespaceRecode implements Callable<Integer> {
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  @Option(names = "--stop", description = "Leave the rest as it is.")
+  @Option(names = "--stop", description = "Stop transcoding and leave the remaining data unchanged.")
   private boolean stop;
 
   @Parameters(paramLabel = "NAME", description = "Name of the namespace.")
@@ -53,7 +48,7 @@ public final class NamespaceRecode implements Callable<Integer> {
     NamespaceStatus found = NamespaceShow.find(cluster, name);
     long bytes = stop ? cluster.stopTranscode(found.name()) : cluster.startTranscode(found.name());
     Object response =
-        Json.object("name", found.name(), "recoding", !stop && bytes != 0, "bytesLeft", bytes);
+        Json.object("name", found.name(), "transcoding", !stop && bytes != 0, "remainingBytes", bytes);
     shell
         .terminal()
         .line(json ? Json.text(response) : "/" + found.name() + ": " + words(found, bytes));
@@ -62,11 +57,11 @@ public final class NamespaceRecode implements Callable<Integer> {
   private String words(NamespaceStatus namespace, long bytes) {
     String size = "up to " + Quantity.ofBytes(bytes);
     if (stop) {
-      return bytes == 0 ? "was not being recoded" : "stopped; " + size + " stay as they are";
+      return bytes == 0 ? "no transcoding in progress" : "stopped; " + size + " left unconverted";
     }
-    String target = namespace.coding().map(ErasureScheme::toString).orElse("copies");
+    String target = namespace.coding().map(ErasureScheme::toString).orElse("replicas");
     return bytes == 0
-        ? "nothing lies in fragments"
-        : "workers bring " + size + " to " + target + "; skerry health says what is left";
+        ? "no erasure-coded data to transcode"
+        : "transcoding " + size + " to " + target + "; for progress, see: skerry health";
   }
 }

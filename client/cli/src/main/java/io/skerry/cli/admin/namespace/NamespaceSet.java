@@ -44,7 +44,7 @@ public final class NamespaceSet implements Callable<Integer> {
       index = "0",
       paramLabel = "NAME[,NAME]",
       description =
-          "Namespaces that share placement groups must change replicas or sites together.")
+          "Namespaces to change. Those that share placement groups must change replicas or sites together.")
   private String names = "";
 
   @Parameters(

@@ -45,7 +45,7 @@ public enum NamespaceSetting {
       "erasure-coding",
       "rs-K-M|none",
       "Encode chunks of at least 1 MiB into K data and M parity shards, each on a different"
-          + " node. To convert existing shards, run: skerry namespace recode.",
+          + " node. To convert existing shards, run: skerry namespace transcode.",
       NamespaceSetting::parseErasureCoding,
       it -> it.coding().map(ErasureScheme::toString).orElse("none")),
   ERASURE_CODING_AFTER(
@@ -154,7 +154,7 @@ public enum NamespaceSetting {
 
   /// Adds a value to an update.
   ///
-  /// @throws Failure if the value is malformed
+  /// @throws CommandException if the value is malformed
   void parse(NamespaceUpdate.Builder update, String text) {
     if (text.isEmpty()) {
       throw CommandException.usage("missing value; expected " + usage());
@@ -168,7 +168,7 @@ public enum NamespaceSetting {
 
   /// Looks up a setting.
   ///
-  /// @throws Failure listing the valid keys if the key is unknown
+  /// @throws CommandException listing the valid keys if the key is unknown
   static NamespaceSetting ofKey(String key) {
     List<String> keys = Stream.of(values()).map(NamespaceSetting::key).toList();
     if (!keys.contains(key)) {

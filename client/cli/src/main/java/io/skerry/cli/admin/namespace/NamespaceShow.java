@@ -15,14 +15,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows one namespace and what it survives.
+/// Shows the settings and fault tolerance of a namespace.
 @Command(
     name = "show",
     header = "Show the settings and fault tolerance of a namespace.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry namespace show demo", "  skerry namespace show --json demo"})
 public final class NamespaceShow implements Callable<Integer> {
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   @Parameters(paramLabel = "NAME", description = "Name of the namespace.")
@@ -63,7 +63,7 @@ public final class NamespaceShow implements Callable<Integer> {
             + ", current voters "
             + String.join(",", voters));
     if (found.codedBytes() != 0) {
-      String left = ", up to " + Quantity.ofBytes(found.transcodeBytes()) + " left to recode";
+      String left = ", up to " + Quantity.ofBytes(found.transcodeBytes()) + " left to transcode";
       terminal.line(
           "erasure-coded:  "
               + Quantity.ofBytes(found.codedBytes())
@@ -80,7 +80,7 @@ public final class NamespaceShow implements Callable<Integer> {
     }
   }
 
-  /// The namespace that a person names, with or without a slash.
+  /// Looks up a namespace by name, with or without a leading slash.
   public static NamespaceStatus find(ClusterAdmin cluster, String name) throws IOException {
     String plain = name.startsWith("/") ? name.substring(1) : name;
     return cluster.namespaces().stream()

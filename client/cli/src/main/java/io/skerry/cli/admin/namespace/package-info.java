@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// The `skerry namespace` commands and the table of namespace settings.
 @NullMarked
 package io.skerry.cli.admin.namespace;
 

@@ -3,10 +3,10 @@ package io.skerry.cli.admin.node;
 import io.skerry.cli.setup.NodeSimulate;
 import picocli.CommandLine.Command;
 
-/// Commands about servers.
+/// Parent of the server management commands.
 @Command(
     name = "node",
-    header = "List and show the servers of the cluster; drain, remove, and say who votes.",
+    header = "List, drain, remove and manage servers.",
     subcommands = {
       NodeList.class,
       NodeShow.class,

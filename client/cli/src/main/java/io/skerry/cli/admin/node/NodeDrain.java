@@ -7,13 +7,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Moves what a storage node holds to others.
+/// Moves all data off a storage node.
 @Command(
     name = "drain",
-    header = "Move what a storage node holds to others.",
+    header = "Move all data off a storage node.",
     description =
-        "The node serves until everything on it is elsewhere; skerry health shows how far that is."
-            + " Then it can be removed.",
+        "The node keeps serving requests while it drains; skerry health shows the progress. Once drained, it can be removed.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin node drain s4", "  skerry explain s4"})
 public final class NodeDrain implements Callable<Integer> {

@@ -3,14 +3,12 @@ package io.skerry.cli.admin.node;
 import io.skerry.cli.shell.CommandContext;
 import picocli.CommandLine.Command;
 
-/// Takes a metadata server's vote.
+/// Demotes a metadata server to a learner.
 @Command(
     name = "learner",
-    header = "Let a metadata server follow without a vote.",
+    header = "Demote a metadata server to a learner (non-voting replica).",
     description =
-        "It has all names and answers clients at its site that allow answers of some age, and no"
-            + " change waits for it: for sites behind long lines. Refused if too few would be left"
-            + " to vote. A new server joins like this with: skerry join --learner",
+        "A learner replicates all metadata and serves local clients that accept stale reads. Writes do not wait for it, which suits sites with high-latency links. Fails if too few voters would remain. To add a new server as a learner, use skerry join --learner.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin node learner m4"})
 public final class NodeLearner extends NodeVote {

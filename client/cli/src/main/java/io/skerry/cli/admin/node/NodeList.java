@@ -23,10 +23,10 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {"  skerry node list", "  skerry node list --json"})
 public final class NodeList implements Callable<Integer> {
-  @Option(names = "--json", description = "A JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  /// So that s9 comes before s10.
+  /// Sorts shorter names first, so that s9 precedes s10.
   private static final Comparator<ClusterDescription.Node> ORDER =
       Comparator.comparing(ClusterDescription.Node::role)
           .thenComparingInt(node -> node.name().length())
@@ -80,7 +80,7 @@ public final class NodeList implements Callable<Integer> {
         "capacityBytes", node.capacityBytes(),
         "freeBytes", node.freeBytes(),
         "lastSeenMillisAgo", node.lastSeenAgo().toMillis(),
-        "duty", node.duty());
+        "adminState", node.duty());
   }
 
   static String known(String text) {

@@ -8,24 +8,22 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Lets a storage node be away for work on its machine.
+/// Puts a storage node into maintenance mode.
 @Command(
     name = "maintenance",
-    header = "Let a storage node be away for a while.",
+    header = "Put a storage node into maintenance mode.",
     description =
-        "For work on its machine: until the time is over its copies are not made on other nodes."
-            + " Files are read and written all the same; what it missed it fetches when it is back."
-            + " Refused if a chunk would miss more than the copy that it has.",
+        "For DURATION, the node can be offline without its data being re-replicated. Files remain readable and writable, and the node catches up when it returns. Fails if any chunk would be missing more than this node's replica.",
     footerHeading = "%nExamples:%n",
     footer = {
-      "  skerry --as admin node maintenance s4 2h   then stop it",
-      "  skerry --as admin node resume s4           it is back, or the time is too long"
+      "  skerry --as admin node maintenance s4 2h   run before stopping the node",
+      "  skerry --as admin node resume s4           end maintenance early"
     })
 public final class NodeMaintenance implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "NODE", description = "Name of the storage node.")
   private String name = "";
 
-  @Parameters(index = "1", paramLabel = "TIME", description = "Like 30m or 2h, at most 7d.")
+  @Parameters(index = "1", paramLabel = "DURATION", description = "Length of the maintenance window, such as 30m or 2h (maximum: 7d).")
   private String time = "";
 
   private final CommandContext shell;
@@ -40,7 +38,7 @@ public final class NodeMaintenance implements Callable<Integer> {
         shell,
         cluster -> {
           cluster.maintainNode(name, Quantity.duration(time));
-          shell.terminal().line(name + " may be away for " + time);
+          shell.terminal().line(name + " is in maintenance for " + time);
         });
   }
 }

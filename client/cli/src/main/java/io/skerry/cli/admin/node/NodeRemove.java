@@ -12,15 +12,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Takes a server out of the cluster for good.
+/// Permanently removes a server from the cluster.
 @Command(
     name = "remove",
-    header = "Take a server out of the cluster for good.",
+    header = "Permanently remove a server from the cluster.",
     description =
-        "A storage node: only if nobody needs what it holds; drain it first. One that is gone for"
-            + " ever can be removed with --lost, unless a chunk has its last copy there. A metadata"
-            + " server: only if the others can do without it; it is taken out of every group, then"
-            + " it stops by itself. Names are not used again.",
+        "Drain a storage node first. If it has failed permanently, use --lost, which is rejected if the node has the last replica of any chunk. A metadata server can be removed only if the others keep a quorum; it leaves all metadata groups and then stops. Server names cannot be reused.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin node remove s4",
@@ -34,7 +31,7 @@ public final class NodeRemove implements Callable<Integer> {
   @Parameters(paramLabel = "NODE", description = "Name of the node.")
   private String name = "";
 
-  @Option(names = "--lost", description = "It is down and will not come back.")
+  @Option(names = "--lost", description = "Remove a node that is permanently down without draining it.")
   private boolean lost;
 
   private final CommandContext shell;
@@ -48,20 +45,20 @@ public final class NodeRemove implements Callable<Integer> {
         .anyMatch(node -> node.name().equals(name) && node.role().equals(Role.METADATA.word()));
   }
 
-  /// A metadata server leaves group by group, within seconds if the others are well.
+  /// Waits until the metadata server has left all metadata groups, which normally takes seconds.
   private void awaitGone(ClusterAdmin cluster) throws IOException {
     long end = System.nanoTime() + TIMEOUT.toNanos();
     while (leaves(cluster)) {
       if (System.nanoTime() - end > 0) {
         throw CommandException.of(
-            "%s is being removed, which takes longer than %d s; see: skerry explain %s"
+            "removal of %s is still in progress after %d s; see: skerry explain %s"
                 .formatted(name, TIMEOUT.toSeconds(), name));
       }
       try {
         Thread.sleep(POLL.toMillis());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw CommandException.of("interrupted; " + name + " is being removed all the same");
+        throw CommandException.of("interrupted; removal of " + name + " continues in the background");
       }
     }
   }
@@ -76,7 +73,7 @@ public final class NodeRemove implements Callable<Integer> {
           if (metadata) {
             awaitGone(cluster);
           }
-          shell.terminal().line("removed " + name + "; stop its process if it still runs");
+          shell.terminal().line("removed " + name + "; stop its process if it is still running");
         });
   }
 }

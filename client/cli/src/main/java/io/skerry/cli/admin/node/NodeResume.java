@@ -7,11 +7,11 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Takes the drain or maintenance of a storage node back.
+/// Cancels the drain or maintenance of a storage node.
 @Command(
     name = "resume",
-    header = "Take the drain or maintenance of a storage node back.",
-    description = "What has been moved already stays where it is now.",
+    header = "Cancel the drain or maintenance of a storage node.",
+    description = "Data that has already moved stays on its new nodes.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin node resume s4"})
 public final class NodeResume implements Callable<Integer> {
@@ -30,7 +30,7 @@ public final class NodeResume implements Callable<Integer> {
         shell,
         cluster -> {
           cluster.resumeNode(name);
-          shell.terminal().line(name + " takes chunks again");
+          shell.terminal().line(name + " is back in service");
         });
   }
 }

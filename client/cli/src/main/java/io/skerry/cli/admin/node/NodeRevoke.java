@@ -7,15 +7,12 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/// Refuses the certificates of a storage node or worker.
+/// Revokes the certificates of a storage node or worker.
 @Command(
     name = "revoke",
-    header = "Refuse the certificates that a storage node or worker was given.",
+    header = "Revoke the certificates of a storage node or worker.",
     description =
-        "For a certificate that others may have. The node is shut out within a minute and keeps"
-            + " what it holds; a new token and certificate bring it back. A metadata server only"
-            + " loses its unused join tokens: remove it instead. A server of any role that has"
-            + " never reported loses its join tokens, and is removed if it has used one.",
+        "Use this if a private key may be compromised. The node loses access within a minute but keeps its data, and can rejoin with a new token. For a metadata server, only unused join tokens are revoked; remove the server instead. A server that has never sent a heartbeat loses its join tokens, and is removed if it has used one.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin node revoke s4", "  skerry --as admin token create storage s4"})
 public final class NodeRevoke implements Callable<Integer> {
@@ -35,14 +32,13 @@ public final class NodeRevoke implements Callable<Integer> {
         cluster -> {
           String done =
               switch (cluster.revokeNode(name)) {
-                case CERTIFICATES -> "revoked " + name + "; it comes back with a new certificate";
+                case CERTIFICATES -> "revoked " + name + "; it can rejoin with a new token";
                 case NAME ->
-                    "revoked " + name + "; it had never reported, and its name is not used again";
+                    "revoked " + name + "; it never sent a heartbeat, and its name cannot be reused";
                 case TOKENS_ONLY ->
-                    "took back unused tokens of "
+                    "revoked the unused join tokens of "
                         + name
-                        + "; no certificate was revoked"
-                        + " (that of a metadata server goes with: skerry node remove "
+                        + "; no certificate was revoked (for a metadata server, run: skerry node remove "
                         + name
                         + ")";
               };

@@ -16,14 +16,14 @@ import picocli.CommandLine.Parameters;
 /// Shows one server.
 @Command(
     name = "show",
-    header = "Show where a server stands and how full it is; what ails it: skerry explain.",
+    header = "Show the location, state and capacity of a server.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry node show s1", "  skerry node show s1 --json"})
 public final class NodeShow implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the server.")
   private String name = "";
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;

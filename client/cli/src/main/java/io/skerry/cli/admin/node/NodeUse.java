@@ -5,21 +5,21 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 
-/// How full a storage node is, and whether data moves off it or to it for that.
+/// Describes the disk utilization of a storage node and any rebalancing that involves it.
 public record NodeUse(ClusterDescription description, ClusterDescription.Node node) {
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
-    node.usedPercent().ifPresent(used -> lines.add(used + "% of its disk is used"));
+    node.usedPercent().ifPresent(used -> lines.add(used + "% of capacity used"));
     long off = count(group -> has(group, "moving"));
-    long to = count(group -> has(group, "filling") && group.states().contains("moving"));
+    long to = count(group -> has(group, "backfilling") && group.states().contains("moving"));
     if (off > 0) {
       lines.add(
-          "%d placement groups move off it, to emptier nodes or more sites and racks"
+          "%d placement groups are moving off this node to balance usage or spread replicas"
               .formatted(off));
     }
     if (to > 0) {
       lines.add(
-          "%d placement groups move to it: it is emptier than others, or spreads them"
+          "%d placement groups are moving to this node to balance usage or spread replicas"
               .formatted(to));
     }
     return lines;

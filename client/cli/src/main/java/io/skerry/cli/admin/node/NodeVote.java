@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Parameters;
 
-/// Says whether a metadata server votes or follows.
+/// Base class of the commands that make a metadata server a voter or a learner.
 abstract class NodeVote implements Callable<Integer> {
   @Parameters(paramLabel = "NODE", description = "Name of the metadata server.")
   private String name = "";
@@ -30,8 +30,8 @@ abstract class NodeVote implements Callable<Integer> {
               .line(
                   name
                       + (votes
-                          ? " gets a vote as soon as it has everything"
-                          : " follows without a vote from now on")
+                          ? " becomes a voter once it has caught up"
+                          : " is now a learner")
                       + "; see: skerry node list");
         });
   }

@@ -3,13 +3,12 @@ package io.skerry.cli.admin.node;
 import io.skerry.cli.shell.CommandContext;
 import picocli.CommandLine.Command;
 
-/// Gives a metadata server a vote.
+/// Promotes a learner to a voter.
 @Command(
     name = "voter",
-    header = "Let a metadata server vote that has followed only.",
+    header = "Promote a metadata server from learner to voter.",
     description =
-        "Changes wait for a majority of those that vote. Another one leads each group when it"
-            + " has got its vote.",
+        "Writes wait for a majority of the voters. The promotion causes a leader change in each metadata group.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin node voter m4"})
 public final class NodeVoter extends NodeVote {

@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// The `skerry node` commands, which inspect servers and change cluster membership.
 @NullMarked
 package io.skerry.cli.admin.node;
 

@@ -2,15 +2,15 @@ package io.skerry.cli.admin.token;
 
 import picocli.CommandLine.Command;
 
-/// Commands about tokens to join with and to act by.
+/// Parent of the join token and access token commands.
 @Command(
     name = "token",
-    header = "Create tokens to join with, and create, list, show and revoke access tokens.",
+    header = "Manage join tokens and access tokens.",
     subcommands = {TokenCreate.class, TokenList.class, TokenShow.class, TokenRevoke.class},
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin token create user carol",
       "  skerry --as admin token create storage s9 --site b",
-      "  skerry token create access --valid 480 --note 'nightly report'"
+      "  skerry token create access --ttl 480 --note 'nightly report'"
     })
 public final class TokenCommand {}

@@ -17,22 +17,20 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Creates a token with which somebody may join once, or programs may act for a user.
+/// Creates a single-use join token or a reusable access token.
 @Command(
     name = "create",
-    header = "Create a token with which a server or person may join once, or programs may act.",
+    header = "Create a join token or an access token.",
     description = {
-      "Role access makes a token for programs: whoever has it acts as the user until it expires or"
-          + " is revoked, as often as he wants and without certificate or configuration file. In"
-          + " the variable SKERRY_TOKEN every command takes it."
+      "A join token lets one server or user run skerry join once. The role \"access\" creates a reusable bearer token instead: it authenticates as the user until it expires or is revoked, and needs no certificate or configuration file. Pass it in the SKERRY_TOKEN environment variable."
     },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin token create user carol",
       "  skerry --as admin token create storage s9 --site b --rack r2",
       "  skerry --as admin token create metadata m4 --site b",
-      "  skerry --as admin token create worker w2 --site b --valid 15",
-      "  SKERRY_TOKEN=$(skerry token create access --valid 480) backup.sh",
+      "  skerry --as admin token create worker w2 --site b --ttl 15",
+      "  SKERRY_TOKEN=$(skerry token create access --ttl 480) backup.sh",
       "  skerry token create access --read-only --namespace photos --note gallery"
     })
 public final class TokenCreate implements Callable<Integer> {
@@ -52,31 +50,31 @@ public final class TokenCreate implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "NAME",
-      description = "Name of the server or user; of access one's own is the default.")
+      description = "Name of the server or user (default for access tokens: the current user).")
   private String name = "";
 
   @Option(names = "--rack", paramLabel = "RACK", description = "Rack of a server (default: r1).")
   private Optional<String> rack = Optional.empty();
 
   @Option(
-      names = "--valid",
+      names = "--ttl",
       paramLabel = "MINUTES",
-      description = "How long (default: 60; of access a day).")
+      description = "Token lifetime in minutes (default: 60, or 1440 for access tokens).")
   private Optional<Integer> minutes = Optional.empty();
 
-  @Option(names = "--note", paramLabel = "TEXT", description = "What an access token is for.")
+  @Option(names = "--note", paramLabel = "TEXT", description = "Description to store with the access token.")
   private String note = "";
 
-  @Option(names = "--read-only", description = "An access token that changes nothing.")
+  @Option(names = "--read-only", description = "Restrict the access token to reads.")
   private boolean readOnly;
 
   @Option(
       names = "--namespace",
       paramLabel = "NAME",
-      description = "An access token for the files of this namespace only.")
+      description = "Restrict the access token to files in this namespace.")
   private String namespace = "";
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;
@@ -91,19 +89,19 @@ public final class TokenCreate implements Callable<Integer> {
       return access(valid(ACCESS_MINUTES, MAX_ACCESS_MINUTES));
     }
     if (readOnly || !namespace.isEmpty()) {
-      throw CommandException.usage("--read-only and --namespace are for access tokens");
+      throw CommandException.usage("--read-only and --namespace apply only to access tokens");
     }
     Role wanted =
         Role.ofWord(role)
             .orElseThrow(
                 () ->
                     CommandException.usage(
-                        "role is metadata, storage, worker, user, admin or access: " + role));
+                        "role must be metadata, storage, worker, user, admin or access, not " + role));
     if (name.isEmpty()) {
-      throw CommandException.usage("the name of the server or user is missing");
+      throw CommandException.usage("missing server or user name");
     }
     Duration valid = valid(VALID_MINUTES, MAX_VALID_MINUTES);
-    // For a server --site says where it will stand, not where this client does.
+    // For a server token, --site is the site of the new server, not of this client.
     String site = wanted.server() ? shell.globals().site().orElse("a") : "";
     String at = wanted.server() ? rack.orElse("r1") : "";
     return AsAdmin.run(
@@ -117,7 +115,7 @@ public final class TokenCreate implements Callable<Integer> {
   private Duration valid(int preset, int most) {
     int wanted = minutes.orElse(preset);
     if (wanted < 1 || wanted > most) {
-      throw CommandException.usage("--valid must be between 1 and " + most + " minutes");
+      throw CommandException.usage("--ttl must be between 1 and " + most + " minutes");
     }
     return Duration.ofMinutes(wanted);
   }

@@ -24,10 +24,10 @@ public final class TokenList implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "USER",
-      description = "Whose (default: one's own); others are for administrators.")
+      description = "Token owner (default: the current user). Only administrators can specify another user.")
   private String user = "";
 
-  @Option(names = "--json", description = "A JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
   private final CommandContext shell;

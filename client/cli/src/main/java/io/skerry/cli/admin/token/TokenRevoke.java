@@ -8,23 +8,23 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Takes an access token back.
+/// Revokes an access token.
 @Command(
     name = "revoke",
-    header = "Take an access token back: within a minute nothing accepts it any more.",
+    header = "Revoke an access token. Takes effect within a minute.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry token revoke 5d0f3c9a71b2e846",
       "  skerry --as admin token revoke 5d0f3c9a71b2e846 --user carol"
     })
 public final class TokenRevoke implements Callable<Integer> {
-  @Parameters(paramLabel = "TOKEN", description = "Its id, as: skerry token list shows it.")
+  @Parameters(paramLabel = "TOKEN", description = "Token ID, as shown by skerry token list.")
   private String token = "";
 
   @Option(
       names = "--user",
       paramLabel = "USER",
-      description = "Whose it is (default: one's own); others are for administrators.")
+      description = "Token owner (default: the current user). Only administrators can specify another user.")
   private String user = "";
 
   private final CommandContext shell;

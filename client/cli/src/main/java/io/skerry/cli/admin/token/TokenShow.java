@@ -16,23 +16,23 @@ import picocli.CommandLine.Parameters;
 /// Shows one access token, without its secret.
 @Command(
     name = "show",
-    header = "Show what an access token permits, and until when.",
+    header = "Show the scope and expiry of an access token.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry token show 5d0f3c9a71b2e846",
       "  skerry --as admin token show 5d0f3c9a71b2e846 --user carol --json"
     })
 public final class TokenShow implements Callable<Integer> {
-  @Parameters(paramLabel = "TOKEN", description = "Its id, as: skerry token list shows it.")
+  @Parameters(paramLabel = "TOKEN", description = "Token ID, as shown by skerry token list.")
   private String id = "";
 
   @Option(
       names = "--user",
       paramLabel = "USER",
-      description = "Whose it is (default: one's own); others are for administrators.")
+      description = "Token owner (default: the current user). Only administrators can specify another user.")
   private String user = "";
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;
@@ -48,7 +48,7 @@ public final class TokenShow implements Callable<Integer> {
 
   private void print(ClusterAdmin cluster) throws IOException {
 
-    // The argument is not repeated: it may be the secret, given by mistake.
+    // Do not echo the argument: the user may have passed the secret by mistake.
     AccessTokenStatus token =
         cluster.accessTokens(user).stream()
             .filter(known -> known.id().equals(id))
@@ -56,7 +56,7 @@ public final class TokenShow implements Callable<Integer> {
             .orElseThrow(
                 () ->
                     CommandException.of(
-                        "no access token of this user has that id; see: skerry token list"));
+                        "this user has no access token with that ID; see: skerry token list"));
     if (json) {
       shell.terminal().line(Json.text(TokenList.json(token)));
       return;

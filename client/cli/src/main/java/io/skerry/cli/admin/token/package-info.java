@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// The `skerry token` commands for join tokens and access tokens.
 @NullMarked
 package io.skerry.cli.admin.token;
 

@@ -2,10 +2,10 @@ package io.skerry.cli.admin.user;
 
 import picocli.CommandLine.Command;
 
-/// Commands about groups of users.
+/// Parent of the user group commands.
 @Command(
     name = "group",
-    header = "List, show and create groups of users.",
+    header = "List, show and create user groups.",
     subcommands = {GroupList.class, GroupShow.class, GroupCreate.class},
     footerHeading = "%nExamples:%n",
     footer = {"  skerry group list", "  skerry --as admin group create staff"})

@@ -10,23 +10,23 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Creates a group of users.
+/// Creates a user group.
 @Command(
     name = "create",
-    header = "Create a group of users.",
+    header = "Create a user group.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin group create staff",
       "  skerry --as admin group create video --gid 44"
     })
 public final class GroupCreate implements Callable<Integer> {
-  @Option(names = "--gid", paramLabel = "N", description = "Number (default: the next free one).")
+  @Option(names = "--gid", paramLabel = "N", description = "Group ID (default: the next free one).")
   private int gid;
 
   @Parameters(paramLabel = "NAME", description = "Name of the group.")
   private String name = "";
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;

@@ -14,14 +14,14 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/// Lists the groups of users.
+/// Lists user groups.
 @Command(
     name = "list",
-    header = "List the groups of users.",
+    header = "List user groups.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry group list", "  skerry group list --json"})
 public final class GroupList implements Callable<Integer> {
-  @Option(names = "--json", description = "A JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
   private final CommandContext shell;

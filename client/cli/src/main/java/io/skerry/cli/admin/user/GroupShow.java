@@ -16,17 +16,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shows one group of users.
+/// Shows one user group.
 @Command(
     name = "show",
-    header = "Show a group's number and members.",
+    header = "Show the gid and members of a user group.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry group show staff", "  skerry group show staff --json"})
 public final class GroupShow implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the group.")
   private String name = "";
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;

@@ -18,32 +18,31 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Says for whom a user may make calls.
+/// Sets the uids that a user may impersonate.
 @Command(
-    name = "act-for",
-    header = "Let a user make calls on files for others, as a mount with many users does.",
+    name = "impersonate",
+    header = "Allow a user to impersonate others, as a multi-user mount does.",
     description = {
-      "USERS are names, numbers and ranges of numbers, separated by commas; or none, or all.",
-      "They replace those of before and count from now on. What the user does for them is done with"
-          + " their rights, never with an administrator's; administrators need no permission."
+      "The list replaces the previous one and takes effect immediately.",
+      "Impersonation applies to file operations, which run with the impersonated user's permissions and never with administrator privileges. Administrators can always impersonate."
     },
     footerHeading = "%nExamples:%n",
     footer = {
-      "  skerry --as admin user act-for gateway alice,bob",
-      "  skerry --as admin user act-for gateway 1000-59999,65534",
-      "  skerry --as admin user act-for gateway none"
+      "  skerry --as admin user impersonate gateway alice,bob",
+      "  skerry --as admin user impersonate gateway 1000-59999,65534",
+      "  skerry --as admin user impersonate gateway none"
     })
 public final class UserActFor implements Callable<Integer> {
   private static final Pattern RANGE = Pattern.compile("(\\d{1,10})(?:-(\\d{1,10}))?");
   private static final IdRange ALL = new IdRange(1, Integer.MAX_VALUE);
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
 
-  @Parameters(index = "1", paramLabel = "USERS", description = "For whom.")
+  @Parameters(index = "1", paramLabel = "USERS", description = "Users who may be impersonated: comma-separated names, uids and uid ranges, or none or all.")
   private String users = "";
 
   private final CommandContext shell;
@@ -58,7 +57,7 @@ public final class UserActFor implements Callable<Integer> {
         shell,
         cluster -> {
           UserAccount user = cluster.setActing(name, ranges(cluster));
-          String words = user.name() + " acts for " + UserList.actsFor(user, "nobody");
+          String words = user.name() + " may impersonate: " + UserList.actsFor(user, "none");
           shell.terminal().line(json ? Json.text(UserList.json(user)) : words);
         });
   }
@@ -82,13 +81,13 @@ public final class UserActFor implements Callable<Integer> {
   private static IdRange range(String word) {
     Matcher matcher = RANGE.matcher(word);
     if (!matcher.matches()) {
-      throw CommandException.usage("\"" + word + "\" is no user, number or range of numbers");
+      throw CommandException.usage("\"" + word + "\" is not a user name, uid or uid range");
     }
     long first = Long.parseLong(matcher.group(1));
     long last = matcher.group(2) == null ? first : Long.parseLong(matcher.group(2));
     if (last < first || last > Integer.MAX_VALUE) {
       throw CommandException.usage(
-          word + ": a range goes from a number to a higher one, at most 2147483647");
+          word + ": a uid range must be ascending and must not exceed 2147483647");
     }
     return new IdRange((int) first, (int) last);
   }

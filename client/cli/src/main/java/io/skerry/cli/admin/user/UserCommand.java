@@ -2,10 +2,10 @@ package io.skerry.cli.admin.user;
 
 import picocli.CommandLine.Command;
 
-/// Commands about users.
+/// Parent of the user commands.
 @Command(
     name = "user",
-    header = "List, show, create and revoke users, set their groups, and let them act for others.",
+    header = "Manage users, their group memberships and impersonation.",
     subcommands = {
       UserList.class,
       UserShow.class,

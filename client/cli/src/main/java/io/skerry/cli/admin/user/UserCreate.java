@@ -14,20 +14,20 @@ import picocli.CommandLine.Parameters;
 /// Creates a user.
 @Command(
     name = "create",
-    header = "Create a user; a token then lets the person join.",
+    header = "Create a user, who can then join with a token.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin user create carol",
       "  skerry --as admin user create dave --uid 5001 --groups staff,video"
     })
 public final class UserCreate implements Callable<Integer> {
-  @Option(names = "--uid", paramLabel = "N", description = "Number (default: the next free one).")
+  @Option(names = "--uid", paramLabel = "N", description = "User ID (default: the next free one).")
   private int uid;
 
-  @Option(names = "--groups", paramLabel = "GROUP", split = ",", description = "Further groups.")
+  @Option(names = "--groups", paramLabel = "GROUP", split = ",", description = "Supplementary groups.")
   private List<String> groups = List.of();
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   @Parameters(paramLabel = "NAME", description = "Name of the user.")

@@ -11,15 +11,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Says which groups a user is in.
+/// Sets the supplementary groups of a user.
 @Command(
     name = "groups",
-    header = "Say which groups a user is in beside his own.",
+    header = "Set the supplementary groups of a user.",
     description = {
-      "GROUPS are names, separated by commas; or none.",
-      "They replace those of before, which skerry user list shows, and count everywhere within a"
-          + " minute.",
-      "What he has open for writing, and his locks, stay his; skerry user revoke ends that."
+      "The list replaces the previous one (see skerry user list).",
+      "The change takes effect on all servers within a minute.",
+      "The user keeps existing locks and files open for writing; skerry user revoke ends those."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -27,13 +26,13 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin user groups carol none"
     })
 public final class UserGroups implements Callable<Integer> {
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
 
-  @Parameters(index = "1", paramLabel = "GROUPS", description = "All further groups.")
+  @Parameters(index = "1", paramLabel = "GROUPS", description = "Comma-separated group names, or none.")
   private String groups = "";
 
   private final CommandContext shell;
@@ -50,7 +49,7 @@ public final class UserGroups implements Callable<Integer> {
         cluster -> {
           UserAccount user = cluster.setUserGroups(name, wanted);
           String now =
-              user.groups().isEmpty() ? "no further group" : String.join(", ", user.groups());
+              user.groups().isEmpty() ? "no supplementary groups" : String.join(", ", user.groups());
           String words = user.name() + " is in " + now;
           shell.terminal().line(json ? Json.text(UserList.json(user)) : words);
         });

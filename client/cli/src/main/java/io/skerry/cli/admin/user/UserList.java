@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
     footerHeading = "%nExamples:%n",
     footer = {"  skerry user list", "  skerry user list --json"})
 public final class UserList implements Callable<Integer> {
-  @Option(names = "--json", description = "A JSON array.")
+  @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
   private final CommandContext shell;
@@ -43,7 +43,7 @@ public final class UserList implements Callable<Integer> {
       shell.terminal().line(Json.text(users.stream().map(UserList::json).toList()));
       return;
     }
-    Table table = new Table("USER", "UID", "GROUP", "GID", "OTHER GROUPS", "REVOKED", "ACTS FOR");
+    Table table = new Table("USER", "UID", "GROUP", "GID", "OTHER GROUPS", "REVOKED", "MAY IMPERSONATE");
     for (UserAccount user : users) {
       table.row(
           user.name(),
@@ -65,17 +65,17 @@ public final class UserList implements Callable<Integer> {
         "gid", user.gid(),
         "groups", user.groups(),
         "revokedAt", revoked(user),
-        "actsFor", actsFor(user, ""));
+        "mayImpersonate", actsFor(user, ""));
   }
 
-  /// For whom the user may make calls on files.
+  /// Formats the uid ranges that the user may impersonate.
   static String actsFor(UserAccount user, String nobody) {
     return user.actsFor().isEmpty()
         ? nobody
         : user.actsFor().stream().map(IdRange::toString).collect(Collectors.joining(","));
   }
 
-  /// When the user's certificates were revoked; empty: never.
+  /// Returns the time the user's certificates were last revoked, or an empty string if never.
   static String revoked(UserAccount user) {
     return user.revokedAt().map(Instant::toString).orElse("");
   }

@@ -10,12 +10,12 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/// Shuts a person out until he joins again.
+/// Revokes all credentials of a user.
 @Command(
     name = "revoke",
-    header = "Refuse all certificates and tokens that a user has; files and rights stay.",
+    header = "Revoke all certificates and tokens of a user.",
     description = {
-      "Within a minute nothing accepts them any more. A new token lets the user join again."
+      "Takes effect within a minute. Files and permissions are unchanged, and the user can rejoin with a new token."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin token create user carol"
     })
 public final class UserRevoke implements Callable<Integer> {
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   @Parameters(paramLabel = "NAME", description = "Name of the user.")
@@ -42,7 +42,7 @@ public final class UserRevoke implements Callable<Integer> {
         cluster -> {
           UserAccount user = cluster.revokeUser(name);
           String words =
-              "revoked what " + user.name() + " was given until " + UserList.revoked(user);
+              "revoked all credentials issued to " + user.name() + " up to " + UserList.revoked(user);
           shell.terminal().line(json ? Json.text(UserList.json(user)) : words);
         });
   }

@@ -16,14 +16,14 @@ import picocli.CommandLine.Parameters;
 /// Shows one user.
 @Command(
     name = "show",
-    header = "Show a user's numbers and groups.",
+    header = "Show the uid and groups of a user.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry user show alice", "  skerry user show alice --json"})
 public final class UserShow implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
 
-  @Option(names = "--json", description = "One JSON object.")
+  @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
   private final CommandContext shell;
@@ -54,8 +54,8 @@ public final class UserShow implements Callable<Integer> {
         .row("other groups:", user.groups().isEmpty() ? "none" : String.join(", ", user.groups()))
         .row(
             "revoked:",
-            user.revokedAt().map(time -> "certificates from before " + time).orElse("never"))
-        .row("acts for:", UserList.actsFor(user, "nobody"))
+            user.revokedAt().map(time -> "certificates issued before " + time).orElse("never"))
+        .row("may impersonate:", UserList.actsFor(user, "none"))
         .print(shell.terminal());
   }
 }

@@ -1,4 +1,4 @@
-/// DESCRIBE THIS PACKAGE.
+/// The `skerry user` and `skerry group` commands.
 @NullMarked
 package io.skerry.cli.admin.user;
 

@@ -63,7 +63,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 
-/// Calls to the cluster service, answered by the leader of group 0.
+/// Implements [ClusterAdmin] with requests to the leader of the root group.
 public final class AdminCalls implements ClusterAdmin {
   private final BackupCalls backups;
   private final Keys keys;
@@ -125,7 +125,7 @@ public final class AdminCalls implements ClusterAdmin {
             .setBlockBytes(spec.blockBytes())
             .setChunkBytes(spec.chunkBytes());
     if (spec.ownGroup()) {
-      // Fails at a server so old that it would pass over the wish.
+      // Fails on servers so old that they would silently ignore this option.
       UpgradeStatus unused = upgrade();
     }
     spec.inlineBytes().ifPresent(namespace::setInlineBytes);

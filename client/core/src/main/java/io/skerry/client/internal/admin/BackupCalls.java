@@ -40,15 +40,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/// Takes backups of the metadata: asks for them part by part, so that neither side holds more than
-/// one in memory. The parts are sealed by the service; nothing here can read them.
+/// Implements backups and fsck. A backup is downloaded part by part to bound memory on both sides.
+/// The server encrypts the parts, which are opaque to the client.
 final class BackupCalls implements Backups {
   private static final Duration MAX_KEEP = Duration.ofDays(3_650);
 
-  /// A leader that dies takes what it knew of the reading with it: then it begins anew.
+  /// Scan state is lost on failover, so the scan must restart.
   private static final int ATTEMPTS = 3;
 
-  /// Findings that are remembered, so that an examination which begins anew does not repeat them.
+  /// Maximum number of findings tracked to suppress duplicates after a restart.
   private static final int MAX_TOLD = 100_000;
 
   private final MetadataCalls calls;
@@ -61,7 +61,7 @@ final class BackupCalls implements Backups {
   @Override
   public BackupStatus create(Path file, Duration keep) throws IOException {
     if (keep.isNegative() || keep.compareTo(MAX_KEEP) > 0) {
-      throw new IllegalArgumentException("keep " + keep);
+      throw new IllegalArgumentException("retention must be between 0 and 3650 days: " + keep);
     }
     long id =
         calls
@@ -70,7 +70,7 @@ final class BackupCalls implements Backups {
                 request -> BeginBackupRequest.newBuilder().setId(request).build())
             .getBackup()
             .getId();
-    // Whoever else writes a backup of this name at the same time writes his own.
+    // A random suffix separates concurrent backups to the same path.
     String part = '.' + Long.toHexString(random.nextLong()) + ".part";
     Path fresh = file.resolveSibling(file.getFileName() + part);
     boolean complete = false;
@@ -85,7 +85,7 @@ final class BackupCalls implements Backups {
                       .setBackup(id)
                       .setKeepSeconds(Math.toIntExact(keep.toSeconds()))
                       .build());
-      // Only now: until its data is held, the file is worth less than the one in its place.
+      // Replace the previous backup only after the new one's data is retained.
       moveTo(file, fresh);
       complete = true;
       return status(reply.getBackup());
@@ -97,12 +97,12 @@ final class BackupCalls implements Backups {
     }
   }
 
-  /// Nothing need be held for what is no backup. If this fails, too, it ends by itself.
+  /// Releases a failed backup. If that fails too, its retention expires automatically.
   private void letGo(long id) {
     try {
       release(id);
     } catch (SkerryException e) {
-      // what went wrong first is told
+      // the caller reports the original failure
     }
   }
 
@@ -198,15 +198,14 @@ final class BackupCalls implements Backups {
             request -> AcceptRestoredRequest.newBuilder().setId(request).build());
   }
 
-  /// Has the metadata examined, at the pace at which this asks.
+  /// Runs a metadata check, which advances one page per request.
   ///
-  /// @param found told of each finding at once
-  /// @return rows that were looked at
+  /// @return the number of rows scanned
   long check(Consumer<FsckFinding> found) throws SkerryException {
     return findings(BackupServiceGrpc.getCheckMethod(), part -> part, found);
   }
 
-  /// The same for files of which not all can be read.
+  /// Like [#check], but reports files with unavailable data.
   long checkContents(List<String> without, Consumer<FsckFinding> found) throws SkerryException {
     return findings(
         BackupServiceGrpc.getCheckContentsMethod(),

@@ -34,7 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Answers of the cluster service as the records that users see.
+/// Converts cluster service responses to public API records.
 final class ClusterMapper {
   private ClusterMapper() {}
 

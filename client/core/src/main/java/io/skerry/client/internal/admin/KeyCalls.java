@@ -19,7 +19,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
-/// Calls about keys, answered by the leader of group 0.
+/// Implements [Keys] with requests to the leader of the root group.
 final class KeyCalls implements Keys {
   private final MetadataCalls calls;
 

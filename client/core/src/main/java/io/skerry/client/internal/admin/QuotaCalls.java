@@ -14,7 +14,7 @@ import io.skerry.proto.rpc.SetDirectoryQuotaRequest;
 import io.skerry.proto.rpc.StatReply;
 import java.util.Optional;
 
-/// Calls about quotas of directories.
+/// Implements [DirectoryQuotas] with metadata requests.
 public final class QuotaCalls implements DirectoryQuotas {
   private final MetadataCalls calls;
 

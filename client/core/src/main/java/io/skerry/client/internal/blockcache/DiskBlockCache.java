@@ -23,15 +23,14 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Sealed blocks that were read before, in one file for each chunk (ADR 0062). Chunks never change,
-/// so nothing here is ever out of date; what is damaged does not open and is fetched again. A block
-/// lies in a place of its own, behind its length, which is written last; a place that was never
-/// written has length 0.
+/// Caches encrypted blocks on disk, in one file per chunk (ADR 0062). Chunks are immutable, so
+/// entries are never stale; a corrupt block fails decryption and is fetched again. Each block has a
+/// fixed slot with a length prefix that is written last. Length 0 marks an empty slot.
 public final class DiskBlockCache implements AutoCloseable {
   private static final String SUFFIX = ".blocks";
   private static final int LENGTH_BYTES = 4;
 
-  /// Ranges that wait to be written. What comes faster than the disk takes it is not kept.
+  /// Maximum number of queued writes. Further ranges are dropped if the disk cannot keep up.
   private static final int QUEUE = 8;
 
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -90,17 +89,17 @@ public final class DiskBlockCache implements AutoCloseable {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       }
     } catch (IOException e) {
-      throw new IllegalArgumentException("content cache " + directory + " cannot be made: " + e, e);
+      throw new IllegalArgumentException("content cache " + directory + " cannot be created: " + e, e);
     }
     if (!Files.isWritable(directory)) {
-      throw new IllegalArgumentException("content cache " + directory + " cannot be written to");
+      throw new IllegalArgumentException("content cache " + directory + " is not writable");
     }
     return new DiskBlockCache(settings);
   }
 
-  /// All of the blocks, or nothing.
+  /// Returns all blocks of a range, or an empty list if any is missing.
   ///
-  /// @param number of the first one as whoever opens them counts
+  /// @param firstBlockNumber the number to assign to the first block for decryption
   public List<BlockRun> read(Place place, int number) {
     List<BlockRun> runs = List.of();
     Path file = file(place.chunk());
@@ -108,7 +107,7 @@ public final class DiskBlockCache implements AutoCloseable {
       runs = runs(place, number, bytes(place, channel));
       Files.setLastModifiedTime(file, FileTime.fromMillis(System.currentTimeMillis()));
     } catch (NoSuchFileException | ClosedByInterruptException e) {
-      // Not there, or gone just now; or the reader is not wanted any more.
+      // Not cached, evicted concurrently, or the read was cancelled.
     } catch (IOException e) {
       trouble(e);
     }
@@ -122,7 +121,7 @@ public final class DiskBlockCache implements AutoCloseable {
     ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(place.blocks() * place.slotBytes()));
     long from = place.slot(0);
     while (bytes.hasRemaining() && channel.read(bytes, from + bytes.position()) > 0) {
-      // The last block of a chunk may be shorter than its place.
+      // The last block of a chunk may be shorter than its slot.
     }
     return bytes.flip();
   }
@@ -145,7 +144,8 @@ public final class DiskBlockCache implements AutoCloseable {
     return runs;
   }
 
-  /// Keeps blocks that have been opened. They must not change any more.
+  /// Asynchronously caches blocks that decrypted successfully. The caller must not modify the
+  /// buffers afterwards.
   public void keep(Place place, List<ByteBuffer> encrypted) {
     if (problem.isEmpty() || System.nanoTime() - pausedNanos > PAUSE_NANOS) {
       writer.execute(() -> write(place, encrypted));
@@ -179,7 +179,7 @@ public final class DiskBlockCache implements AutoCloseable {
     }
   }
 
-  /// Blocks that do not open must not be found again.
+  /// Removes a chunk whose cached blocks failed decryption.
   public void forget(ChunkId chunk) {
     try {
       Files.deleteIfExists(file(chunk));
@@ -201,7 +201,7 @@ public final class DiskBlockCache implements AutoCloseable {
     return new ContentCacheStatistics(hitBytes.sum(), missedBytes.sum(), problem);
   }
 
-  /// What waits to be written is given up.
+  /// Discards queued writes.
   @Override
   public void close() {
     writer.shutdownNow();

@@ -11,14 +11,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/// Keeps the files of a directory within a number of bytes, and a part of its disk free, by
-/// deleting those that were used the longest ago. It looks at the directory itself, since other
-/// processes may use it, too. A file counts as long as it is, with its holes. One thread.
+/// Evicts the least recently used cache files to enforce a size limit and a free-space reserve.
+/// Scans the directory, because other processes may share it. Sparse files count at their full
+/// length. Not thread-safe.
 final class DiskCacheEvictor {
-  /// Looks whenever so much of what it may have has been written since the last time.
+  /// The directory is rescanned after this fraction of the limit has been written.
   private static final int PARTS = 16;
 
-  /// Of the disk, which others need.
+  /// The fraction of the disk to leave free.
   private static final int FREE_PART = 20;
 
   private final Path directory;
@@ -26,10 +26,10 @@ final class DiskCacheEvictor {
   private final long maxBytes;
   private final Spare spare;
 
-  /// What may be written before the next look.
+  /// Bytes that may be written before the next scan.
   private long left;
 
-  /// Bytes of the disk that may still be taken; negative if others have taken too much.
+  /// Reports the free bytes above the reserve; negative if the reserve is not met.
   @FunctionalInterface
   interface Spare {
     long bytes() throws IOException;
@@ -44,7 +44,7 @@ final class DiskCacheEvictor {
     this.spare = spare;
   }
 
-  /// All of the disk but the part that stays free.
+  /// Returns the available space of the disk that contains `directory`.
   static Spare ofDisk(Path directory) {
     return () -> {
       FileStore disk = Files.getFileStore(directory);
@@ -52,9 +52,9 @@ final class DiskCacheEvictor {
     };
   }
 
-  /// Makes room, if need be, for bytes that are about to be written.
+  /// Reserves space for a write, evicting files if necessary.
   ///
-  /// @throws IOException if there is none, since others fill the disk
+  /// @throws IOException if other data leaves too little space on the disk
   void before(long bytes) throws IOException {
     left -= bytes;
     if (left >= 0) {
@@ -82,7 +82,7 @@ final class DiskCacheEvictor {
           BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
           files.add(new Kept(file, found.size(), found.lastModifiedTime().toMillis()));
         } catch (NoSuchFileException e) {
-          // Another process needed the room.
+          // Evicted by another process.
         }
       }
     }

@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Sealed blocks in memory, for who reads the same places again and again (ADR 0100). Chunks never
-/// change, and each reader opens the blocks with the key that he was given himself.
+/// Caches encrypted blocks in memory for repeated random reads (ADR 0100). Sharing is safe because
+/// chunks are immutable and each reader decrypts with the key it was granted.
 public final class MemoryBlockCache {
-  /// What an entry takes beside its block.
+  /// Memory overhead per entry.
   private static final int ENTRY_BYTES = 160;
 
   private final Cache<Key, byte[]> blocks;
@@ -30,15 +30,15 @@ public final class MemoryBlockCache {
             .build();
   }
 
-  /// Empty for 0 bytes.
+  /// Returns a cache of this size, or empty if `bytes` is 0.
   public static Optional<MemoryBlockCache> of(long bytes) {
     return bytes == 0 ? Optional.empty() : Optional.of(new MemoryBlockCache(bytes));
   }
 
-  /// All blocks of a range that is no hole, or nothing; nothing, too, for a reader whose grant has
-  /// run out.
+  /// Returns all blocks of a non-hole range, or empty if any is missing or the reader's grant has
+  /// expired.
   ///
-  /// @param number of the first one as whoever opens them counts
+  /// @param firstBlockNumber the number to assign to the first block for decryption
   public Optional<List<BlockRun>> read(FileRange range, int number) {
     if (!ExtentPage.readable(range.run().placed().grantedAtNanos())) {
       return Optional.empty();
@@ -55,7 +55,8 @@ public final class MemoryBlockCache {
     return Optional.of(runs);
   }
 
-  /// Keeps copies of blocks that have been opened: their arrays are used again.
+  /// Caches blocks that decrypted successfully. They are copied because the caller reuses the
+  /// buffers.
   public void keep(FileRange range, List<ByteBuffer> encrypted) {
     for (int i = 0; i < encrypted.size(); i++) {
       byte[] block = new byte[encrypted.get(i).remaining()];

@@ -3,13 +3,14 @@ package io.skerry.client.internal.buffer;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/// What one chunk that is being written has of a client's memory, and whether its writer is at work
-/// on it: others wait only for writers that are, and have the chunks of idle ones stored (ADR
-/// 0090). Changed by one thread at a time, looked at by any.
+/// The memory reserved for a chunk being written, and its writer's activity. Threads that need
+/// memory wait only for active writers and trigger a flush of idle ones (ADR 0090). One thread at a
+/// time may modify a reservation; any thread may read its activity.
 public final class ChunkReservation {
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// A writer who has filled a frame within this is still at work; one who trickles is not.
+  /// A writer counts as active for this long after filling a frame, which excludes very slow
+  /// writers.
   private static final long BREAK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final MemoryBudget budget;
@@ -25,7 +26,7 @@ public final class ChunkReservation {
     this.budget = budget;
   }
 
-  /// @param store run on another thread when the chunk is idle and somebody lacks memory
+  /// Sets the action that another thread runs to flush the idle chunk under memory pressure.
   public void whenWanted(Runnable store) {
     this.store = store;
   }
@@ -34,17 +35,17 @@ public final class ChunkReservation {
     return bytes > 0;
   }
 
-  /// Takes more if it is free now.
+  /// Reserves more bytes if they are available immediately.
   public boolean tryTake(long more) {
     return budget.tryTake(more) && taken(more);
   }
 
-  /// The same, waiting as {@link MemoryBudget#take} does.
+  /// Reserves more bytes, waiting like [MemoryBudget#acquire].
   public boolean take(long more, long quietMillis) throws InterruptedException {
     return budget.take(more, quietMillis) && taken(more);
   }
 
-  /// The same, as long as somebody is at work who will give some back.
+  /// Reserves more bytes, waiting only while an active writer may release some.
   public boolean takeFromWriters(long more, long quietMillis) throws InterruptedException {
     return budget.takeFromWriters(more, quietMillis) && taken(more);
   }
@@ -57,7 +58,7 @@ public final class ChunkReservation {
 
   public void giveBack() {
     if (held()) {
-      budget.giveBack(bytes); // first: a waiter that finds no holder looks once more
+      budget.giveBack(bytes); // release first: a waiter that sees no holder retries once
       budget.leftBy(this);
       bytes = 0;
     }
@@ -77,7 +78,7 @@ public final class ChunkReservation {
     working = false;
   }
 
-  /// Whether the chunk is on its way to an end while this thread waits.
+  /// Returns whether the chunk can make progress while the current thread waits.
   boolean working() {
     return working
         || asked.get()
@@ -88,7 +89,7 @@ public final class ChunkReservation {
     return !working && System.nanoTime() - workedAt >= IDLE_NANOS;
   }
 
-  /// Whether the caller is the one to run {@link #store}.
+  /// Returns true if the chunk is idle and the caller must now run [#flush].
   boolean ask() {
     return idle() && asked.compareAndSet(false, true);
   }

@@ -8,18 +8,19 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// Bytes for file contents in flight, over all open files of a client. Nobody who holds some waits
-/// for more: a holder takes what is free or ends what it has begun, so there is no deadlock.
+/// Limits the memory for in-flight data across all open files of a client. To avoid deadlock, a
+/// holder never waits for more: it takes what is free or finishes its current work. Thread-safe.
 public final class MemoryBudget {
   private static final int UNIT = 1024;
 
-  /// A chunk that was stored gives back as much; ranges that are read take and give back less all
-  /// the time, and those who wait get nothing of it.
+  /// Minimum release that counts as a completed chunk, and thus as progress. Reads constantly
+  /// release smaller amounts, which do not help waiters.
   private static final long CHUNK_BYTES = 4 << 20;
 
   private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(60);
 
-  /// So many chunks are written at once at least, and not many more streams go to a storage node.
+  /// Minimum number of chunks that can be written concurrently; also roughly bounds the streams per
+  /// storage node.
   private static final int STEPS = 16;
 
   private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
@@ -27,14 +28,14 @@ public final class MemoryBudget {
 
   private final Set<ChunkReservation> holders = ConcurrentHashMap.newKeySet();
 
-  /// Has a task for each holder at most.
+  /// Holds at most one task per reservation.
   private final Executor storing =
       Timers.daemons("skerry-idle-writers", STORING_THREADS, Integer.MAX_VALUE);
 
   private final Semaphore units;
   private final Semaphore unitsAhead;
 
-  /// Of those, for streams that have nothing under way.
+  /// Read-ahead permits reserved for streams with no read in flight.
   private final int unitsForFirst;
 
   private final long bytes;
@@ -51,7 +52,7 @@ public final class MemoryBudget {
     return bytes;
   }
 
-  /// By how many bytes a chunk grows at a time.
+  /// Returns the increment, in bytes, by which a chunk reservation grows.
   public long step() {
     return bytes / STEPS;
   }
@@ -64,7 +65,7 @@ public final class MemoryBudget {
     holders.remove(holder);
   }
 
-  /// Has the chunks of idle writers stored, without waiting for it.
+  /// Starts flushing the chunks of idle writers in the background.
   public void reclaim() {
     for (ChunkReservation holder : holders) {
       if (holder.ask()) {
@@ -77,8 +78,8 @@ public final class MemoryBudget {
     return units.tryAcquire(units(wanted));
   }
 
-  /// Takes bytes for what streams read. Those that pause keep theirs, so all of them together get
-  /// half at most: a chunk that is written fits into the other half.
+  /// Acquires read-ahead memory without waiting. Paused streams keep theirs, so read-ahead is
+  /// capped at half the budget, leaving enough to write a chunk.
   public boolean tryTakeAhead(long wanted) {
     if (!unitsAhead.tryAcquire(units(wanted))) {
       return false;
@@ -90,12 +91,12 @@ public final class MemoryBudget {
     return false;
   }
 
-  /// The same for a stream that has a range under way: it leaves some for those that have none.
+  /// Like [#tryAcquireReadAhead], but leaves a reserve for streams with no read in flight.
   public boolean tryTakeFurther(long wanted) {
     return unitsAhead.availablePermits() - units(wanted) >= unitsForFirst && tryTakeAhead(wanted);
   }
 
-  /// Whether streams have left more than half of what they may take.
+  /// Returns whether more than half of the read-ahead budget is free.
   public boolean plentyAhead() {
     return unitsAhead.availablePermits() > 2 * unitsForFirst;
   }
@@ -105,14 +106,15 @@ public final class MemoryBudget {
     unitsAhead.release(units(taken));
   }
 
-  /// Waits for so many bytes while others go on storing their chunks.
+  /// Waits for memory as long as other writers keep completing chunks.
   ///
-  /// @param quietMillis without a chunk that ends, after which there is no use in waiting
+  /// @param stallMillis gives up if no chunk completes for this long
   public boolean take(long wanted, long quietMillis) throws InterruptedException {
     return take(wanted, quietMillis, () -> true);
   }
 
-  /// The same, but not for writers that are not at work: the caller's thread may be theirs, too.
+  /// Like [#acquire], but does not wait for inactive writers, which may belong to the calling
+  /// thread.
   boolean takeFromWriters(long wanted, long quietMillis) throws InterruptedException {
     return take(wanted, quietMillis, () -> holders.stream().anyMatch(ChunkReservation::working));
   }
@@ -133,7 +135,7 @@ public final class MemoryBudget {
     return false;
   }
 
-  /// How much longer somebody waits who began then.
+  /// Returns the remaining timeout of a wait that started at `startNanos`.
   long left(long begin, long quiet, long now) {
     long since = Math.max(0, chunkEndedAt - begin);
     return Math.min(since + quiet, MAX_WAIT_NANOS) - (now - begin);
@@ -146,7 +148,8 @@ public final class MemoryBudget {
     units.release(units(taken));
   }
 
-  /// What so many bytes count for. Such amounts may be taken together and given back apart.
+  /// Rounds up to the accounting unit. Rounded amounts can be acquired together and released
+  /// separately.
   public static long rounded(long amount) {
     return (long) units(amount) * UNIT;
   }

@@ -15,16 +15,15 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Under what answers about a file are kept.
+/// Builds, hashes and matches the requests that serve as metadata cache keys.
 final class CacheKeys {
-  /// 2^64 by the golden ratio (Knuth's multiplicative hashing).
+  /// 2^64 divided by the golden ratio (Knuth's multiplicative hashing).
   private static final long GOLDEN = 0x9E3779B97F4A7C15L;
 
   private CacheKeys() {}
 
-  /// A hash that the usual questions about one file share: its attributes, its place, how it is
-  /// opened, which names it has. That of a message would do for none of them: paths such as t1/f20
-  /// and t2/f10 have the same.
+  /// Returns a hash shared by the stat, lookup, open and sibling requests for one file. Protobuf's
+  /// own hash is unsuitable: paths such as t1/f20 and t2/f10 collide.
   static int topic(Message question) {
     FileRef file = file(question);
     return file == null
@@ -32,7 +31,7 @@ final class CacheKeys {
         : topic(file.getBase(), file.getHandle(), file.getNamesList());
   }
 
-  /// The same for the file at a path.
+  /// Returns the hash of the requests for a path.
   static int topic(RemotePath path) {
     Optional<StartInode> start = path.start();
     boolean handled = start.isPresent() && path.names().isEmpty();
@@ -60,14 +59,14 @@ final class CacheKeys {
     return question instanceof FileRef place ? place : null;
   }
 
-  /// Whether it may be about what a symbolic link leads to.
+  /// Returns whether the request may follow a final symbolic link.
   static boolean follows(Message question) {
     FileRef file = file(question);
     return file == null || file.getFollow();
   }
 
-  /// Whether the answer to one question does for another. What is no symbolic link is the same for
-  /// who would follow one.
+  /// Returns whether the response to `request` also satisfies `other`. The follow flag is
+  /// irrelevant if the file is not a symbolic link.
   static boolean answers(Message question, Message response, Message other) {
     if (question instanceof StatRequest stat
         && !follows(stat)
@@ -83,7 +82,7 @@ final class CacheKeys {
     return question.equals(other);
   }
 
-  /// The inode that an answer has found.
+  /// Returns the inode ID in a response, if any.
   static Optional<Long> inode(Message response) {
     if (response instanceof OpenFileReply opened) {
       return Optional.of(opened.getAttributes().getInode());
@@ -93,7 +92,8 @@ final class CacheKeys {
         : Optional.empty();
   }
 
-  /// Which names there are beside a file; empty for one that is not named by a name.
+  /// Returns the cache key for the names in a file's directory; empty for a reference by inode
+  /// alone.
   static Optional<Message> siblings(FileRef file) {
     if (file.getNamesCount() == 0) {
       return Optional.empty();
@@ -101,7 +101,7 @@ final class CacheKeys {
     return Optional.of(StatRequest.newBuilder().setFile(directory(file)).setSiblings(true).build());
   }
 
-  /// Where a file lies that is named by a name.
+  /// Returns the parent of a reference that has at least one name.
   static FileRef directory(FileRef file) {
     return FileRef.newBuilder()
         .setNamespace(file.getNamespace())

@@ -23,14 +23,14 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
-/// A kind of question whose answers may be kept in memory while the service delegates that.
+/// A request type whose responses may be cached under a delegation.
 ///
-/// @param life after which an answer is asked for again even so: rights of users change without a
-///   recall, and what opens chunks expires
-/// @param under the question with the lease under which the answer would be kept
-/// @param recent the question with the age that the answer may have, in milliseconds
-/// @param delegated what the answer may be kept by, if it may
-/// @param absent whether the answer is that there is nothing
+/// @param ttl maximum age even under a delegation, because user permissions change without a recall
+///   and capabilities expire
+/// @param withLease adds the delegation lease ID to a request
+/// @param withStaleness adds the maximum staleness, in milliseconds, to a request
+/// @param delegated extracts the granted delegation, if any, from a response
+/// @param absent tests whether a response means "not found"
 public record CacheableQuery<Q extends Message, R extends Message>(
     MethodDescriptor<Q, R> method,
     Duration life,
@@ -38,10 +38,10 @@ public record CacheableQuery<Q extends Message, R extends Message>(
     BiFunction<Q, Integer, Q> recent,
     Function<R, Optional<Delegated>> delegated,
     Predicate<R> absent) {
-  /// A third of what a removed right may live on.
+  /// A third of the 60 s within which a revocation must take effect (P5).
   private static final Duration NAMES = Duration.ofSeconds(20);
 
-  /// Of the shortest validity of capabilities and read handles a quarter at most.
+  /// At most a quarter of the shortest lifetime of capabilities and read handles.
   private static final Duration CONTENT = Duration.ofMillis(2_500);
 
   public static final CacheableQuery<StatRequest, StatReply> STAT =
@@ -53,8 +53,8 @@ public record CacheableQuery<Q extends Message, R extends Message>(
           reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
           StatReply::getAbsent);
 
-  /// The same for who goes through directories: of one that changes all the time he keeps where it
-  /// lies. The answer may then have old times and counts.
+  /// A stat for path resolution. It also requests a dentry delegation, which survives changes
+  /// inside a busy directory, so timestamps and link counts may be stale.
   public static final CacheableQuery<StatRequest, StatReply> PLACE =
       new CacheableQuery<>(
           STAT.method(),
@@ -64,8 +64,8 @@ public record CacheableQuery<Q extends Message, R extends Message>(
           STAT.delegated(),
           STAT.absent());
 
-  /// A page ends well before the entries that came with it: who is given it will look at these
-  /// next, and would have to ask for each.
+  /// A page expires well before its entries. Callers usually stat the entries next, which would
+  /// otherwise take one request each.
   public static final CacheableQuery<ListRequest, ListReply> LIST =
       new CacheableQuery<>(
           NamespaceServiceGrpc.getListMethod(),
@@ -113,7 +113,7 @@ public record CacheableQuery<Q extends Message, R extends Message>(
           reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
           reply -> false);
 
-  /// Whether it is [#PLACE], which alone asks in its way.
+  /// Returns whether this is [#LOOKUP], identified by its unique `withLease` function.
   boolean place() {
     return under.equals(PLACE.under);
   }

@@ -10,33 +10,33 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Answers by their questions, within so many bytes. Any thread may look one up without a lock;
-/// everything else is guarded by the cache. So the order of use is not kept: the oldest answer goes
-/// first, but one that was used meanwhile gets a second chance (CLOCK; Corbato, 1968).
+/// A size-bounded map from requests to responses. Lookups are lock-free; everything else is guarded
+/// by the [MetadataCache] lock. Exact LRU would need a lock on reads, so eviction uses
+/// second-chance replacement (CLOCK; Corbato, 1968).
 public final class ClockCache {
-  /// What an answer costs beside its message, and each hook by which it hangs on a mark.
+  /// Estimated memory overhead per entry and per link to an invalidation key.
   private static final long RESPONSE_BYTES = 600;
 
   private static final long HOOK_BYTES = 40;
 
-  /// Counted once: most answers share those of their way.
+  /// Counted once per key, because most entries share the keys of their ancestors.
   private static final long MARK_BYTES = 100;
 
-  /// A message takes more memory than it has bytes on the wire.
+  /// Estimated ratio of a message's heap size to its serialized size.
   private static final long BYTES_PER_WIRE_BYTE = 3;
 
-  /// One answer never takes more than this part of the memory.
+  /// Entries larger than this fraction of the cache are not stored.
   private static final long MAX_SHARE = 8;
 
-  /// Answers of one topic. Somebody may choose names that all have the same.
+  /// Maximum entries per bucket, which limits the effect of deliberate hash collisions.
   static final int MAX_TOPIC = 32;
 
-  /// At a time: a renewal waits for it.
+  /// Maximum entries expired per call, because expiry delays the lease renewal.
   private static final int MAX_EXPIRED = 2_000;
 
   private final long maxBytes;
 
-  /// By [AnswerKey#topic]; the lists are immutable.
+  /// Immutable lists, keyed by [CacheKey#bucket].
   private final Map<Integer, List<Kept>> byTopic = new ConcurrentHashMap<>();
 
   private final Set<Kept> byAge = new LinkedHashSet<>();
@@ -47,15 +47,15 @@ public final class ClockCache {
     this.maxBytes = maxBytes;
   }
 
-  /// How long answers of one reply may be given.
+  /// The validity of the entries from one response.
   ///
-  /// @param lease under which they are delegated; 0 if they are not
+  /// @param lease the delegation lease ID; 0 if they are not delegated
   record Term(long lease, long grant, long askedNanos, long freshUntilNanos) {}
 
-  /// An answer that somebody else may give again, and what it hangs on.
+  /// A response that an external cache may serve until `untilNanos`, with its invalidation keys.
   public record Lent(Message response, List<Long> marks, long untilNanos) {}
 
-  /// One answer; equal to itself only.
+  /// A cached response, compared by identity.
   static final class Kept {
     private final AnswerKey key;
     private final int topic;
@@ -64,17 +64,17 @@ public final class ClockCache {
     private final long bytes;
     private final List<InvalidationIndex.Hook<Kept>> hooks;
 
-    /// Without a lock: a use that is missed costs one question.
+    /// Unsynchronized: a lost update costs at most one cache miss.
     private boolean used;
 
-    private Kept(AnswerKey key, Message response, Term term, int marks) {
+    private Kept(AnswerKey key, Message response, Term term, int keyCount) {
       this.key = key;
       this.topic = key.topic();
       this.response = response;
       this.term = term;
       long wire = (long) response.getSerializedSize() + key.question().getSerializedSize();
-      this.bytes = RESPONSE_BYTES + BYTES_PER_WIRE_BYTE * wire + HOOK_BYTES * marks;
-      this.hooks = new ArrayList<>(marks);
+      this.bytes = RESPONSE_BYTES + BYTES_PER_WIRE_BYTE * wire + HOOK_BYTES * keyCount;
+      this.hooks = new ArrayList<>(keyCount);
     }
 
     Message question() {
@@ -89,7 +89,6 @@ public final class ClockCache {
       return term;
     }
 
-    /// What it hangs on.
     List<Long> marks() {
       List<Long> marks = new ArrayList<>(hooks.size());
       hooks.forEach(hook -> marks.add(hook.mark()));
@@ -97,7 +96,7 @@ public final class ClockCache {
     }
   }
 
-  /// The newest that answers a question.
+  /// Returns the newest entry that satisfies a request.
   Optional<Kept> get(AnswerKey key) {
     List<Kept> about = about(key.topic());
     for (int i = about.size() - 1; i >= 0; i--) {
@@ -113,14 +112,14 @@ public final class ClockCache {
     return Optional.empty();
   }
 
-  /// The answers about one file and, seldom, about others.
+  /// Returns the entries for one file, plus any whose hash collides.
   List<Kept> about(int topic) {
     return byTopic.getOrDefault(topic, List.of());
   }
 
-  /// Keeps an answer in place of the last one, unless it is too large.
+  /// Stores a response, unless it is too large, and removes the previous one.
   ///
-  /// @param on marks that it hangs on; none if it is not delegated
+  /// @param dependencies invalidation keys; empty if the response is not delegated
   void put(AnswerKey key, Message response, List<Long> on, Term term) {
     Kept kept = new Kept(key, response, term, on.size());
     for (Kept last : about(kept.topic)) {
@@ -156,8 +155,8 @@ public final class ClockCache {
     }
   }
 
-  /// Removes some that are too old to be given: the service delegates only so much to all clients.
-  /// One that stands behind a younger one goes with that.
+  /// Removes expired entries from the head of the queue, because the server limits total
+  /// delegations across clients. Stops at the first unexpired entry.
   void expire(long nowNanos) {
     for (int count = 0; count < MAX_EXPIRED && !byAge.isEmpty(); count++) {
       Kept oldest = byAge.iterator().next();
@@ -168,7 +167,7 @@ public final class ClockCache {
     }
   }
 
-  /// Does nothing if it has gone already.
+  /// Removes an entry if it is still present.
   void remove(Kept kept) {
     if (byAge.remove(kept)) {
       List<Kept> rest = new ArrayList<>(about(kept.topic));
@@ -183,7 +182,7 @@ public final class ClockCache {
     }
   }
 
-  /// Removes every answer that hangs on a mark.
+  /// Removes all entries that depend on an invalidation key.
   void removeAll(long mark) {
     marks.hanging(mark).forEach(this::remove);
   }

@@ -24,20 +24,20 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/// The stream on which a client keeps its lease for one namespace and is asked to forget. Open only
-/// while the memory is used; when it breaks everything is forgotten, and the next question begins
-/// anew.
+/// Maintains the stream that renews a namespace's delegation lease and delivers recalls. It is open
+/// only while the cache is in use. If it fails, the cache is cleared and a later request
+/// reconnects.
 final class DelegationStream {
-  /// A client that asks nothing for so long gives everything back.
+  /// The lease is released after this long without a request.
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// How seldom a question is noted: processors that all write one field wait for each other.
+  /// Minimum interval between updates of `lastUsedNanos`, to avoid cache-line contention.
   private static final long WANTED_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
-  /// A server that has not renewed for so long is given up.
+  /// The stream is cancelled after this long without a response.
   private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-  /// Before the next attempt; doubled while none succeeds.
+  /// Reconnect backoff, doubled after each failure.
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -70,14 +70,14 @@ final class DelegationStream {
     this.cache = recalls.cache();
   }
 
-  /// Somebody asks: a lease is begun in the background if there is none.
+  /// Records cache use, and acquires a lease in the background if there is none.
   void wanted() {
     long now = SuspendAwareClock.nanos();
     if (now - wantedNanos > WANTED_STEP_NANOS) {
       wantedNanos = now;
     }
     if (line.isPresent()) {
-      return; // every question comes here
+      return; // fast path, taken by nearly every request
     }
     synchronized (this) {
       if (closed || starting || line.isPresent() || notBeforeNanos - now > 0) {
@@ -90,7 +90,7 @@ final class DelegationStream {
     starter.start();
   }
 
-  /// Whether there is a stream, and its other end is far away.
+  /// Returns whether the stream is open and has high latency.
   boolean far() {
     return line.isPresent() && trips.far();
   }
@@ -102,7 +102,7 @@ final class DelegationStream {
       Optional<String> leader = router.leader(scope);
       begun = leader.isPresent() && begin(session, leader.get());
     } catch (CallFailedException | IllegalStateException e) {
-      // Questions go to the service meanwhile, and say what is wrong.
+      // Requests go to the server in the meantime and report the error themselves.
       begun = false;
     } finally {
       synchronized (this) {
@@ -126,7 +126,7 @@ final class DelegationStream {
     return true;
   }
 
-  /// Whether the stream is still the one that counts.
+  /// Activates a granted lease. Returns false if the stream is no longer current.
   private synchronized boolean begun(Line begun, long lease, long untilNanos) {
     if (line.isEmpty() || line.get() != begun) {
       return false;
@@ -149,7 +149,7 @@ final class DelegationStream {
     pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
   }
 
-  /// Gives everything back.
+  /// Releases the lease and all delegations.
   void close() {
     Optional<Line> last;
     synchronized (this) {
@@ -161,7 +161,7 @@ final class DelegationStream {
 
   private record Forgotten(long nanos, List<Delegated> marks) {}
 
-  /// One stream, from its beginning until it breaks or is not needed any more.
+  /// One gRPC call, which lasts until it fails or becomes idle.
   private final class Line implements StreamObserver<DelegateReply> {
     private final Session session;
     private final long begunNanos = SuspendAwareClock.nanos();
@@ -217,7 +217,7 @@ final class DelegationStream {
     }
 
     private void giveUp() {
-      call.ifPresent(silent -> silent.cancel("not answered in time", null));
+      call.ifPresent(silent -> silent.cancel("delegation stream timed out", null));
       over();
     }
 
@@ -228,7 +228,7 @@ final class DelegationStream {
         finish();
         return;
       }
-      renewAfter(0); // over a long line little is left of it
+      renewAfter(0); // on a high-latency link, most of the lease has elapsed
     }
 
     private void renewAfter(long nanos) {
@@ -264,8 +264,8 @@ final class DelegationStream {
       renewAfter(trips.pauseNanos(usableNanos));
     }
 
-    /// What was forgotten half a lease ago. Before that somebody else may still have it, as
-    /// `CacheInvalidationListener` says.
+    /// Returns the keys evicted at least half a lease ago. Until then an external cache may still
+    /// rely on them; see `CacheInvalidationListener`.
     private List<Delegated> leaving() {
       List<Delegated> marks = cache.takeForgotten();
       long now = SuspendAwareClock.nanos();
@@ -280,18 +280,18 @@ final class DelegationStream {
       try {
         requests.ifPresent(stream -> stream.onNext(message));
       } catch (IllegalStateException e) {
-        over(); // it has ended on the other side
+        over(); // the server closed the stream
       }
     }
 
-    /// Forgets first, then says so.
+    /// Clears the cache before telling the server that the lease is released.
     private void finish() {
       over();
       synchronized (this) {
         try {
           requests.ifPresent(StreamObserver::onCompleted);
         } catch (IllegalStateException e) {
-          // It has ended already.
+          // Already closed.
         }
         requests = Optional.empty();
       }

@@ -31,10 +31,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Answers from memory where the service allows it: never anything that somebody else has changed
-/// since (P2, ADR 0032), unless the application asks for answers that may be a little old.
+/// Serves metadata reads from per-namespace caches. Server-granted delegations keep the reads
+/// linearizable (P2, ADR 0032), unless the application allows bounded staleness. Thread-safe.
 public final class Delegations implements AutoCloseable {
-  /// Recalls that are dealt with at once, and that wait; the service asks for a few at a time.
+  /// Limits on concurrent and queued recalls. The server sends only a few at a time.
   private static final int RECALLS = 4;
 
   private static final int MAX_RECALLS = 10_000;
@@ -52,7 +52,7 @@ public final class Delegations implements AutoCloseable {
 
   public Delegations(ClientConfig config, MetadataRouter router, Sessions sessions) {
     this.maxBytes = config.metadataCacheBytes();
-    // An answer from near by may have half that age when it comes, and is kept for the other half.
+    // With follower reads, split the staleness bound between follower lag and time in the cache.
     this.staleness = config.metadataStaleness().dividedBy(config.site().isEmpty() ? 1 : 2);
     boolean followers = config.followerReads() || !staleness.isZero();
     this.near = new FollowerReads(followers ? config.site() : "", staleness, router);
@@ -60,7 +60,7 @@ public final class Delegations implements AutoCloseable {
     this.sessions = sessions;
   }
 
-  /// What is kept of one namespace.
+  /// The cache state of one namespace.
   private record Scope(
       String name,
       MetadataCache cache,
@@ -68,8 +68,8 @@ public final class Delegations implements AutoCloseable {
       SiblingPrefetchBackoff pace,
       SequentialLookupDetector runs) {}
 
-  /// The answer from memory, or from the service.
-  @SuppressWarnings("unchecked") // an answer is kept under its question, whose type says its own
+  /// Returns the response from the cache, a nearby follower or the leader.
+  @SuppressWarnings("unchecked") // the request type determines the response type
   public <Q extends Message, R extends Message> R ask(
       String name, Principal principal, CacheableQuery<Q, R> kind, Q question)
       throws CallFailedException {
@@ -92,12 +92,13 @@ public final class Delegations implements AutoCloseable {
     return response;
   }
 
-  /// For others the leader is asked.
+  /// Returns the follower to read from, if any. Impersonated requests always go to the leader.
   private Optional<String> nearServer(String name, Principal principal) {
     return principal.impersonation().isPresent() ? Optional.empty() : near.server(name);
   }
 
-  /// The file of a question that a listing would answer, too, if the service is far away.
+  /// Returns the requested file if the link has high latency and a listing could satisfy the
+  /// request.
   private static Optional<FileRef> farName(Scope scope, Message question) {
     return scope.line().far()
             && question instanceof StatRequest stat
@@ -107,7 +108,7 @@ public final class Delegations implements AutoCloseable {
         : Optional.empty();
   }
 
-  /// The answer out of a listing, if the names beside it will probably be asked for next.
+  /// Satisfies a stat by listing the parent, if lookups of its siblings are likely to follow.
   private Optional<Message> askByListing(Scope scope, Principal principal, Message question)
       throws CallFailedException {
     Optional<ListRequest> listing =
@@ -120,14 +121,14 @@ public final class Delegations implements AutoCloseable {
       var unused = ask(scope, principal, CacheableQuery.LIST, listing.get());
     } catch (CallFailedException e) {
       if (e.code() == ErrorCode.UNAVAILABLE) {
-        throw e; // the call's time is used up
+        throw e; // the call timeout has elapsed
       }
-      // Who may not list may still look at a name; if not, that says why.
+      // A stat does not need list permission; fall back to it and let it report any error.
     }
     return scope.cache().find(principal.key(question));
   }
 
-  /// The answer of the leader, whatever is in memory; it is kept if it may be.
+  /// Queries the leader regardless of the cache, and caches the response if permitted.
   public <Q extends Message, R extends Message> R askAnew(
       String name, Principal principal, CacheableQuery<Q, R> kind, Q question)
       throws CallFailedException {
@@ -136,13 +137,13 @@ public final class Delegations implements AutoCloseable {
     return ask(scope, principal, kind, question);
   }
 
-  /// Whether answers about a namespace are being delegated from far away.
+  /// Returns whether a namespace's delegations come over a high-latency link.
   public boolean far(String name, Principal principal) {
     Scope scope = scopes.get(name);
     return scope != null && scope.line().far() && nearServer(name, principal).isEmpty();
   }
 
-  /// An answer will not be needed again.
+  /// Evicts a response that will not be needed again.
   public void forget(String name, Principal principal, Message question) {
     Optional.ofNullable(scopes.get(name))
         .ifPresent(it -> it.cache().forget(principal.key(question)));
@@ -220,8 +221,9 @@ public final class Delegations implements AutoCloseable {
     }
   }
 
-  /// Who goes through directories and misses a name will often make it, and others beside it.
-  @SuppressWarnings("unchecked") // it is of the type that it was
+  /// Adds the lease to a request. Lookups also request the sibling names, because a failed lookup
+  /// is often followed by creating that file and others next to it.
+  @SuppressWarnings("unchecked") // the rebuilt message has the same type
   private static <Q extends Message> Q under(
       Scope scope, Principal principal, CacheableQuery<Q, ?> kind, Q question, long lease) {
     Q message = kind.under().apply(question, lease);
@@ -237,23 +239,23 @@ public final class Delegations implements AutoCloseable {
     return message;
   }
 
-  /// What the place of a directory is kept under, for who is content with that.
+  /// Returns the cache key of the dentry delegation, if the query is a lookup.
   private static Optional<Message> place(CacheableQuery<?, ?> kind, Message question) {
     return kind.place() ? Optional.of(((StatRequest) question).getFile()) : Optional.empty();
   }
 
-  /// Whether no answer is older than its question.
+  /// Returns whether stale reads are disabled.
   public boolean linearizable() {
     return staleness.isZero();
   }
 
-  /// Asked to forget, from now on, before others change what this client has been told.
+  /// Sets the listener to notify before cached metadata is changed.
   public void keeper(CacheInvalidationListener wanted) {
     keeper = Optional.of(wanted);
   }
 
-  /// Until when an answer may be given again by somebody else; a moment that has passed if it may
-  /// not.
+  /// Returns the `System.nanoTime()` until which an external cache may serve a response; a past
+  /// time if it may not.
   public long keptUntilNanos(String name, Principal principal, Message question, Message response) {
     Scope scope = scopes.get(name);
     return scope == null
@@ -261,12 +263,14 @@ public final class Delegations implements AutoCloseable {
         : byNanoTime(scope.cache().keptUntilNanos(principal.key(question), response));
   }
 
-  /// The clocks are read in this order, so that a pause between them makes it earlier.
+  /// Converts from [SuspendAwareClock] time. The clocks are read in this order so that a pause
+  /// between them shortens the lease.
   private static long byNanoTime(long elapsedNanos) {
     return System.nanoTime() + elapsedNanos - SuspendAwareClock.nanos();
   }
 
-  /// The answer, if somebody else may give it again; its time is of {@link System#nanoTime}.
+  /// Returns a cached response that an external cache may serve, with its expiry in {@link
+  /// System#nanoTime} units.
   public Optional<ClockCache.Lent> lend(String name, Principal principal, Message question) {
     Scope scope = scopes.get(name);
     if (scope == null) {
@@ -280,7 +284,8 @@ public final class Delegations implements AutoCloseable {
         it -> new ClockCache.Lent(it.response(), it.marks(), byNanoTime(it.untilNanos())));
   }
 
-  /// Before this client asks for a change; empty if there is nothing to foresee.
+  /// Invalidates the entries that a local mutation will affect, before it is sent. Returns empty if
+  /// they cannot be predicted.
   public Optional<SelfInvalidation> changing(
       Principal principal, RemotePath path, MethodDescriptor<?, ?> method) {
     Scope scope = scopes.get(path.namespace());
@@ -297,7 +302,7 @@ public final class Delegations implements AutoCloseable {
     return Optional.of(new SelfInvalidation(scope.cache(), foreseen));
   }
 
-  /// This client has changed something in a namespace, or may have.
+  /// Records that this client may have modified a namespace.
   public void changed(String name) {
     Scope scope = scopes.get(name);
     if (scope != null) {
@@ -316,8 +321,7 @@ public final class Delegations implements AutoCloseable {
         new SequentialLookupDetector());
   }
 
-  /// Answers from memory, answers from the service, those of them from near by, and requests to
-  /// forget, over all namespaces.
+  /// Returns the counters summed over all namespaces.
   public MetadataCacheStatistics counts() {
     long hits = 0;
     long misses = 0;

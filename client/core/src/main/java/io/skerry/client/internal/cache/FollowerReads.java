@@ -14,17 +14,17 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// Questions to a metadata server at the client's own site, for an application that allows answers
-/// to be a little old, or asks for followers (ADR 0047). Rows that are asked for are never older
-/// than what a server has told the client before.
+/// Sends reads to a metadata follower at the client's site, if the application enables bounded
+/// staleness or follower reads (ADR 0047). Reads are monotonic: no response is older than one that
+/// the client has already seen.
 final class FollowerReads {
-  /// A server near by that does not answer so soon costs more than it spares.
+  /// Timeout beyond which a follower read is no longer worthwhile.
   private static final long ATTEMPT_MILLIS = 1_000;
 
-  /// After a failure others are asked for so long.
+  /// How long a follower is avoided after a failure.
   private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-  /// Two clocks differ by less than one part in so many.
+  /// Clock rates are assumed to differ by less than one part in this many.
   private static final int CLOCKS_APART = 1_000;
 
   private static final Known NOTHING = new Known("", Optional.empty());
@@ -35,19 +35,20 @@ final class FollowerReads {
   private final Map<String, Long> avoidedUntilNanos = new ConcurrentHashMap<>();
   private final Map<String, Known> shown = new ConcurrentHashMap<>();
 
-  /// A server whose rows have everything that a leader may have told the client until then. They
-  /// never become older.
+  /// Records that a follower has applied everything that the leader had returned to this client by
+  /// `leaderNanos`. A follower's state never regresses.
   private record Known(String server, Optional<Long> leaderNanos) {}
 
-  /// @param site where the client stands; empty: nowhere, and nobody is near
-  /// @param staleness how old answers may be; zero: they are as new as the leader's
+  /// @param site the client's site; empty disables follower reads
+  /// @param staleness maximum staleness; zero for linearizable reads
   FollowerReads(String site, Duration staleness, MetadataRouter router) {
     this.site = site;
     this.stalenessMillis = (int) staleness.toMillis();
     this.router = router;
   }
 
-  /// Whom to ask; empty: the leader, who stands here himself, or nobody does.
+  /// Returns the follower to read from; empty if the leader is at this site or no local follower is
+  /// available.
   Optional<String> server(String scope) {
     if (site.isEmpty()) {
       return Optional.empty();
@@ -65,9 +66,9 @@ final class FollowerReads {
     return until == null || until - now <= 0;
   }
 
-  /// The answer; empty if the leader has to be asked after all.
+  /// Reads from a follower. Returns empty if the caller must fall back to the leader.
   ///
-  /// @throws CallFailedException if the answer is that it cannot be done
+  /// @throws CallFailedException if the follower returns a non-retryable error
   <Q extends Message, R extends Message> Optional<R> ask(
       String server, String scope, CacheableQuery<Q, R> kind, Q question)
       throws CallFailedException {
@@ -91,8 +92,8 @@ final class FollowerReads {
     }
   }
 
-  /// How old the rows may be: a server that is asked for the first time after a leader or another
-  /// server has answered must have what those may have told.
+  /// Returns the staleness bound for a request. After a response from the leader or another
+  /// follower, the bound is tightened to keep reads monotonic.
   private int millis(String scope, Known known) {
     Known before = shown.getOrDefault(scope, NOTHING);
     if (known.equals(before) || (before.equals(NOTHING) && known.leaderNanos().isEmpty())) {
@@ -102,7 +103,7 @@ final class FollowerReads {
       return 0;
     }
     long age = System.nanoTime() - known.leaderNanos().orElseThrow();
-    long counted = age - age / CLOCKS_APART; // the server's clock may be the slower one
+    long counted = age - age / CLOCKS_APART; // the server's clock may run slower
     return (int) Math.min(stalenessMillis, TimeUnit.NANOSECONDS.toMillis(counted));
   }
 }

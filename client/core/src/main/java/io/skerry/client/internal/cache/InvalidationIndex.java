@@ -10,17 +10,17 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// What kept answers hang on, by the marks under which the service delegates it. Guarded by the
-/// cache.
+/// Maps invalidation keys, the units that the server delegates and recalls, to the cache entries
+/// that depend on them. Guarded by the [MetadataCache] lock.
 ///
-/// @param <T> what hangs
+/// @param <T> the entry type
 final class InvalidationIndex<T> {
-  /// Marks told to be forgotten with one renewal.
+  /// Maximum number of keys returned to the server in one renewal.
   private static final int MAX_FORGOTTEN = 10_000;
 
   private final Map<Long, Held<T>> held = new HashMap<>();
 
-  /// Marks that nothing hangs on any more, with their last grant; for the service to know.
+  /// Keys without dependents that have yet to be returned to the server, with their last grant.
   private final Map<Long, Long> forgotten = new LinkedHashMap<>();
 
   private static final class Held<T> {
@@ -33,8 +33,8 @@ final class InvalidationIndex<T> {
     }
   }
 
-  /// One answer on one mark, in a list of all that hang there. On the way to a directory thousands
-  /// do, and each has to be taken off without a search.
+  /// A node in a key's doubly linked list of dependents. A directory's key can have thousands, so
+  /// removal must take constant time.
   static final class Hook<T> {
     private final Held<T> held;
     private final T response;
@@ -65,7 +65,7 @@ final class InvalidationIndex<T> {
     return hook;
   }
 
-  /// Once for each hook.
+  /// Removes a link. Must be called only once per link.
   void release(Hook<T> hook) {
     if (hook.next != null) {
       hook.next.previous = hook.previous;
@@ -81,12 +81,12 @@ final class InvalidationIndex<T> {
     }
   }
 
-  /// Marks that something hangs on.
+  /// Returns the number of keys with dependents.
   int size() {
     return held.size();
   }
 
-  /// The answers that hang on a mark.
+  /// Returns the entries that depend on a key.
   List<T> hanging(long mark) {
     Held<T> known = held.get(mark);
     List<T> responses = new ArrayList<>();
@@ -96,7 +96,7 @@ final class InvalidationIndex<T> {
     return responses;
   }
 
-  /// Some marks that have been forgotten, with their last grants; they are not told again.
+  /// Removes and returns a batch of unused keys with their last grants.
   Map<Long, Long> takeForgotten() {
     Map<Long, Long> taken = new HashMap<>();
     Iterator<Map.Entry<Long, Long>> next = forgotten.entrySet().iterator();
@@ -108,7 +108,7 @@ final class InvalidationIndex<T> {
     return taken;
   }
 
-  /// The same for those of these marks that have been forgotten.
+  /// Like [#takeUnused()], restricted to the given keys.
   Map<Long, Long> takeForgotten(Collection<Long> marks) {
     Map<Long, Long> taken = new HashMap<>();
     for (long mark : marks) {
@@ -120,7 +120,7 @@ final class InvalidationIndex<T> {
     return taken;
   }
 
-  /// As the service is told of them.
+  /// Groups keys by grant, as the protocol requires.
   static List<Delegated> byGrant(Map<Long, Long> marks) {
     Map<Long, Delegated.Builder> byGrant = new HashMap<>();
     marks.forEach(

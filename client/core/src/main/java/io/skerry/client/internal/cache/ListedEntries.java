@@ -13,21 +13,19 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/// What a page says of each of its entries, as a stat of it would (ADR 0123).
+/// Derives cacheable stat responses from a listing page (ADR 0123).
 final class ListedEntries {
   private ListedEntries() {}
 
-  /// An answer that comes with a page.
-  ///
-  /// @param marks that it hangs on
+  /// The stat request and response for one listed entry.
   record Part(StatRequest question, StatReply response, List<Long> marks) {}
 
-  /// The grant that the parts are kept under.
+  /// Returns the delegation that covers the page's entries.
   static Delegated grant(ListReply page) {
     return page.hasDelegated() ? page.getDelegated() : page.getResting();
   }
 
-  /// Those that may be kept.
+  /// Returns the entries that are delegated and may therefore be cached.
   static List<Part> of(ListRequest request, ListReply page) {
     Set<Long> granted = new HashSet<>(grant(page).getInodesList());
     if (granted.isEmpty()
@@ -53,7 +51,7 @@ final class ListedEntries {
     return parts;
   }
 
-  /// What all of them hang on.
+  /// Returns the invalidation keys of the directory's path, which all entries share.
   private static List<Long> way(ListReply page, Set<Long> granted) {
     Set<Long> way = new HashSet<>(granted);
     page.getEntriesList().forEach(entry -> way.remove(entry.getAttributes().getInode()));

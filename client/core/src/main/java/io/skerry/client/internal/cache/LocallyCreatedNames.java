@@ -7,17 +7,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 
-/// Names that this client makes, under one lease, in directories of which it knows all others: the
-/// service does not ask it to forget those for them (ADR 0087). A name stays noted for as long as
-/// an answer may be used that was asked for before it was made. Guarded by the cache.
+/// Tracks names that this client creates, under one lease, in directories whose complete name set
+/// is cached. The server does not recall the set for these creations (ADR 0087), so each name is
+/// tracked until any set fetched before it has expired. Guarded by the [MetadataCache] lock.
 final class LocallyCreatedNames {
-  /// Beyond them nothing is noted, and the service asks.
+  /// Beyond this limit, names are not tracked and the server recalls as usual.
   static final int MAX_NAMES = 100_000;
 
-  /// Those whose outcome never became known stay: they may be made at any time.
+  /// Creations with an unknown outcome stay here, because they may still be applied.
   private final Set<Entry> undecided = new HashSet<>();
 
-  /// With when that was, oldest first.
+  /// Completion times, oldest first.
   private final Map<Entry, Long> decided = new LinkedHashMap<>();
 
   private record Entry(long directory, int digest) {}
@@ -27,9 +27,10 @@ final class LocallyCreatedNames {
     return undecided.contains(entry) || decided.containsKey(entry);
   }
 
-  /// Before the service is asked to make it.
+  /// Starts tracking a name before its create request is sent.
   ///
-  /// @return whether it is noted for this request; [#decided] follows if its outcome gets known
+  /// @return whether it is tracked for this request; if so, call [#complete] once the outcome is
+  ///   known
   boolean making(long directory, Name name, long nowNanos) {
     Iterator<Long> oldest = decided.values().iterator();
     while (oldest.hasNext() && nowNanos - oldest.next() > CacheableQuery.PLACE.life().toNanos()) {

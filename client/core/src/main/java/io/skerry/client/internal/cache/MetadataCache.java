@@ -26,10 +26,9 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 
-/// Answers about one namespace that may be given from memory: those whose inodes are delegated,
-/// while the lease lasts; and, if the application asks for that, any that is not too old. Finding
-/// one takes no lock: it was right while it was there, and what is asked back is gone before the
-/// service hears of that.
+/// The cached responses of one namespace. An entry is served while its delegation lease is valid
+/// or, if the application allows, within the staleness bound. Thread-safe. Hits need no lock,
+/// because entries are removed before their recall is acknowledged.
 final class MetadataCache {
   private static final StatReply ABSENT = StatReply.newBuilder().setAbsent(true).build();
 
@@ -43,10 +42,10 @@ final class MetadataCache {
   private final LongAdder recalls = new LongAdder();
   private volatile Lease lease = Lease.NONE;
 
-  /// Until then somebody else may give an answer again.
+  /// Time until which an external cache may serve entries.
   private long lentUntilNanos;
 
-  /// @param staleness how old an answer may be that is not delegated; zero: none is given
+  /// @param staleness maximum age of undelegated entries; zero disables them
   MetadataCache(long maxBytes, Duration staleness, LongSupplier nanoClock) {
     this.responses = new ClockCache(maxBytes);
     this.stalenessNanos = staleness.toNanos();
@@ -54,7 +53,7 @@ final class MetadataCache {
     this.lentUntilNanos = nanoClock.getAsLong();
   }
 
-  /// @param untilNanos when the memory must no longer be used
+  /// @param untilNanos time after which delegated entries must not be served
   private record Lease(long number, long untilNanos) {
     static final Lease NONE = new Lease(0, 0);
 
@@ -63,14 +62,14 @@ final class MetadataCache {
     }
   }
 
-  /// A question that is being asked. What is asked back meanwhile may be older than its answer, or
-  /// newer: nobody knows, so the answer is not kept.
+  /// A request in flight. A recall that arrives meanwhile cannot be ordered against the response,
+  /// so an affected response is not cached.
   static final class Question {
     private final AnswerKey key;
     private final long lease;
     private final long askedNanos;
 
-    /// Shared by all questions that were open: thousands of marks go at once.
+    /// The sets are shared between pending requests, because each may contain thousands of keys.
     private final List<Set<Long>> recalled = new ArrayList<>();
 
     private boolean changedMeanwhile;
@@ -94,15 +93,15 @@ final class MetadataCache {
       return key.principal().key(other);
     }
 
-    /// The lease to ask under; 0 for none.
+    /// Returns the lease ID to send with the request; 0 if there is none.
     long lease() {
       return lease;
     }
   }
 
-  /// The answer, if there is one that is certainly right at this moment, or not too old.
+  /// Returns a cached response that is current or within the staleness bound.
   ///
-  /// @param place another question whose answer would do
+  /// @param dentryKey an alternative key whose response is also acceptable
   Optional<Message> find(AnswerKey key, Optional<Message> place) {
     Optional<Message> found =
         find(key).or(() -> place.map(key.principal()::key).flatMap(this::find));
@@ -115,7 +114,7 @@ final class MetadataCache {
     return found;
   }
 
-  /// The same without being counted.
+  /// Looks up one key without updating the hit and miss counters.
   Optional<Message> find(AnswerKey key) {
     return responses.get(key).filter(this::usable).map(Kept::answer);
   }
@@ -131,7 +130,8 @@ final class MetadataCache {
     return lease.covers(kept, now) || now - kept.term().askedNanos() < stalenessNanos;
   }
 
-  /// How long this answer is certainly right, unless it is asked back before.
+  /// Leases a response to an external cache and returns the time until which it is valid unless
+  /// recalled.
   synchronized long keptUntilNanos(AnswerKey key, Message response) {
     long now = nanoClock.getAsLong();
     Optional<Kept> kept =
@@ -143,7 +143,7 @@ final class MetadataCache {
     return now + Math.min(kept.get().term().freshUntilNanos() - now, lentUntilNanos - now);
   }
 
-  /// The answer, if it is delegated.
+  /// Returns a response for an external cache, if it is delegated.
   synchronized Optional<ClockCache.Lent> lend(AnswerKey key) {
     return responses
         .get(key)
@@ -151,7 +151,7 @@ final class MetadataCache {
         .filter(it -> it.untilNanos() - nanoClock.getAsLong() > 0);
   }
 
-  /// Before a question is sent; {@link #answered} or {@link #failed} must follow.
+  /// Registers a request before it is sent. [#complete] or [#abandon] must follow.
   synchronized Question ask(AnswerKey key) {
     Question question = new Question(key, lease.number(), nanoClock.getAsLong());
     if (lease.number() != 0 || stalenessNanos != 0) {
@@ -164,7 +164,7 @@ final class MetadataCache {
     open.remove(question);
   }
 
-  /// Keeps the answer if nothing has come in between.
+  /// Caches a response unless it was invalidated in flight.
   synchronized void answered(
       Question question, Message response, Optional<Delegated> delegated, Duration life) {
     open.remove(question);
@@ -176,7 +176,7 @@ final class MetadataCache {
     responses.put(question.key, response, on, term(question, granted, life));
   }
 
-  /// Keeps the entries of a page if nothing has come in between; before {@link #answered}.
+  /// Caches a page's entries unless they were invalidated in flight. Call before [#complete].
   void listed(Question question, ListReply page) {
     List<ListedEntries.Part> parts = ListedEntries.of((ListRequest) question.key.question(), page);
     synchronized (this) {
@@ -191,8 +191,8 @@ final class MetadataCache {
     }
   }
 
-  /// Keeps what came with an answer, such as where a directory lies, if nothing has come in
-  /// between; before {@link #answered}.
+  /// Caches extra data from a response, such as a dentry, unless it was invalidated in flight. Call
+  /// before [#complete].
   synchronized void placed(
       Question question, Message place, Message response, Delegated delegated, Duration life) {
     Delegated granted = granted(question, Optional.of(delegated));
@@ -208,7 +208,7 @@ final class MetadataCache {
     return new Term(lease, granted.getNumber(), asked, asked + life.toNanos());
   }
 
-  /// What holds still, if anything does.
+  /// Returns the delegation if it is still valid, otherwise an empty one.
   private Delegated granted(Question question, Optional<Delegated> delegated) {
     boolean holds =
         delegated.isPresent()
@@ -222,14 +222,14 @@ final class MetadataCache {
     responses.get(key).ifPresent(responses::remove);
   }
 
-  /// What has gone since this was called last, by grants.
+  /// Returns the keys that became unused since the last call, grouped by grant.
   synchronized List<Delegated> takeForgotten() {
     responses.expire(nanoClock.getAsLong());
     return told(responses.marks().takeForgotten());
   }
 
   private List<Delegated> told(Map<Long, Long> gone) {
-    // An answer that is late may hang on one by an earlier grant, which ends with this one.
+    // A response in flight may depend on an earlier grant of these keys, which also ends now.
     outdate(gone.keySet());
     return InvalidationIndex.byGrant(gone);
   }
@@ -240,14 +240,14 @@ final class MetadataCache {
     }
   }
 
-  /// Before this client changes a file: forgets what that makes void, as far as it can be told
-  /// here. What is missed the service asks back.
+  /// Evicts the entries that a local mutation is expected to invalidate. Best effort: the server
+  /// recalls any that are missed.
   Foreseen foresee(Principal principal, RemotePath path, SelfInvalidation.Kind kind) {
-    // What comes between these looks and the lock is missed.
+    // Entries added between these lookups and taking the lock are missed.
     List<Kept> about = responses.about(principal.topic(path));
     Optional<Long> there = inode(about);
     if (kind == SelfInvalidation.Kind.ADDING && there.isPresent()) {
-      return Foreseen.getDefaultInstance(); // it will be refused
+      return Foreseen.getDefaultInstance(); // the mutation will be rejected
     }
     List<Kept> above =
         kind == SelfInvalidation.Kind.ATTRIBUTES || path.names().isEmpty()
@@ -274,7 +274,7 @@ final class MetadataCache {
         foreseen.setDirectory(known.get().getDirectory()).setName(path.name());
       }
       touched.forEach(responses::removeAll);
-      // The mark of its name is among these. What else is forgotten goes with the renewals.
+      // These include the dentry's key. Other unused keys are returned with lease renewals.
       for (Kept kept : about) {
         if (!(kept.answer() instanceof Siblings)) {
           touched.addAll(kept.marks());
@@ -285,7 +285,7 @@ final class MetadataCache {
     }
   }
 
-  /// What has a name; failing that, what it leads to.
+  /// Returns the cached inode ID of a path or, failing that, of its link target.
   private static Optional<Long> inode(List<Kept> about) {
     Optional<Long> followed = Optional.empty();
     for (Kept kept : about) {
@@ -298,7 +298,7 @@ final class MetadataCache {
     return followed;
   }
 
-  /// The service has decided about a change that was foreseen.
+  /// Records that the outcome of a self-invalidated mutation is known.
   void decided(Foreseen foreseen) {
     if (foreseen.getDirectory() == 0) {
       return;
@@ -310,7 +310,7 @@ final class MetadataCache {
     }
   }
 
-  /// Whether there is certainly nothing under a name, by the names beside it.
+  /// Returns whether the directory's cached name set proves that the file does not exist.
   private synchronized boolean missing(Principal principal, FileRef file) {
     return siblings(principal.siblings(file), nanoClock.getAsLong())
         .filter(
@@ -320,7 +320,7 @@ final class MetadataCache {
         .isPresent();
   }
 
-  /// Never by their age: what this client has made since is noted only while they are delegated.
+  /// Ignores the staleness bound, because local creations are tracked only under a delegation.
   private Optional<Siblings> siblings(Optional<AnswerKey> question, long now) {
     return question
         .flatMap(responses::get)
@@ -328,14 +328,14 @@ final class MetadataCache {
         .map(kept -> (Siblings) kept.answer());
   }
 
-  /// Whether they are known.
+  /// Returns whether the name set of the file's directory is cached.
   boolean knowsSiblings(Principal principal, FileRef file) {
     return siblings(principal.siblings(file), nanoClock.getAsLong()).isPresent();
   }
 
-  /// A lease has begun; everything older is void.
+  /// Starts a new lease and discards all entries.
   ///
-  /// @param untilNanos when the memory must no longer be used
+  /// @param untilNanos time after which delegated entries must not be served
   synchronized void begun(long number, long untilNanos) {
     over();
     lease = new Lease(number, untilNanos);
@@ -347,9 +347,9 @@ final class MetadataCache {
     }
   }
 
-  /// Forgets every answer that hangs on one of these.
+  /// Evicts all entries that depend on these invalidation keys.
   ///
-  /// @param asked empty: every answer
+  /// @param keys empty to evict everything and end the lease
   synchronized void recall(List<Long> asked) {
     recalls.increment();
     if (asked.isEmpty()) {
@@ -360,8 +360,8 @@ final class MetadataCache {
     asked.forEach(responses::removeAll);
   }
 
-  /// This client has changed something, or may have: it sees that at once, however old its answers
-  /// may be. Those that are delegated have been asked back.
+  /// Evicts undelegated entries after a possible local mutation, to guarantee read-your-writes.
+  /// Affected delegated entries have already been recalled.
   void changed() {
     if (stalenessNanos == 0) {
       return;
@@ -373,8 +373,7 @@ final class MetadataCache {
     }
   }
 
-  /// Ends the lease unless somebody else may still give an answer again: the service would ask
-  /// nobody any more.
+  /// Ends the lease, unless an external cache may still serve entries and therefore needs recalls.
   synchronized boolean overUnlessLent() {
     if (lentUntilNanos - nanoClock.getAsLong() > 0) {
       return false;
@@ -383,14 +382,14 @@ final class MetadataCache {
     return true;
   }
 
-  /// The lease is over.
+  /// Ends the lease and clears the cache.
   synchronized void over() {
     lease = Lease.NONE;
     responses.clear();
     own.clear();
   }
 
-  /// What the cache has done and has.
+  /// Cache counters and current size.
   record Counts(long hits, long misses, long recalls, long bytes) {}
 
   synchronized Counts counts() {

@@ -6,14 +6,14 @@ import io.skerry.proto.rpc.FileRef;
 import io.skerry.transport.security.Impersonation;
 import java.util.Optional;
 
-/// Whose rights a question is judged by. What was answered to one is never given to another (P5,
-/// ADR 0124).
+/// The user whose permissions apply to a request. Cached responses are never shared between
+/// principals (P5, ADR 0124).
 ///
-/// @param impersonation empty: the user whose identity connects
+/// @param impersonation empty for the client's own identity
 public record Principal(Optional<Impersonation> impersonation) {
   static final Principal OWN = new Principal(Optional.empty());
 
-  /// What an answer is kept under.
+  /// The key of a cached response.
   record AnswerKey(Principal principal, Message question) {
     int topic() {
       return CacheKeys.topic(question) + principal.number();
@@ -24,12 +24,12 @@ public record Principal(Optional<Impersonation> impersonation) {
     return new AnswerKey(this, question);
   }
 
-  /// Of his usual questions about a file. Each user has his own, since a topic holds few answers.
+  /// Returns this principal's bucket for a file. Buckets are small, so users do not share them.
   int topic(RemotePath path) {
     return CacheKeys.topic(path) + number();
   }
 
-  /// Under what he knows the names beside a file.
+  /// Returns this principal's key for the name set of a file's directory.
   Optional<AnswerKey> siblings(FileRef file) {
     return CacheKeys.siblings(file).map(this::key);
   }

@@ -7,16 +7,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 
-/// Takes back what is kept of one namespace when the service asks for it: in this client's memory,
-/// and with whoever gives its answers again.
+/// Applies a namespace's delegation recalls to the client's cache and to any external cache.
 final class RecallHandler {
   private final String scope;
   private final MetadataCache cache;
   private final Supplier<Optional<CacheInvalidationListener>> keeper;
   private final Executor outside;
 
-  /// @param outside runs what may take a moment; what it refuses is never answered, so that the
-  ///   lease runs out
+  /// @param executor runs the listener, which may block. If it rejects a task, the recall is never
+  ///   acknowledged and the lease expires.
   RecallHandler(
       String scope,
       MetadataCache cache,
@@ -32,7 +31,7 @@ final class RecallHandler {
     return cache;
   }
 
-  /// @param forgotten is run when nobody has it any more
+  /// @param acknowledge run once all caches are invalidated
   void recall(List<Long> inodes, Runnable forgotten) {
     cache.recall(inodes);
     Optional<CacheInvalidationListener> other = keeper.get();
@@ -47,7 +46,7 @@ final class RecallHandler {
             forgotten.run();
           });
     } catch (RejectedExecutionException e) {
-      // The client is being closed, or far too much is asked back at once.
+      // The client is closing, or the recall queue is full.
     }
   }
 }

@@ -3,12 +3,12 @@ package io.skerry.client.internal.cache;
 import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 
-/// How far away the leader is, by the renewals of a lease. The fastest of the last few counts, so
-/// that a busy server does not seem far.
+/// Estimates the round-trip time to the leader from lease renewals. Uses the minimum of recent
+/// samples, so that server load is not mistaken for network latency.
 final class RoundTripEstimator {
   static final int SAMPLES = 8;
 
-  /// From here on a question costs more by waiting than by anybody's work.
+  /// Above this round-trip time, latency outweighs the processing cost of a request.
   private static final long FAR_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
@@ -18,7 +18,7 @@ final class RoundTripEstimator {
   private volatile long leastNanos;
   private volatile boolean far;
 
-  /// @param usableNanos for how long a renewal counts, from when it is sent
+  /// @param usableNanos validity of a renewal, measured from when it is sent
   synchronized void took(long nanos, long usableNanos) {
     samples[next] = nanos;
     next = (next + 1) % SAMPLES;
@@ -26,14 +26,15 @@ final class RoundTripEstimator {
     far = leastNanos >= FAR_NANOS && leastNanos + MIN_PAUSE_NANOS <= usableNanos;
   }
 
-  /// Whether asking ahead pays. Not before there are enough samples, nor so far away that the lease
-  /// has gaps: the answers would be asked for twice.
+  /// Returns whether prefetching is worthwhile. False until there are enough samples, and if
+  /// latency is so high that the lease lapses between renewals, which would waste prefetched
+  /// responses.
   boolean far() {
     return far;
   }
 
-  /// Between renewals: half of what is left of one when its answer has come, so that the next is
-  /// there in time. Where nothing is left, haste is of no use.
+  /// Returns half the validity that remains when a renewal's response arrives, so that the next one
+  /// arrives in time. If none remains, renewing faster would not help.
   long pauseNanos(long usableNanos) {
     long left = usableNanos - leastNanos;
     return Math.max(MIN_PAUSE_NANOS, (left > 0 ? left : usableNanos) / 2);

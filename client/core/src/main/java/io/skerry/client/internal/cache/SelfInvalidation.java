@@ -7,10 +7,10 @@ import io.skerry.proto.rpc.RequestId;
 import java.util.Map;
 import java.util.Optional;
 
-/// A change that this client asks for, and what it has done about the answers that it keeps. It
-/// says so with the request, which saves the service a round of asking (ADR 0087).
+/// The cache invalidation performed ahead of a local mutation. It is sent with the request, which
+/// saves the server a recall round trip (ADR 0087).
 public record SelfInvalidation(MetadataCache cache, Foreseen foreseen) {
-  /// What a change does to the file that it names.
+  /// The effect of a mutation on its path.
   enum Kind {
     ADDING,
     REMOVING,
@@ -29,19 +29,19 @@ public record SelfInvalidation(MetadataCache cache, Foreseen foreseen) {
           NamespaceServiceGrpc.getUnlinkMethod(), Kind.REMOVING,
           NamespaceServiceGrpc.getSetAttributesMethod(), Kind.ATTRIBUTES);
 
-  /// Empty for changes of which nothing is foreseen.
+  /// Returns empty for methods without self-invalidation.
   static Optional<Kind> kind(MethodDescriptor<?, ?> method) {
     return Optional.ofNullable(KINDS.get(method));
   }
 
-  /// The request's number with what the service should know.
+  /// Returns the request ID with this invalidation attached.
   public RequestId on(RequestId id) {
     return foreseen.getDirectory() == 0 && foreseen.getReturnedCount() == 0
         ? id
         : id.toBuilder().setForeseen(foreseen).build();
   }
 
-  /// The change is made, or never will be.
+  /// Records that the mutation was applied or definitively rejected.
   public void decided() {
     cache.decided(foreseen);
   }

@@ -9,25 +9,26 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// Sees who looks at one name of a directory after the other without having listed it, as `git
-/// status` and `make` do. From far away a listing answers for all of them in the time of one.
+/// Detects consecutive lookups in a directory that was not listed, as `git status` and `make`
+/// issue. On a high-latency link, one listing satisfies them all in a single round trip.
 final class SequentialLookupDetector {
-  /// The first so many entries are listed, some 100 kB.
+  /// Number of entries to list, about 100 kB.
   private static final int ENTRIES = 1_000;
 
   private static final long RUN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  /// Before a directory is listed again: the last time has not helped, or not for long.
+  /// Minimum interval between listings of a directory; a repeat means that the last one helped
+  /// little.
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int MAX_DIRECTORIES = 1_024;
 
   private final Map<AnswerKey, Seen> seen = new LinkedHashMap<>(16, 0.75f, true);
 
-  /// @param name that was found; empty if the directory was listed
+  /// @param name the name looked up; empty if the directory was listed
   private record Seen(long nanos, Optional<Name> name) {}
 
-  /// The service has found a file at rest under this name.
+  /// Records a successful lookup for which a delegation was granted.
   synchronized void found(Principal principal, FileRef file, long nowNanos) {
     AnswerKey directory = principal.key(CacheKeys.directory(file));
     Seen last = seen.get(directory);
@@ -39,7 +40,7 @@ final class SequentialLookupDetector {
     }
   }
 
-  /// What to ask for in place of a name that is not known, if it follows another one.
+  /// Returns a listing to send instead of a lookup, if a sibling was looked up just before.
   synchronized Optional<ListRequest> instead(Principal principal, FileRef file, long nowNanos) {
     AnswerKey directory = principal.key(CacheKeys.directory(file));
     Seen last = seen.get(directory);

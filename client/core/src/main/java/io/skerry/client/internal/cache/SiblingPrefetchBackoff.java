@@ -5,8 +5,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
-/// How often all names of a directory are asked for: ever more seldom, since it costs the service a
-/// listing, and where others make names, too, each of them a recall.
+/// Exponential backoff for fetching a directory's name set. Each fetch costs the server a listing,
+/// and a recall when another client creates an entry there.
 final class SiblingPrefetchBackoff {
   private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(30);
   private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -21,7 +21,7 @@ final class SiblingPrefetchBackoff {
     return last == null || nowNanos - last.nanos() >= last.pauseNanos();
   }
 
-  /// They were asked for, and the service has looked, since a name was missing.
+  /// Records that a failed lookup made the server list the directory.
   synchronized void listed(AnswerKey directory, long nowNanos) {
     Asked last = asked.get(directory);
     long pause =

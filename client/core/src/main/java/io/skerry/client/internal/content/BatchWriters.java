@@ -6,15 +6,16 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
-/// The threads that write the files of all batches of a client, and the bound on what they hold.
+/// The thread pool and memory limit shared by all batch creations of a client.
 public final class BatchWriters {
-  /// Files under way, and so commands that the service can commit together.
+  /// Maximum number of files in flight, and thus of commands that the server can commit together.
   public static final int FILES = 64;
 
-  /// Of the client's memory: a small file is there twice, plain and sealed.
+  /// The fraction of client memory to use. Each file is buffered twice, as plaintext and
+  /// ciphertext.
   private static final int MEMORY_PARTS = 8;
 
-  /// Has a task for each share at most.
+  /// Holds at most one task per permit.
   private final Executor threads = Timers.daemons("skerry-batch", FILES, Integer.MAX_VALUE);
 
   private final Semaphore shares = new Semaphore(FILES, true);
@@ -24,7 +25,7 @@ public final class BatchWriters {
     this.shareBytes = memoryBytes / MEMORY_PARTS / FILES;
   }
 
-  /// Waits for room for a file of so many bytes, and begins to write it.
+  /// Waits until a file of this size fits within the limit, then starts writing it.
   public <T> CompletableFuture<T> start(int bytes, Supplier<T> writing)
       throws InterruptedException {
     int taken = (int) Math.min(FILES, 1 + bytes / shareBytes);

@@ -42,7 +42,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The metadata calls that reading and writing contents needs.
+/// The metadata requests of the read and write paths.
 public final class ContentCalls {
   private final MetadataCalls calls;
   private final SpareChunkPool spares;
@@ -56,22 +56,22 @@ public final class ContentCalls {
     this.spares = spares;
   }
 
-  /// The same, made for somebody else.
+  /// Returns a view that sends requests through `other`, for impersonation.
   public ContentCalls with(MetadataCalls other) {
     return new ContentCalls(other, spares);
   }
 
-  /// Makes the file, or opens the one that is there if the options allow it.
+  /// Creates the file, or opens an existing one if the options allow it.
   public WriteHandle openForWrite(RemotePath path, CreateOptions options) throws SkerryException {
     return new WriterFactory(calls, spares).open(path, options);
   }
 
-  /// Keeps chunks of a namespace that no storage node has heard of for the next writers.
+  /// Pools allocated chunks for later writers. They must not have been sent to a storage node.
   public void keep(RemotePath path, Collection<LocatedChunk> unused) {
     spares.keep(path.namespace(), unused);
   }
 
-  /// Keys and chunks for so many files that will be made with their content.
+  /// Allocates keys and chunks for files that will be created on their first commit.
   public List<WriteHandle> prepare(RemotePath path, int files, Collection<Integer> avoid)
       throws SkerryException {
     Allocated allocated =
@@ -90,12 +90,12 @@ public final class ContentCalls {
     }
     if (handles.isEmpty()) {
       throw new SkerryException(
-          ErrorCode.INTERNAL, path.toString(), path + ": the server gave no file key");
+          ErrorCode.INTERNAL, path.toString(), path + ": the server returned no file key");
     }
     return handles;
   }
 
-  /// Makes a file with its first content.
+  /// Creates a file together with its initial data.
   public Committed create(RemotePath path, CreateOptions options, FirstContent content)
       throws SkerryException {
     WriteHandleReply reply =
@@ -115,7 +115,7 @@ public final class ContentCalls {
         FileStatusMapper.status(path, reply.getAttributes()), WriteHandle.FIRST_VERSION + filled);
   }
 
-  /// @param small whether chunks will do that no storage node takes
+  /// @param inline whether chunks without storage nodes are acceptable
   public List<LocatedChunk> allocate(
       RemotePath path, int chunks, Collection<Integer> avoid, boolean small)
       throws SkerryException {
@@ -128,7 +128,7 @@ public final class ContentCalls {
         .chunks();
   }
 
-  /// @param session that got the chunks
+  /// @param session the session that owns the chunks
   private record Allocated(long session, AllocateChunksReply reply) {
     List<LocatedChunk> chunks() {
       return LocatedChunk.of(session, reply.getGrantsList(), reply.getNodesList());
@@ -149,13 +149,13 @@ public final class ContentCalls {
     return new Allocated(session.get(), reply);
   }
 
-  /// A commit that was done.
+  /// The result of a commit.
   ///
-  /// @param status of the file as it is now, perhaps with what others have changed since
-  /// @param version that the commit made
+  /// @param status current attributes, which may include later changes by other clients
+  /// @param version the version that the commit created
   public record Committed(FileStatus status, long version) {}
 
-  /// @param request without its number
+  /// @param request the request without its ID
   public Committed commit(RemotePath path, CommitFileRequest request) throws SkerryException {
     StatReply reply =
         calls.mutateFile(
@@ -167,9 +167,9 @@ public final class ContentCalls {
         FileStatusMapper.status(path, reply.getAttributes()), reply.getCommittedVersion());
   }
 
-  /// Cuts or extends the file of this inode, which the path may no longer lead to.
+  /// Truncates a file by inode ID, because its path may have changed.
   ///
-  /// @param held what an open of it was given
+  /// @param openHandle the handle returned when the file was opened
   public FileStatus truncate(RemotePath path, long inode, ByteString held, long size)
       throws SkerryException {
     FileRef file = reference(path, inode).toBuilder().setHandle(held).build();
@@ -182,7 +182,7 @@ public final class ContentCalls {
     return FileStatusMapper.status(path, reply.getAttributes());
   }
 
-  /// The file as it is now.
+  /// Returns the current attributes, ignoring any staleness bound.
   public FileStatus stat(RemotePath path) throws SkerryException {
     StatRequest request =
         StatRequest.newBuilder().setFile(path.reference(LinkPolicy.FOLLOW)).build();
@@ -204,7 +204,7 @@ public final class ContentCalls {
     return FileStatusMapper.status(path, reply.getAttributes());
   }
 
-  /// Whether the session that a chunk was given to can still commit it.
+  /// Returns whether the session that allocated a chunk can still commit it.
   public boolean lives(RemotePath path, LocatedChunk chunk) {
     return calls.lives(path.namespace(), chunk.session());
   }
@@ -213,12 +213,12 @@ public final class ContentCalls {
     return calls.writers();
   }
 
-  /// Returns if the client may rely on its locks on a file, if it has any.
+  /// Fails with LOCK_LOST unless this client's locks on the file, if any, are valid.
   public void requireLocks(RemotePath path, long inode) throws SkerryException {
     calls.requireLocks(path, inode);
   }
 
-  /// Removes the name if it still stands for this inode and nobody has written to it.
+  /// Unlinks the path if it still refers to this inode and the file was never written.
   public void removeCreated(RemotePath path, long inode) throws SkerryException {
     calls.mutate(
         path,
@@ -232,9 +232,9 @@ public final class ContentCalls {
                 .build());
   }
 
-  /// States which files are open.
+  /// Renews open-file leases.
   ///
-  /// @param closed inodes that are open no longer
+  /// @param closed inodes whose leases to release
   HoldFilesReply hold(String namespace, List<ByteString> handles, List<Long> closed)
       throws SkerryException {
     return calls.state(
@@ -249,7 +249,7 @@ public final class ContentCalls {
                 .build());
   }
 
-  /// Takes back opens that a session has counted; a later session knows nothing of them.
+  /// Unregisters writers from the session that counted them. Has no effect in a later session.
   void closeForWrite(String namespace, long session, List<Long> inodes) throws SkerryException {
     calls.mutate(
         new RemotePath(namespace, List.of()),
@@ -262,7 +262,7 @@ public final class ContentCalls {
                 .build());
   }
 
-  /// States that a stretch of a version that is gone is still read.
+  /// Leases the chunks of a superseded version's page, which is still being read.
   public HoldChunksReply holdChunks(RemotePath path, ByteString handle, ExtentPage page)
       throws SkerryException {
     HoldChunksRequest.Builder request =
@@ -306,7 +306,7 @@ public final class ContentCalls {
         .setExtentsMax(wanted.extents());
   }
 
-  /// Opens it so that the service holds it from this moment.
+  /// Opens a file and acquires its open-file lease in the same request.
   public OpenFileReply openHeld(RemotePath path, ExtentPageRequest wanted) throws SkerryException {
     OpenFileRequest request = request(path.reference(LinkPolicy.FOLLOW), wanted).build();
     return calls.queryInSession(
@@ -315,10 +315,10 @@ public final class ContentCalls {
         session -> request.toBuilder().setSession(session).build());
   }
 
-  /// Opens the file of this inode, which the path may no longer lead to.
+  /// Opens a specific inode, even if the path no longer refers to it.
   ///
-  /// @param held what an open of it was given
-  /// @param fresh asks for a handle of a file that no path leads to
+  /// @param openHandle the handle returned when the file was opened
+  /// @param fallback supplies a read handle if the file is unlinked
   public OpenFileReply open(
       RemotePath path, long inode, ByteString held, Fresh fresh, ExtentPageRequest wanted)
       throws SkerryException {
@@ -357,21 +357,21 @@ public final class ContentCalls {
     }
   }
 
-  /// Where a handle is to be had; empty if none is given.
+  /// Supplies a new read handle, which is empty if the server grants none.
   @FunctionalInterface
   public interface Fresh {
     ByteString handle() throws SkerryException;
   }
 
-  /// Further extents, or fresh grants, of the version that is open, by a handle that has not
-  /// expired.
+  /// Fetches extents and new grants for the open version with an unexpired read handle.
   public OpenFileReply further(
       RemotePath path, FileStatus status, ExtentPageRequest wanted, ByteString handle)
       throws SkerryException {
     return reopen(path, status, wanted, reference(path, status.inode()), handle);
   }
 
-  /// The same by a handle of any age, if the way to the file is still open; brings a new handle.
+  /// Like [#fetchExtents], but accepts an expired handle if the file is still accessible, and
+  /// returns a new one.
   public OpenFileReply renew(
       RemotePath path, FileStatus status, ExtentPageRequest wanted, ByteString handle)
       throws SkerryException {
@@ -379,7 +379,7 @@ public final class ContentCalls {
     return reopen(path, status, wanted, file, ByteString.EMPTY);
   }
 
-  /// The same by the path, which may lead to something else by now.
+  /// Like [#fetchExtents], but by path, which may now refer to another file.
   public OpenFileReply again(RemotePath path, FileStatus status, ExtentPageRequest wanted)
       throws SkerryException {
     return reopen(path, status, wanted, path.reference(LinkPolicy.FOLLOW), ByteString.EMPTY);

@@ -8,14 +8,12 @@ import io.skerry.transport.marshal.ArrayPool;
 import java.time.Duration;
 import java.util.Optional;
 
-/// What all open files of a client share.
+/// The components shared by all open files of a client.
 ///
-/// @param frames arrays of what is written, sealed
-/// @param ranges arrays of what is read, opened
-/// @param kept what was read before
-/// @param memory what was read here and there
-/// @param parallelism ranges fetched at once for each open file
-/// @param callTimeout how long a file keeps trying when no copy can be reached
+/// @param frames buffer pool for outgoing ciphertext
+/// @param ranges buffer pool for decrypted data
+/// @param parallelism concurrent range reads per open file
+/// @param callTimeout how long to retry while no replica is reachable
 public record DataContext(
     ContentCalls calls,
     OpenFileLeaseRenewer open,
@@ -30,7 +28,7 @@ public record DataContext(
     Optional<MemoryBlockCache> memory,
     int parallelism,
     Duration callTimeout) {
-  /// The same with calls that are made for somebody else.
+  /// Returns a context that sends requests through `other`, for impersonation.
   public DataContext with(ContentCalls other) {
     return new DataContext(
         other,

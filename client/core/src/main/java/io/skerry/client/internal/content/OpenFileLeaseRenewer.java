@@ -21,31 +21,30 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Tells the service again and again which files this client has open, so that it keeps what they
-/// need: files whose last name is gone, and chunks of versions that are gone. Holds only weakly
-/// what it tells of: a file that nobody closes is forgotten with its reader.
+/// Periodically renews the leases on open files, so that the server retains unlinked files and the
+/// chunks of superseded versions. Files are referenced weakly, so the lease of a leaked reader
+/// lapses after garbage collection. Thread-safe.
 public final class OpenFileLeaseRenewer implements AutoCloseable {
-  /// So often within the time that the service keeps what it is not told again.
   private static final int TIMES = 4;
 
   private static final int FILES_AT_ONCE = 1_000;
   private static final int NAMESPACES_AT_ONCE = 64;
 
-  /// Of a namespace: at 280 ms they hold some 2,500 pages in time.
+  /// Per namespace; enough to renew about 2,500 pages in time at a 280 ms round trip.
   private static final int PAGES_AT_ONCE = 16;
 
-  /// What is closed and not told ends by itself.
+  /// Closes beyond this limit are not reported; their leases expire.
   private static final int MAX_CLOSED = 10_000;
 
   private final ContentCalls calls;
   private final Map<File, Set<Open>> open = new HashMap<>();
 
-  /// Those that the service has heard of.
+  /// Files whose lease is registered with the server.
   private final Set<Open> told = weak();
 
   private final Map<String, Set<Long>> closed = new HashMap<>();
 
-  /// Inodes of writers that have ended since the last telling, and whose opens were counted.
+  /// Inodes of counted writers that closed since the last renewal.
   private final Map<Counter, List<Long>> written = new HashMap<>();
 
   private Optional<ScheduledThreadPoolExecutor> teller = Optional.empty();
@@ -53,16 +52,18 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
   private long pauseMillis = Long.MAX_VALUE;
   private boolean ended;
 
-  /// Has one task for each open file at most, and those that take opens back.
+  /// Holds at most one task per open file, plus tasks that unregister writers.
   private final ExecutorService later = Timers.daemons("skerry-extents", 1, Integer.MAX_VALUE);
 
-  /// A group that does not answer must not let what others hold lapse. One task for each namespace.
+  /// Runs one task per namespace, so that an unresponsive metadata group does not let other leases
+  /// lapse.
   private final ExecutorService tellers =
-      Timers.daemons("skerry-holds", NAMESPACES_AT_ONCE, Integer.MAX_VALUE);
+      Timers.daemons("skerry-file-leases", NAMESPACES_AT_ONCE, Integer.MAX_VALUE);
 
   private final Set<String> beingTold = ConcurrentHashMap.newKeySet();
 
-  /// By namespace, as tellers are. One task for each page of an open file at most.
+  /// One executor per namespace, for the same reason. Holds at most one task per page of an open
+  /// file.
   private final Map<String, ExecutorService> chunkHolders = new HashMap<>();
 
   private record File(String namespace, long inode) {
@@ -81,23 +82,24 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
     return Collections.newSetFromMap(new WeakHashMap<>());
   }
 
-  /// One open of a file.
+  /// An open file whose lease is renewed.
   public interface Open {
     RemotePath path();
 
     long inode();
 
-    /// What the open was given, however old.
+    /// Returns the handle issued on open, even if it has expired.
     ByteString handle();
 
-    /// What the service says of it now. Called by one thread at a time, for which others wait.
+    /// Receives the file's state after a renewal. Calls are serialized, so blocking delays other
+    /// files.
     void told(HeldFile held);
   }
 
-  /// It is told of from now on.
+  /// Starts renewing a file's lease.
   ///
-  /// @param holdMillis how long the service keeps what it is not told again
-  /// @param heard whether the service holds it already
+  /// @param ttlMillis how long the lease lasts without renewal
+  /// @param alreadyLeased whether the open request has already acquired the lease
   public synchronized void add(Open file, int holdMillis, boolean heard) {
     if (ended || holdMillis <= 0 || file.handle().isEmpty()) {
       return;
@@ -124,12 +126,12 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
     next = Optional.of(teller.get().schedule(this::tellAll, pauseMillis, TimeUnit.MILLISECONDS));
   }
 
-  /// It is told of no more.
+  /// Stops renewing a file's lease.
   ///
-  /// @return whether no other open of the file is left
+  /// @return whether this was the client's last open handle on the file
   public synchronized boolean remove(Open file) {
     if (file.handle().isEmpty()) {
-      return false; // it was never told of
+      return false; // never added
     }
     Set<Open> same = open.get(File.of(file));
     boolean last = same != null && same.remove(file) && same.isEmpty();
@@ -139,7 +141,7 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
     return last;
   }
 
-  /// The same, and the service is told if it has heard of it.
+  /// Like [#remove], and releases the lease if it is registered with the server.
   public synchronized void forget(Open file) {
     boolean heard = told.remove(file);
     if (remove(file) && heard) {
@@ -147,7 +149,7 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
     }
   }
 
-  /// Lets the service know that no open of the file is left.
+  /// Releases the file's lease with the next renewal.
   public synchronized void tellClosed(Open file) {
     Set<Long> inodes =
         closed.computeIfAbsent(file.path().namespace(), any -> new LinkedHashSet<>());
@@ -156,7 +158,7 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
     }
   }
 
-  /// Lets the service know that an open for writing has ended which this session has counted.
+  /// Queues the close of a writer that `session` has counted.
   public synchronized void takeBack(Open file, long session) {
     written
         .computeIfAbsent(new Counter(file.path().namespace(), session), any -> new ArrayList<>())
@@ -174,7 +176,8 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
       try {
         calls.closeForWrite(counter.namespace(), counter.session(), some);
       } catch (SkerryException e) {
-        // It may have counted, and twice would end another writer's right. The session ends them.
+        // Not retried: a double decrement would revoke another writer. The count ends with the
+        // session.
       }
     }
   }
@@ -190,9 +193,9 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
     }
   }
 
-  /// A fault of the program.
+  /// Reports a programming error.
   private synchronized void unforeseen(RuntimeException e) {
-    if (!ended) { // what is being closed refuses calls
+    if (!ended) { // failures are expected during shutdown
       Timers.report(e);
     }
   }
@@ -206,7 +209,7 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
       gone.keySet().removeAll(busy);
       closed.keySet().retainAll(busy);
       gone.keySet().forEach(namespace -> byNamespace.put(namespace, new ArrayList<>()));
-      open.values().removeIf(Set::isEmpty); // their readers are gone
+      open.values().removeIf(Set::isEmpty); // their readers were garbage-collected
       for (Set<Open> same : open.values()) {
         for (Open file : same) {
           String namespace = file.path().namespace();
@@ -217,7 +220,7 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
           }
         }
       }
-      chunkHolders.keySet().retainAll(byNamespace.keySet()); // idle threads end by themselves
+      chunkHolders.keySet().retainAll(byNamespace.keySet()); // idle threads time out
     }
     byNamespace.keySet().removeAll(busy);
     byNamespace.forEach(
@@ -249,7 +252,7 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
       try {
         tell(namespace, some, done);
       } catch (SkerryException e) {
-        return; // the next time comes before the service forgets
+        return; // the next round runs before the leases expire
       }
       done.clear();
     }
@@ -266,14 +269,14 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
     }
   }
 
-  /// Does something that must not keep the service from being told in time.
+  /// Runs a task in the background, where it cannot delay renewals.
   public synchronized void later(Runnable task) {
     if (!ended) {
       later.execute(task);
     }
   }
 
-  /// Makes a call that holds chunks of a file soon, beside others of that kind.
+  /// Runs a chunk lease request in the background, concurrently with others.
   public void holdChunks(Open file, Runnable call) {
     ExecutorService threads;
     synchronized (this) {
@@ -283,12 +286,12 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
       threads =
           chunkHolders.computeIfAbsent(
               file.path().namespace(),
-              any -> Timers.daemons("skerry-held-chunks", PAGES_AT_ONCE, Integer.MAX_VALUE));
+              any -> Timers.daemons("skerry-chunk-leases", PAGES_AT_ONCE, Integer.MAX_VALUE));
     }
     Timers.runSomehow(threads, call);
   }
 
-  /// Tells of one file at once.
+  /// Renews one file's lease synchronously.
   public HeldFile tell(Open file) throws SkerryException {
     HoldFilesReply reply = calls.hold(file.path().namespace(), List.of(file.handle()), List.of());
     return reply.getFilesCount() == 1 ? reply.getFiles(0) : HeldFile.getDefaultInstance();

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// Handles for files that get their name with their content: a key and a chunk for each, taken from
-/// the service in batches that grow while such files are made.
+/// Pools a key and a chunk for each file that is created on commit. They are allocated in batches
+/// that grow with demand. Thread-safe.
 public final class PreallocatedFiles {
   private static final int MAX_BATCH = 32;
   private static final Set<ErrorCode> TIMEOUTS =
@@ -35,11 +35,11 @@ public final class PreallocatedFiles {
     int next = 1;
   }
 
-  /// @param avoid nodes that do not answer
+  /// @param avoid IDs of unresponsive nodes
   public WriteHandle take(RemotePath path, Collection<Integer> avoid) throws SkerryException {
     Batches batches = namespaces.computeIfAbsent(path.namespace(), name -> new Batches());
     int timeoutsBefore = batches.timeouts.get();
-    // Whoever comes while somebody asks for a batch gets his from it.
+    // Threads that arrive during an allocation wait for it and share the batch.
     synchronized (batches) {
       while (!batches.ready.isEmpty()) {
         WriteHandle handle = batches.ready.remove();
@@ -47,15 +47,16 @@ public final class PreallocatedFiles {
           return handle;
         }
         leftovers.add(path.namespace(), handle);
-        batches.next = 1; // files are made too seldom for more
+        batches.next = 1; // demand is too low for larger batches
       }
       if (batches.timeouts.get() - timeoutsBefore > 1) {
-        // He has waited for a whole call of another; else the last in the row would for all.
+        // This thread has already waited for a full timeout. Fail now, so that the timeouts of
+        // queued threads do not add up.
         SkerryException other = batches.lastTimeout.orElseThrow();
         throw new SkerryException(
             other.errorCode(),
             path.toString(),
-            path + ": waited behind " + other.getMessage(),
+            path + ": a concurrent allocation failed: " + other.getMessage(),
             other);
       }
       ask(batches, path, avoid);
@@ -77,12 +78,12 @@ public final class PreallocatedFiles {
     }
   }
 
-  /// Whether its grants and its session still last.
+  /// Returns whether a handle's grants and session are still valid.
   public boolean usable(RemotePath path, WriteHandle handle) {
     return handle.chunks().stream().allMatch(chunk -> chunk.usable() && calls.lives(path, chunk));
   }
 
-  /// The session that had them is over, or their keys are destroyed.
+  /// Discards a namespace's handles after their session ended or their keys were destroyed.
   public void forget(RemotePath path) {
     Batches batches = namespaces.get(path.namespace());
     if (batches != null) {

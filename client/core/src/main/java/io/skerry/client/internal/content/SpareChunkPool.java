@@ -12,22 +12,21 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 
-/// Chunks that writers were given and did not need: files that stayed empty, and what was allocated
-/// ahead. The next writer begins with one of them. Without this every empty file leaves garbage,
-/// which the service asks storage nodes to delete. Safe from any thread.
+/// Reuses chunks that were allocated but never written. Otherwise every empty file would leave a
+/// garbage chunk for storage nodes to delete. Thread-safe.
 public final class SpareChunkPool {
-  /// For each namespace.
+  /// Per namespace.
   private static final int MAX_KEPT = 32;
 
   private final Map<String, Deque<LocatedChunk>> namespaces = new ConcurrentHashMap<>();
   private final BiConsumer<String, LocatedChunk> leftovers;
 
-  /// @param leftovers takes those that are not kept, or no longer, with their namespace
+  /// @param onDiscard receives surplus and expired chunks with their namespace
   SpareChunkPool(BiConsumer<String, LocatedChunk> leftovers) {
     this.leftovers = leftovers;
   }
 
-  /// Keeps chunks that no storage node has heard of.
+  /// Adds chunks, which must not have been sent to a storage node.
   void keep(String namespace, Collection<LocatedChunk> unused) {
     Deque<LocatedChunk> kept = namespaces.computeIfAbsent(namespace, name -> new ArrayDeque<>());
     synchronized (kept) {
@@ -41,7 +40,7 @@ public final class SpareChunkPool {
     }
   }
 
-  /// What a request for a writer takes along.
+  /// Starts a checkout for one open request.
   Taking taking(String namespace) {
     return new Taking(namespace);
   }
@@ -59,8 +58,8 @@ public final class SpareChunkPool {
     }
   }
 
-  /// The chunk that one writer begins with. Its request may be made again for another session, in
-  /// which only chunks of that session can be committed.
+  /// Selects a writer's first chunk. If the request is retried in a new session, the chunk is
+  /// selected again, because a session can commit only its own chunks.
   final class Taking {
     private final String namespace;
     private long session;
@@ -70,7 +69,7 @@ public final class SpareChunkPool {
       this.namespace = namespace;
     }
 
-    /// How many chunks this request must ask for.
+    /// Returns the number of chunks that the request must allocate.
     int missing(RequestId id) {
       if (session != id.getSession()) {
         session = id.getSession();
@@ -79,19 +78,19 @@ public final class SpareChunkPool {
       return spare.isPresent() ? 0 : 1;
     }
 
-    /// The session of the request that was answered.
+    /// Returns the session of the last attempt.
     long session() {
       return session;
     }
 
-    /// What was there and what the answer brings.
+    /// Returns the granted chunks plus the spare one, if any.
     List<LocatedChunk> with(List<LocatedChunk> granted) {
       List<LocatedChunk> all = new ArrayList<>(granted);
       spare.ifPresent(all::add);
       return all;
     }
 
-    /// The request was refused.
+    /// Returns the spare chunk to the pool after a failed request.
     void failed() {
       keep(namespace, spare.stream().toList());
     }

@@ -15,22 +15,22 @@ import java.util.Set;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Gives back the chunks and file keys that no writer will commit, many in one call (ADR 0126): a
-/// session may last for months. What cannot be given back goes with it. Safe from any thread.
+/// Releases unused chunks and file keys in batches, because a session may last for months (ADR
+/// 0126). Best effort: anything left is released when the session ends. Thread-safe.
 public final class UnusedAllocationReleaser implements AutoCloseable {
   private static final long PAUSE_SECONDS = 2;
   private static final int AT_ONCE = 1_000;
 
-  /// Requests that wait for the service.
+  /// Maximum number of queued requests.
   private static final int MAX_WAITING = 256;
 
   private static final Set<ErrorCode> PASSING =
       Set.of(ErrorCode.UNAVAILABLE, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.BUSY);
 
   private final MetadataCalls calls;
-  private final ScheduledThreadPoolExecutor sender = Timers.daemon("skerry-leftovers");
+  private final ScheduledThreadPoolExecutor sender = Timers.daemon("skerry-allocation-release");
 
-  /// Requests that wait and have room.
+  /// Queued requests that still accept items.
   private final Map<Holder, ReleaseAllocationsRequest.Builder> filling = new HashMap<>();
 
   private record Holder(String namespace, long session) {}
@@ -39,7 +39,7 @@ public final class UnusedAllocationReleaser implements AutoCloseable {
     this.calls = calls;
   }
 
-  /// One that was committed after all takes no harm.
+  /// Queues a chunk for release. Harmless if the chunk was in fact committed.
   public synchronized void add(String namespace, LocatedChunk placed) {
     request(new Holder(namespace, placed.session()))
         .addChunksBuilder()
@@ -47,13 +47,13 @@ public final class UnusedAllocationReleaser implements AutoCloseable {
         .setLow(placed.chunk().low());
   }
 
-  /// The key and the chunk of a file that was prepared and will not be made.
+  /// Queues the key and chunks of a preallocated file that will not be created.
   public void add(String namespace, WriteHandle prepared) {
     addKey(namespace, prepared);
     prepared.chunks().forEach(chunk -> add(namespace, chunk));
   }
 
-  /// The key alone, which is of the session that the chunk is of.
+  /// Queues only the key, which belongs to the same session as the handle's chunks.
   public synchronized void addKey(String namespace, WriteHandle prepared) {
     prepared.chunks().stream()
         .findFirst()
@@ -65,7 +65,7 @@ public final class UnusedAllocationReleaser implements AutoCloseable {
     ReleaseAllocationsRequest.Builder request = filling.get(holder);
     if (request == null || request.getChunksCount() + request.getKeysCount() == AT_ONCE) {
       request = ReleaseAllocationsRequest.newBuilder();
-      // Without a session they are of a task, and the worker looks after them.
+      // Allocations without a session belong to a worker task, which releases them itself.
       if (holder.session != 0 && sendLater(holder, request)) {
         filling.put(holder, request);
       }
@@ -80,7 +80,7 @@ public final class UnusedAllocationReleaser implements AutoCloseable {
     try {
       var unused = sender.schedule(() -> send(holder, request), PAUSE_SECONDS, TimeUnit.SECONDS);
     } catch (OutOfMemoryError e) {
-      return false; // no thread is to be had, which must not fail a write
+      return false; // failure to start a thread must not fail a write
     }
     return true;
   }
@@ -93,7 +93,7 @@ public final class UnusedAllocationReleaser implements AutoCloseable {
       calls.mutate(
           new RemotePath(holder.namespace, List.of()),
           SessionServiceGrpc.getReleaseAllocationsMethod(),
-          // After a restore, a later session may have keys of the same numbers.
+          // After a restore, a later session may own keys with the same IDs.
           id ->
               (id.getSession() == holder.session ? request : request.clear())
                   .setId(id)

@@ -12,18 +12,19 @@ import io.skerry.proto.rpc.WriteHandleReply;
 import java.util.List;
 import java.util.Optional;
 
-/// What a writer got when it opened a file, or before it makes one.
+/// The key, initial chunks and namespace settings that a writer obtains on open or by
+/// preallocation.
 ///
-/// @param status empty: the file is made by the first commit
-/// @param version of the content that was there; of a new file the first one, even if somebody has
-///   written to it before the answer was made
-/// @param created whether the file was made by this open
-/// @param inlineBytes size up to which the metadata service keeps a file's bytes itself; 0: never
-/// @param compressor of what is written now
-/// @param allReceipts whether a chunk waits for every member of its group
-/// @param hold says to the service what is open; empty for a file that is still to be made
-/// @param holdMillis how long the service keeps what it is not told again
-/// @param countedIn the session that has counted this open and is to be told of its end; 0: none
+/// @param status empty if the first commit creates the file
+/// @param created whether this open created the file
+/// @param version data version on open. For a new file this is the initial version, even if another
+///   client wrote to it before the response was built.
+/// @param inlineBytes maximum size of an inline file; 0 if inlining is disabled
+/// @param waitForAllReplicas whether uploads wait for every replica
+/// @param leaseHandle identifies the file in lease renewals; empty if it does not exist yet
+/// @param leaseMillis TTL of the open-file lease
+/// @param writerSession the session that counted this writer and must be notified on close; 0 if
+///   none
 public record WriteHandle(
     Optional<FileStatus> status,
     boolean created,
@@ -41,10 +42,10 @@ public record WriteHandle(
     int holdMillis,
     long countedIn) {
 
-  /// Of a file without content.
+  /// The version of a newly created, empty file.
   static final long FIRST_VERSION = 1;
 
-  /// @param chunks to begin with
+  /// @param chunks the initial chunks
   static WriteHandle of(
       FileStatus status,
       WriteHandleReply reply,
@@ -63,15 +64,13 @@ public record WriteHandle(
         Math.max(1, reply.getMinCopies()),
         reply.getInlineBytes(),
         new BlockCompressor(reply.getCompression()),
-        /* allReceipts= */ false,
+        /* waitForAllReplicas= */ false,
         reply.getHoldHandle(),
         reply.getHoldMillis(),
         reply.getCounted() ? session : 0);
   }
 
-  /// A file that is still to be made.
-  ///
-  /// @param chunks to begin with
+  /// Returns a handle for a file that its first commit will create.
   public static WriteHandle unnamed(
       FileKey key, List<LocatedChunk> chunks, AllocateChunksReply reply) {
     return new WriteHandle(
@@ -86,10 +85,10 @@ public record WriteHandle(
         Math.max(1, reply.getMinCopies()),
         reply.getInlineBytes(),
         new BlockCompressor(reply.getCompression()),
-        /* allReceipts= */ false,
+        /* waitForAllReplicas= */ false,
         ByteString.EMPTY,
-        /* holdMillis= */ 0,
-        /* countedIn= */ 0);
+        /* leaseMillis= */ 0,
+        /* writerSession= */ 0);
   }
 
   /// The write quorum may have been raised since the file was opened.
@@ -98,12 +97,12 @@ public record WriteHandle(
         blockBytes, Math.max(minReplicas, chunk.writeQuorum()), allReceipts);
   }
 
-  /// The inode, once the file has one.
+  /// Returns the inode ID. The file must exist.
   public long inode() {
     return status.orElseThrow().inode();
   }
 
-  /// The same with a writer that waits for every copy.
+  /// Returns a copy whose uploads wait for every replica.
   public WriteHandle waitingForAll() {
     return new WriteHandle(
         status,
@@ -117,7 +116,7 @@ public record WriteHandle(
         minReplicas,
         inlineBytes,
         compressor,
-        /* allReceipts= */ true,
+        /* waitForAllReplicas= */ true,
         hold,
         holdMillis,
         countedIn);

@@ -17,11 +17,11 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.function.BiFunction;
 
-/// Opens a file for writing, with a chunk to begin with.
+/// Opens a file for writing and obtains its first chunk.
 record WriterFactory(MetadataCalls calls, SpareChunkPool spares) {
   private static final int ATTEMPTS = 16;
 
-  /// Makes the file, or opens the one that is there if the options allow it.
+  /// Creates the file, or opens an existing one if the options allow it.
   WriteHandle open(RemotePath path, CreateOptions options) throws SkerryException {
     if (options.mustExist() && options.mayExist()) {
       return reopen(path, options.links());
@@ -37,7 +37,7 @@ record WriterFactory(MetadataCalls calls, SpareChunkPool spares) {
       try {
         return reopen(path, options.links());
       } catch (SkerryException e) {
-        // Somebody deleted it in between.
+        // Retry if the file was deleted between the two requests.
         if (e.errorCode() != ErrorCode.NOT_FOUND || attempt == ATTEMPTS) {
           throw e;
         }
@@ -73,7 +73,7 @@ record WriterFactory(MetadataCalls calls, SpareChunkPool spares) {
         /* created= */ false);
   }
 
-  /// @param request made of its number and of how many chunks it asks for
+  /// @param request builds the request from its ID and the number of chunks to allocate
   private <Q> WriteHandle begin(
       RemotePath path,
       MethodDescriptor<Q, WriteHandleReply> method,

@@ -2,15 +2,15 @@ package io.skerry.client.internal.crypto;
 
 import io.skerry.proto.types.Compression;
 
-/// Makes the blocks of one file smaller before they are sealed, where that pays. After a block that
-/// did not shrink it lets some pass, more each time: films and archives cost next to nothing.
+/// Compresses a file's blocks before encryption. After an incompressible block it skips
+/// exponentially more blocks, so that already compressed data costs little CPU. Not thread-safe.
 public final class BlockCompressor {
   public static final BlockCompressor NONE = new BlockCompressor(Compression.NONE.number());
 
-  /// Of a file of a few lines there is nothing to save.
+  /// Smaller blocks are not worth compressing.
   private static final int MIN_BYTES = 512;
 
-  /// What a block must save, as a part of its bytes: reading it costs more ever after.
+  /// A block must shrink by this fraction to justify decompressing it on every read.
   private static final int MIN_SAVED_PART = 8;
 
   private static final int MAX_PAUSE = 15;
@@ -19,15 +19,15 @@ public final class BlockCompressor {
   private int pause;
   private int untried;
 
-  /// @param compression as the metadata service names it; what this version does not know is none
+  /// @param compression the algorithm's wire value; unknown values disable compression
   public BlockCompressor(int compression) {
     this.wanted = Compression.ofNumber(compression).filter(Compression.ZSTD::equals).isPresent();
   }
 
-  /// Writes a smaller form of a block.
+  /// Compresses a block if that is worthwhile.
   ///
-  /// @param target may be written to from the offset to its end, whatever comes of it
-  /// @return bytes of that form; 0 when the block shall stay as it is
+  /// @param target may be overwritten from `offset` to its end, regardless of the result
+  /// @return the compressed length, or 0 if the block should be stored uncompressed
   public int compress(byte[] plain, int from, int count, byte[] target, int offset) {
     if (!wanted || count < MIN_BYTES || !Zstandard.available()) {
       return 0;

@@ -10,12 +10,13 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Seals and opens the blocks of one chunk: AES-256-GCM under a key that only this chunk has, so
-/// that a block number can be the nonce. Chunk and block number are authenticated with the bytes.
+/// Encrypts and decrypts the blocks of one chunk with AES-256-GCM. Each chunk has its own key, so
+/// the block number can be the nonce. The chunk ID and block number are authenticated as associated
+/// data.
 public final class ChunkCipher {
   private static final int TAG_BITS = BlockLayout.TAG_BYTES * 8;
 
-  /// Getting a cipher costs as much as sealing 4 KiB.
+  /// Creating a cipher costs as much as encrypting 4 KiB.
   private static final ThreadLocal<Cipher> CIPHER = ThreadLocal.withInitial(ChunkCipher::cipher);
 
   private static final CipherWarmup SEALING = new CipherWarmup(Cipher.ENCRYPT_MODE);
@@ -29,18 +30,18 @@ public final class ChunkCipher {
     this.key = new SecretKeySpec(Macs.sign(fileKey, BlockLayout.chunkContext(chunk)), "AES");
   }
 
-  /// Writes ciphertext and tag of one block.
+  /// Writes the ciphertext and tag of one block.
   ///
-  /// @param plain on the heap; read by position and limit
-  /// @param target has room for 16 bytes more at the offset
+  /// @param plain a heap buffer, read from its position to its limit
+  /// @param target must fit the plaintext length plus 16 bytes at `offset`
   public void encrypt(int block, ByteBuffer plain, byte[] target, int offset) {
     byte[] context = BlockLayout.associatedData(chunk, block);
     encrypt(prepared(Cipher.ENCRYPT_MODE, block, context), plain, target, offset);
   }
 
-  /// The same for a block that was compressed, which is said in what is authenticated.
+  /// Encrypts a compressed block, which the associated data marks as such.
   ///
-  /// @param frame may lie in the target, at the offset
+  /// @param frame may be located in `target` at `offset`
   public void encryptCompressed(int block, ByteBuffer frame, byte[] target, int offset) {
     byte[] context = BlockLayout.associatedDataOfCompressed(chunk, block);
     encrypt(prepared(Cipher.ENCRYPT_MODE, block, context), frame, target, offset);
@@ -50,20 +51,20 @@ public final class ChunkCipher {
     try {
       finish(cipher, plain, target, offset, SEALING);
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a block of " + chunk + " cannot be sealed", e);
+      throw new IllegalStateException("a block of " + chunk + " cannot be encrypted", e);
     }
   }
 
-  /// Writes the plaintext of one sealed block.
+  /// Decrypts one block into `target`.
   ///
-  /// @param encrypted on the heap; read by position and limit
-  /// @return false when the block is not what was sealed
+  /// @param encrypted a heap buffer, read from its position to its limit
+  /// @return false if authentication fails
   public boolean open(int block, ByteBuffer encrypted, byte[] target, int offset) {
     byte[] context = BlockLayout.associatedData(chunk, block);
     return open(prepared(Cipher.DECRYPT_MODE, block, context), encrypted, target, offset);
   }
 
-  /// The same for a block that was compressed: writes what it was compressed to.
+  /// Decrypts a compressed block without decompressing it.
   public boolean openCompressed(int block, ByteBuffer encrypted, byte[] target) {
     byte[] context = BlockLayout.associatedDataOfCompressed(chunk, block);
     return open(prepared(Cipher.DECRYPT_MODE, block, context), encrypted, target, 0);
@@ -76,7 +77,7 @@ public final class ChunkCipher {
     } catch (AEADBadTagException e) {
       return false;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("a block of " + chunk + " cannot be opened", e);
+      throw new IllegalStateException("a block of " + chunk + " cannot be decrypted", e);
     }
   }
 
@@ -96,7 +97,7 @@ public final class ChunkCipher {
       cipher.updateAAD(context);
       return cipher;
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("AES-GCM refuses the key of " + chunk, e);
+      throw new IllegalStateException("cannot initialize AES-GCM for chunk " + chunk, e);
     }
   }
 
@@ -104,7 +105,7 @@ public final class ChunkCipher {
     try {
       return Cipher.getInstance("AES/GCM/NoPadding");
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java has no AES-GCM", e);
+      throw new IllegalStateException("this JVM does not support AES-GCM", e);
     }
   }
 }

@@ -7,30 +7,31 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/// Lets Java find its fast code for AES-GCM early. That stands in for calls of methods that were
-/// compiled to the end, and those are compiled after some thousand calls, more while the compiler
-/// is busy: after thousands of small files, or hundreds of megabytes of large ones, at a twentieth
-/// of the speed. They are thrown away again when a block of another kind comes. So whenever blocks
-/// are slow the methods are called thousands of times with tiny messages, which takes some 50 ms.
+/// Triggers early JIT compilation of AES-GCM. The JVM uses its AES intrinsics only in fully
+/// optimized code, which takes thousands of calls, or more if the compiler is busy. Until then, up
+/// to hundreds of megabytes are processed at a twentieth of the speed, and an unusual block size
+/// can deoptimize the code again. Whenever blocks are slow, this class makes thousands of calls
+/// with tiny messages, which takes about 50 ms.
 final class CipherWarmup {
-  /// Slow bytes that take as long by themselves; who moves no more loses nothing.
+  /// Consecutive slow bytes that trigger a warmup. They take about as long as the warmup, so small
+  /// transfers never pay for it.
   static final int SLOW_BYTES = 2 << 20;
 
-  /// In the life of a process: on a processor or a Java without fast code nothing helps.
+  /// Limit per process, because warmup cannot help on a CPU or JVM without intrinsics.
   static final int MAX_ROUNDS = 20;
 
-  /// The time of a smaller block is that of its preparation.
+  /// Setup cost dominates the time for smaller blocks.
   private static final int MIN_JUDGED_BYTES = 2 << 10;
 
-  /// What a block of any size may take beside its bytes while its callers are young.
+  /// Allowance for per-block overhead while the calling code is not yet compiled.
   private static final long PREPARATION_NANOS = 20_000;
 
-  /// Fast code takes less than one, slow code more than ten.
+  /// Intrinsics take under 1 ns per byte, the fallback more than 10.
   private static final int SLOW_NANOS_PER_BYTE = 6;
 
   private static final int CALLS = 6_000;
 
-  /// Java has ways of its own for a last part of 16 bytes and for multiples of 512.
+  /// Covers the JDK's separate code paths for a partial last block and for multiples of 512 bytes.
   private static final int[] MESSAGE_BYTES = {64, 37, 64, 512, 64, 37, 64, 549};
 
   private static final int TAG_BYTES = 16;
@@ -40,20 +41,20 @@ final class CipherWarmup {
   private final AtomicInteger slowBytes = new AtomicInteger();
   private final AtomicInteger rounds = new AtomicInteger();
 
-  /// @param mode ENCRYPT_MODE or DECRYPT_MODE of Cipher
+  /// @param mode `Cipher.ENCRYPT_MODE` or `Cipher.DECRYPT_MODE`
   CipherWarmup(int mode) {
     this.mode = mode;
   }
 
-  /// To be called after each block.
+  /// Records the time taken by a block, and warms up if needed.
   ///
-  /// @return whether it has practised
+  /// @return whether a warmup ran
   boolean took(int bytes, long nanos) {
     if (bytes < MIN_JUDGED_BYTES || rounds.get() >= MAX_ROUNDS) {
       return false;
     }
     if (nanos < PREPARATION_NANOS + (long) SLOW_NANOS_PER_BYTE * bytes) {
-      slowBytes.set(0); // single ones are slow because their thread had to wait
+      slowBytes.set(0); // isolated slow blocks are scheduling noise
       return false;
     }
     int slow = slowBytes.addAndGet(bytes);
@@ -64,13 +65,13 @@ final class CipherWarmup {
     try {
       run(Cipher.getInstance("AES/GCM/NoPadding"));
     } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this Java's AES-GCM does not open what it has sealed", e);
+      throw new IllegalStateException("AES-GCM failed during warmup", e);
     }
     return true;
   }
 
   private void run(Cipher cipher) throws GeneralSecurityException {
-    SecretKeySpec key = new SecretKeySpec(new byte[32], "AES"); // protects nothing
+    SecretKeySpec key = new SecretKeySpec(new byte[32], "AES"); // dummy key
     byte[][] encrypted = new byte[MESSAGE_BYTES.length][];
     for (int kind = 0; kind < encrypted.length; kind++) {
       cipher.init(Cipher.ENCRYPT_MODE, key, nonce(kind));
@@ -85,7 +86,7 @@ final class CipherWarmup {
     }
   }
 
-  /// Java refuses to seal twice in a row with the same one.
+  /// The JDK rejects consecutive encryptions with the same nonce.
   private static GCMParameterSpec nonce(int number) {
     byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putInt(number).array();
     return new GCMParameterSpec(TAG_BYTES * 8, nonce);

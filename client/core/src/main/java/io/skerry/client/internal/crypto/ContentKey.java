@@ -3,8 +3,7 @@ package io.skerry.client.internal.crypto;
 import com.google.protobuf.ByteString;
 import io.skerry.proto.types.ChunkId;
 
-/// A file key in clear, in memory only: the chunks' keys are derived from it. Prints nothing of
-/// itself.
+/// A plaintext file key, from which chunk keys are derived. It is never persisted or printed.
 public final class ContentKey {
   private final byte[] bytes;
 

@@ -5,8 +5,8 @@ import io.skerry.proto.types.BlockLayout;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/// The sealed blocks of a chunk that the metadata service keeps itself, one behind the other. Who
-/// opens a file gets them with the answer. Only one that is alone may have been compressed.
+/// The concatenated encrypted blocks of an inline chunk, which the metadata service stores and
+/// returns on open. Only single-block chunks may be compressed.
 public final class InlineBlocks {
   private final byte[] encrypted;
 
@@ -14,10 +14,10 @@ public final class InlineBlocks {
     this.encrypted = encrypted.toByteArray();
   }
 
-  /// The plaintext of some blocks; empty when a single one is not what was sealed.
+  /// Decrypts a range of blocks. Returns empty if any block fails authentication.
   ///
-  /// @param chunkLength bytes of plaintext of the whole chunk
-  /// @param last the first block that is not wanted
+  /// @param chunkLength plaintext length of the whole chunk
+  /// @param endBlock end of the block range, exclusive
   public Optional<byte[]> open(
       ChunkCipher cipher, int chunkLength, int blockBytes, int first, int last)
       throws UnreadableBlockException {

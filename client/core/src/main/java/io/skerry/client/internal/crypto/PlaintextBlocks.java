@@ -4,27 +4,25 @@ import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErrorCode;
 import java.nio.ByteBuffer;
 
-/// The plaintext of blocks that follow each other, as they are opened and, if their writer has
-/// compressed them, decompressed.
+/// Decrypts consecutive blocks into an array, decompressing them if necessary.
 public final class PlaintextBlocks {
   private final ChunkCipher cipher;
   private final byte[] bytes;
   private byte[] frame = {};
   private int at;
 
-  /// @param bytes has room for all blocks that will come
-  /// @param from where the first one goes
+  /// @param bytes the destination, large enough for all blocks
+  /// @param from offset of the first block in `bytes`
   public PlaintextBlocks(ChunkCipher cipher, byte[] bytes, int from) {
     this.cipher = cipher;
     this.bytes = bytes;
     this.at = from;
   }
 
-  /// Opens the next block. A storage node that lies about its length is found out: ciphertext of
-  /// another length is not what was sealed.
+  /// Decrypts the next block. A wrong length from a storage node also fails authentication.
   ///
-  /// @param plainBytes that the block has, as the metadata service says
-  /// @return false when it is not what was sealed
+  /// @param plainBytes the block's plaintext length according to the metadata
+  /// @return false if authentication fails
   public boolean add(int block, ByteBuffer encrypted, int plainBytes)
       throws UnreadableBlockException {
     if (!BlockLayout.possible(encrypted.remaining(), plainBytes)) {
@@ -52,19 +50,17 @@ public final class PlaintextBlocks {
     if (!Zstandard.available()) {
       throw new UnreadableBlockException(
           ErrorCode.NOT_SUPPORTED,
-          "is stored compressed, and Zstandard's native library cannot be loaded here"
-              + " (com.github.luben:zstd-jni has it for most machines, and needs a temporary"
-              + " directory from which programs may be run)");
+          "the data is compressed, but the Zstandard native library cannot be loaded (com.github.luben:zstd-jni must support this platform, and the temporary directory must not be mounted noexec)");
     }
     int frameBytes = encrypted.remaining() - BlockLayout.TAG_BYTES;
     if (!Zstandard.decompress(frame, frameBytes, bytes, at, plainBytes)) {
       throw new UnreadableBlockException(
           ErrorCode.CHECKSUM_MISMATCH,
-          "the program that wrote block "
+          "block "
               + block
-              + " of a chunk stored something else than "
+              + " of a chunk does not decompress to "
               + plainBytes
-              + " compressed bytes; write the file again");
+              + " bytes because its writer stored invalid data; write the file again");
     }
     return true;
   }

@@ -11,7 +11,7 @@ public final class PlaintextRange {
   private final int skip;
   private final int length;
 
-  /// Whether the array is the reader's own.
+  /// Whether the array is the caller's destination buffer rather than a pooled one.
   private final boolean lent;
 
   private PlaintextRange(byte[] bytes, int skip, int length, boolean lent) {
@@ -21,22 +21,22 @@ public final class PlaintextRange {
     this.lent = lent;
   }
 
-  /// @param bytes of whole blocks
-  /// @param skip bytes at the beginning that are not part of the range
+  /// @param bytes a buffer for whole blocks
+  /// @param skip number of leading bytes outside the range
   public static PlaintextRange of(byte[] bytes, int skip, int length) {
-    return new PlaintextRange(bytes, skip, length, /* lent= */ false);
+    return new PlaintextRange(bytes, skip, length, /* inPlace= */ false);
   }
 
-  /// Will be opened where its reader wants it.
+  /// Returns a range that is decrypted directly into the caller's buffer.
   public static PlaintextRange inPlace(byte[] bytes, int offset, int length) {
-    return new PlaintextRange(bytes, offset, length, /* lent= */ true);
+    return new PlaintextRange(bytes, offset, length, /* inPlace= */ true);
   }
 
   public static PlaintextRange zeros(int length) {
-    return new PlaintextRange(HOLE, 0, length, /* lent= */ false);
+    return new PlaintextRange(HOLE, 0, length, /* inPlace= */ false);
   }
 
-  /// To be filled with the blocks that the range begins in.
+  /// Returns a decoder that fills this range, starting at its first block.
   public PlaintextBlocks blocks(ChunkCipher cipher) {
     return new PlaintextBlocks(cipher, bytes, lent ? skip : 0);
   }
@@ -45,15 +45,15 @@ public final class PlaintextRange {
     return length;
   }
 
-  /// Gives its array up to be used again; nobody may read the range any more.
+  /// Returns the array to the pool. The range must not be read afterwards.
   public void release(ArrayPool arrays) {
     if (bytes.length > 0 && !lent) {
       arrays.giveBack(bytes);
     }
   }
 
-  /// Copies bytes of the range to where its reader wants them, unless they are there already; the
-  /// caller stays within its length.
+  /// Copies bytes to `target`, unless they were decrypted in place. The caller must stay within
+  /// [#length].
   public void copy(int from, byte[] target, int offset, int count) {
     if (bytes.length == 0) {
       Arrays.fill(target, offset, offset + count, (byte) 0);

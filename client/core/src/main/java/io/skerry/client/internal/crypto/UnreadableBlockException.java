@@ -2,8 +2,8 @@ package io.skerry.client.internal.crypto;
 
 import io.skerry.proto.types.ErrorCode;
 
-/// A block is what its writer sealed, and all the same has no content that can be given. No other
-/// copy has another one.
+/// Thrown if a block is authentic but cannot be decompressed. Reading another replica would not
+/// help.
 public final class UnreadableBlockException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -6,10 +6,10 @@ import com.github.luben.zstd.ZstdException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 
-/// Zstandard in native code. What a call works with lies outside the heap, some hundred KiB, and is
-/// used again by the next one.
+/// Wraps the native Zstandard library. Contexts use several hundred KiB of off-heap memory each and
+/// are pooled.
 public final class Zstandard {
-  /// Higher ones cost far more than they save: docs/adr/0055-compression.md.
+  /// Higher levels cost far more CPU than they save in space (ADR 0055).
   private static final int LEVEL = 1;
 
   private static final int MAX_IDLE = 16;
@@ -20,7 +20,7 @@ public final class Zstandard {
 
   private Zstandard() {}
 
-  /// Looked for when the first block needs it, as loading takes a moment.
+  /// Loads the library on first use, because loading is slow.
   private static final class Library {
     static final boolean LOADED = loaded();
 
@@ -29,20 +29,20 @@ public final class Zstandard {
         new ZstdDecompressCtx().close();
         return true;
       } catch (LinkageError e) {
-        return false; // whoever has to read what is compressed says so
+        return false; // reported when a compressed block is read
       }
     }
   }
 
-  /// Whether there is a library for this machine.
+  /// Returns whether the native library could be loaded.
   static boolean available() {
     return Library.LOADED;
   }
 
-  /// Writes a frame that holds the bytes.
+  /// Compresses bytes into one frame.
   ///
-  /// @param target may be written to from the offset to its end
-  /// @return bytes of the frame; 0 when there is too little room for it
+  /// @param target may be overwritten from `offset` to its end
+  /// @return the frame length, or 0 if it does not fit
   public static int compress(byte[] plain, int from, int count, byte[] target, int offset) {
     ZstdCompressCtx idle = COMPRESSORS.poll();
     ZstdCompressCtx context = idle == null ? new ZstdCompressCtx().setLevel(LEVEL) : idle;
@@ -57,11 +57,11 @@ public final class Zstandard {
     }
   }
 
-  /// Writes what a frame holds, and never more than was asked for.
+  /// Decompresses a frame, writing at most `count` bytes.
   ///
-  /// @param length bytes of the frame, from the beginning of the array on
-  /// @param count bytes that it must hold
-  /// @return false when it is no such frame
+  /// @param length length of the frame, which starts at index 0
+  /// @param count the expected decompressed length
+  /// @return false if the frame is invalid or decompresses to another length
   static boolean decompress(byte[] frame, int length, byte[] target, int offset, int count) {
     ZstdDecompressCtx idle = DECOMPRESSORS.poll();
     ZstdDecompressCtx context = idle == null ? new ZstdDecompressCtx() : idle;

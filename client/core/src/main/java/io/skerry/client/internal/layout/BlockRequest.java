@@ -3,13 +3,13 @@ package io.skerry.client.internal.layout;
 import io.skerry.proto.types.BlockLayout;
 import java.util.List;
 
-/// Blocks as storage nodes are asked for them.
+/// A block range to request from storage nodes.
 ///
-/// @param members that may have them
-/// @param firstBlock as these count: of a fragment, from its own first one on
-/// @param blockBytes plaintext bytes of a block
+/// @param members the nodes that may have the blocks
+/// @param firstBlock index within the chunk or, if erasure-coded, within the shard
+/// @param blockBytes plaintext bytes per block
 public record BlockRequest(List<ChunkReplica> members, int firstBlock, int blocks, int blockBytes) {
-  /// Bytes that an answer can have.
+  /// Returns the maximum size of the returned blocks.
   public long encryptedBytes() {
     return (long) blocks * (blockBytes + BlockLayout.TAG_BYTES);
   }

@@ -12,7 +12,7 @@ public record ChunkReplica(
     String rack,
     boolean up,
     CapabilityProof proof) {
-  /// For a member that passes a chunk on to this one.
+  /// Describes this node to a relay that forwards the chunk to it.
   public RelayTarget asTarget() {
     return RelayTarget.newBuilder()
         .setCapability(proof)

@@ -26,14 +26,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
-/// The extents of one stretch of a file with everything it takes to read them.
+/// The extents of a file range, with the keys and grants needed to read them.
 ///
-/// @param from first byte covered
-/// @param to end of the covered stretch
-/// @param grantedAtNanos by System.nanoTime
-/// @param chunks that the extents lie in, in the order that the proof is for
-/// @param proof that these are chunks of this version of the file
-/// @param layout changes when the same content comes to lie in other chunks
+/// @param from start offset, inclusive
+/// @param to end offset, exclusive
+/// @param grantedAtNanos when the grants were received, by [SuspendAwareClock]
+/// @param chunks the referenced chunks, in the order that `proof` covers
+/// @param proof attests that the chunks belong to this version of the file
+/// @param layout changes when the same data moves to other chunks, as in compaction
 public record ExtentPage(
     long from,
     long to,
@@ -42,14 +42,14 @@ public record ExtentPage(
     List<ChunkId> chunks,
     ByteString proof,
     long layout) {
-  /// Grants to read live 25 s, of which the answer to an open may have spent 2.5 s in memory.
+  /// Read grants last 25 s, of which the open response may have spent 2.5 s in the cache.
   private static final long READABLE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
-  /// A run of file bytes inside one chunk.
+  /// A contiguous file range stored in one chunk.
   ///
-  /// @param offset in the file
-  /// @param chunkOffset of the run, in the chunk
-  /// @param chunkLength plaintext bytes of the whole chunk
+  /// @param offset offset in the file
+  /// @param chunkOffset offset in the chunk
+  /// @param chunkLength plaintext length of the whole chunk
   public record PlacedExtent(
       long offset,
       int length,
@@ -64,7 +64,7 @@ public record ExtentPage(
     }
   }
 
-  /// @param from the offset that was asked for
+  /// @param from the requested offset
   public static ExtentPage of(RemotePath path, OpenFileReply reply, long from)
       throws SkerryException {
     Map<ChunkId, LocatedChunk> chunks = new HashMap<>();
@@ -91,7 +91,7 @@ public record ExtentPage(
         throw new SkerryException(
             ErrorCode.INTERNAL,
             path.toString(),
-            path + ": the server sent an extent that cannot be read, chunk " + chunk);
+            path + ": the server returned an invalid extent for chunk " + chunk);
       }
       extents.put(
           extent.getOffset(),
@@ -133,7 +133,7 @@ public record ExtentPage(
     return new ChunkId(chunk.getHigh(), chunk.getLow());
   }
 
-  /// The same with fresh grants, as far as the chunks are still there.
+  /// Returns a copy with renewed grants for the chunks that still exist.
   public ExtentPage with(HoldChunksReply reply) {
     Map<ChunkId, LocatedChunk> fresh = new HashMap<>();
     LocatedChunk.of(reply.getGrantsList(), reply.getNodesList())
@@ -143,7 +143,7 @@ public record ExtentPage(
     return new ExtentPage(from, to, renewed, SuspendAwareClock.nanos(), chunks, proof, layout);
   }
 
-  /// The same with grants that are not to be used any more.
+  /// Returns a copy whose grants are marked as expired.
   ExtentPage expired() {
     long longAgo = SuspendAwareClock.nanos() - TimeUnit.DAYS.toNanos(1);
     return new ExtentPage(from, to, extents, longAgo, chunks, proof, layout);
@@ -157,12 +157,13 @@ public record ExtentPage(
         && (long) extent.getChunkOffset() + extent.getLength() <= extent.getChunkLength();
   }
 
-  /// Whether the byte lies in the stretch.
+  /// Returns whether the position is within this page.
   public boolean reaches(long position) {
     return from <= position && position < to;
   }
 
-  /// Whether the byte can be read with what is here. Holes and bytes that came along need no grant.
+  /// Returns whether the position can be read without renewing the page. Holes and inline data need
+  /// no grant.
   public boolean covers(long position) {
     if (!reaches(position)) {
       return false;
@@ -171,19 +172,19 @@ public record ExtentPage(
     return stored ? readable(grantedAtNanos) : LocatedChunk.usable(grantedAtNanos);
   }
 
-  /// Whether it has later grants for a range than that has.
+  /// Returns whether this page has newer grants for a range than the range itself.
   public boolean newerThan(FileRange range) {
     long used = range.run().placed().grantedAtNanos();
     return covers(range.position())
         && at(range.position()).filter(run -> run.placed().grantedAtNanos() - used > 0).isPresent();
   }
 
-  /// Whether a read may still be begun with grants of that time.
+  /// Returns whether a read may still start with grants received at this time.
   public static boolean readable(long grantedAtNanos) {
     return SuspendAwareClock.nanos() - grantedAtNanos < READABLE_NANOS;
   }
 
-  /// The extent over this byte; empty in a hole.
+  /// Returns the extent at a position; empty in a hole.
   Optional<PlacedExtent> at(long position) {
     Map.Entry<Long, PlacedExtent> floor = extents.floorEntry(position);
     return Optional.ofNullable(floor)
@@ -191,13 +192,14 @@ public record ExtentPage(
         .filter(extent -> position < extent.offset() + extent.length());
   }
 
-  /// Where the hole that begins here ends.
+  /// Returns the end of the hole at a position.
   long holeEnd(long position) {
     Long next = extents.higherKey(position);
     return next == null ? to : next;
   }
 
-  /// Where the bytes from a position on lie, as far as that is one place and before an end.
+  /// Returns the location of the bytes from `position` to the next extent or shard boundary, or to
+  /// `end` if that is sooner.
   public ContentLocation location(long position, long end) {
     Optional<PlacedExtent> extent = at(position);
     long to = extent.isPresent() ? placeEnd(extent.get(), position) : holeEnd(position);

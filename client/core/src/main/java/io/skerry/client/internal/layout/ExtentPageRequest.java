@@ -1,13 +1,13 @@
 package io.skerry.client.internal.layout;
 
-/// At most so many extents of a file, from the one that has this byte or follows it.
+/// Requests up to `extents` extents, starting with the one at or after offset `from`.
 public record ExtentPageRequest(long from, int extents) {
-  /// For who follows the versions of a file: he opens it again after each commit.
+  /// A small first page, for editors, which reopen the file after each commit.
   public static final ExtentPageRequest BEGINNING = new ExtentPageRequest(0, ExtentPages.FEW);
 
   private static final int SMALL_EXTENT_BYTES = 64;
 
-  /// One that is likely to have all of a stretch, however that was written.
+  /// Returns a request that is likely to cover a range even if it is fragmented.
   public static ExtentPageRequest over(long position, int length) {
     int extents = Math.max(ExtentPages.FEW, length / SMALL_EXTENT_BYTES);
     return new ExtentPageRequest(position, Math.min(ExtentPages.MANY, extents));

@@ -6,17 +6,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/// The pages of extents that a reader keeps, the newest first, and how long the next one should be.
-/// Each extent costs the service two rows and a grant, so who jumps about asks for few, and who
-/// reads on for more each time (ADR 0137). Guarded by the reader.
+/// Caches a reader's extent pages, newest first, and sizes the next request. Each extent costs the
+/// server two rows and a grant, so random reads fetch small pages and sequential reads increasingly
+/// large ones (ADR 0137). Guarded by the reader's lock.
 public final class ExtentPages {
-  /// Extents that cost about as much as the call that fetches them.
+  /// This many extents cost about as much as the request overhead.
   static final int FEW = 64;
 
   static final int MANY = 1_024;
   private static final int GROWTH = 4;
 
-  /// Extents of all pages together; one that has less than a few counts as a few.
+  /// Limit across all pages. Each page counts as at least `MIN_PAGE_SIZE`.
   private static final int MAX_KEPT = 4 * MANY;
 
   private final Deque<ExtentPage> pages = new ArrayDeque<>();
@@ -34,14 +34,14 @@ public final class ExtentPages {
     return pages.stream().filter(wanted).toList();
   }
 
-  /// How many extents to ask for at a position that no page reaches.
+  /// Returns the number of extents to request at an uncached position.
   public int wantedAt(long position) {
     return first(page -> page.to() == position)
         .map(before -> Math.min(MANY, GROWTH * weight(before)))
         .orElse(FEW);
   }
 
-  /// How many to ask for to get a page again.
+  /// Returns the number of extents to request when reloading a page.
   public static int wantedAgain(ExtentPage page) {
     return page.extents().size() <= FEW ? FEW : MANY;
   }
@@ -50,7 +50,7 @@ public final class ExtentPages {
     return Math.max(FEW, page.extents().size());
   }
 
-  /// In place of one with the same beginning; the oldest go.
+  /// Adds a page, replacing one with the same start and evicting the oldest if necessary.
   public void keep(ExtentPage loaded) {
     pages.removeIf(page -> page.from() == loaded.from());
     pages.addFirst(loaded);
@@ -60,14 +60,14 @@ public final class ExtentPages {
     }
   }
 
-  /// Does nothing if the old one has gone meanwhile.
+  /// Replaces a page, unless it has been evicted.
   public void replace(ExtentPage old, ExtentPage renewed) {
     if (pages.contains(old)) {
       keep(renewed);
     }
   }
 
-  /// The grants for this position are not to be used any more.
+  /// Marks the grants for a position as expired.
   public void expire(long position) {
     List<ExtentPage> kept =
         pages.stream().map(page -> page.covers(position) ? page.expired() : page).toList();

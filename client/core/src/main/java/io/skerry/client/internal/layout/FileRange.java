@@ -7,18 +7,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// A run of file bytes that is fetched at once: whole blocks of one chunk, or a hole.
+/// A file range that is fetched as a unit: blocks of one chunk, or a hole.
 ///
-/// @param position in the file
-/// @param length wanted bytes
+/// @param position byte offset in the file
+/// @param length requested length in bytes
 /// @param extent empty for a hole
 public record FileRange(long position, int length, Optional<PlacedExtent> extent) {
-  /// Bytes in flight for one range; frames of about this size keep connections busy.
+  /// Maximum range length; large enough to keep a connection busy.
   public static final int MAX_BYTES = 1 << 20;
 
-  /// The range at this position.
+  /// Returns the range to fetch at a position.
   ///
-  /// @param wanted bytes, at least 1
+  /// @param requested maximum length in bytes, at least 1
   public static FileRange plan(ExtentPage page, long position, long wanted) {
     int most = (int) Math.min(wanted, MAX_BYTES);
     Optional<PlacedExtent> extent = page.at(position);
@@ -28,13 +28,13 @@ public record FileRange(long position, int length, Optional<PlacedExtent> extent
     }
     PlacedExtent run = extent.get();
     int inChunk = inChunk(run, position);
-    // Ranges after the first begin and end at blocks, so that no block is fetched twice.
+    // Align subsequent ranges to blocks, so that no block is fetched twice.
     int toMark = MAX_BYTES - inChunk % run.blockBytes();
     long left = Math.min(run.offset() + run.length(), shardEnd(run, position)) - position;
     return new FileRange(position, (int) Math.min(Math.min(most, toMark), left), extent);
   }
 
-  /// The same cut behind the last block that ends within so many bytes, or else behind its first.
+  /// Shortens this range to the last block boundary within `bytes`, keeping at least one block.
   public FileRange blocksWithin(int bytes) {
     if (extent.isEmpty()) {
       return this;
@@ -44,11 +44,11 @@ public record FileRange(long position, int length, Optional<PlacedExtent> extent
         position, (int) Math.min(length, blocks * run().blockBytes() - skip()), extent);
   }
 
-  /// This range and those behind it that one call can fetch with it: of the same extent, from whole
-  /// copies, and with no block in common.
+  /// Returns this range and the following ones that a single request can fetch. They must be in the
+  /// same extent of a replicated chunk and share no block.
   ///
-  /// @param most ranges in all
-  /// @param limit position in the file that none goes beyond
+  /// @param max maximum number of ranges
+  /// @param limit file offset at which to stop
   public List<FileRange> withFollowing(int most, long limit) {
     List<FileRange> ranges = new ArrayList<>(List.of(this));
     if (extent.isEmpty()
@@ -70,8 +70,8 @@ public record FileRange(long position, int length, Optional<PlacedExtent> extent
     return run.chunkOffset() + (int) (position - run.offset());
   }
 
-  /// Where the fragment ends, as a position in the file, that has this byte of a chunk; where the
-  /// chunk does if it lies in copies.
+  /// Returns the file offset at which the shard containing `position` ends, or the chunk if it is
+  /// replicated.
   static long shardEnd(PlacedExtent run, long position) {
     int blocks = blocksOf(run);
     int end =
@@ -91,17 +91,17 @@ public record FileRange(long position, int length, Optional<PlacedExtent> extent
     return BlockLayout.blocks(run.chunkLength(), run.blockBytes());
   }
 
-  /// Blocks of the whole chunk.
+  /// Returns the number of blocks in the whole chunk.
   public int chunkBlocks() {
     return blocksOf(run());
   }
 
-  /// The fragment that has the range, of a chunk that lies in fragments.
+  /// Returns the index of the shard that contains this range. The chunk must be erasure-coded.
   public int shard() {
     return run().placed().coded().orElseThrow().coding().shardOf(chunkBlocks(), firstBlock());
   }
 
-  /// How the blocks are to be had of storage nodes.
+  /// Returns the storage node request for this range.
   public BlockRequest request() {
     PlacedExtent run = run();
     if (run.placed().coded().isEmpty()) {
@@ -123,7 +123,7 @@ public record FileRange(long position, int length, Optional<PlacedExtent> extent
     return (start() + length - 1) / run().blockBytes() - firstBlock() + 1;
   }
 
-  /// Bytes of the first block that lie before the range.
+  /// Returns the number of bytes in the first block that precede the range.
   public int skip() {
     return start() % run().blockBytes();
   }

@@ -14,15 +14,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// A chunk, where it is or shall be, and the right to go there.
+/// A chunk with its storage nodes and the capabilities to access them.
 ///
-/// @param session that may commit it, if it is for writing
-/// @param members none of a chunk that only the metadata service keeps, or may keep
-/// @param grantedAtNanos by System.nanoTime, since the clock of the granting server is not known
-///   here
-/// @param inline the bytes themselves, if the metadata service keeps them
-/// @param coded its fragments, if it lies in these
-/// @param writeQuorum receipts that the commit needs; 0 for a chunk that is read
+/// @param session the session that may commit it, if allocated for writing
+/// @param members empty for a chunk that can only be stored inline
+/// @param grantedAtNanos when the grant was received, by [SuspendAwareClock], because the server's
+///   clock may differ
+/// @param inline the data, for an inline chunk
+/// @param erasureCoded the shards, for an erasure-coded chunk
+/// @param writeQuorum number of receipts that the commit needs; 0 for reads
 public record LocatedChunk(
     long session,
     ChunkId chunk,
@@ -33,19 +33,19 @@ public record LocatedChunk(
     Optional<InlineBlocks> inline,
     Optional<ShardLocations> coded,
     int writeQuorum) {
-  /// Grants to write live five minutes; a call takes far less than one.
+  /// Write grants last five minutes, which leaves one minute for the request.
   private static final long USABLE_NANOS = TimeUnit.MINUTES.toNanos(4);
 
   public LocatedChunk {
     members = List.copyOf(members);
   }
 
-  /// Chunks to read.
+  /// Converts read grants.
   public static List<LocatedChunk> of(List<ChunkGrant> grants, List<NodeAddress> nodes) {
     return of(0, grants, nodes);
   }
 
-  /// Chunks that were given to a session.
+  /// Converts the grants of chunks allocated to a session.
   public static List<LocatedChunk> of(
       long session, List<ChunkGrant> grants, List<NodeAddress> nodes) {
     Map<Integer, NodeAddress> byId = new HashMap<>();
@@ -101,7 +101,7 @@ public record LocatedChunk(
         .build();
   }
 
-  /// The same with its bytes.
+  /// Returns a copy with inline data.
   LocatedChunk with(InlineBlocks blocks) {
     return new LocatedChunk(
         session,
@@ -115,7 +115,7 @@ public record LocatedChunk(
         writeQuorum);
   }
 
-  /// The same with its fragments.
+  /// Returns a copy with shard locations.
   LocatedChunk with(ShardLocations shards) {
     return new LocatedChunk(
         session,
@@ -129,14 +129,14 @@ public record LocatedChunk(
         writeQuorum);
   }
 
-  /// The same with fresh grants, where there are any.
+  /// Returns a copy with the grants from `fresh`, where present.
   LocatedChunk renewed(Map<ChunkId, LocatedChunk> fresh) {
     return coded
         .map(places -> with(places.with(fresh)))
         .orElseGet(() -> fresh.getOrDefault(chunk, this));
   }
 
-  /// A chunk to which there is no way.
+  /// Returns a chunk without any known replica.
   static LocatedChunk nowhere(ChunkId chunk) {
     return new LocatedChunk(
         0,

@@ -5,15 +5,15 @@ import io.skerry.proto.types.ErasureScheme;
 import java.util.List;
 import java.util.Map;
 
-/// Where the fragments of a chunk are.
+/// The shards of an erasure-coded chunk.
 ///
-/// @param shards data first
+/// @param shards data shards followed by parity shards
 public record ShardLocations(ErasureScheme coding, List<LocatedChunk> shards) {
   public ShardLocations {
     shards = List.copyOf(shards);
   }
 
-  /// The same with fresh grants, where there are any.
+  /// Returns a copy with the grants from `fresh`, where present.
   ShardLocations with(Map<ChunkId, LocatedChunk> fresh) {
     return new ShardLocations(
         coding, shards.stream().map(it -> fresh.getOrDefault(it.chunk(), it)).toList());

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 
-/// The locks that are taken through one open file, which is their owner unless they name another.
+/// The locks acquired through one open file, which is their default owner.
 public final class HandleLocks {
   private final FileLocks locks;
   private final Supplier<String> path;
@@ -25,8 +25,7 @@ public final class HandleLocks {
     void run() throws SkerryException;
   }
 
-  /// @param path by number
-  /// @param beforeRelease done before others may have a lock
+  /// @param path supplies the file's inode-based path
   public HandleLocks(FileLocks locks, Supplier<String> path, Before beforeRelease) {
     this.locks = locks;
     this.path = path;
@@ -61,7 +60,7 @@ public final class HandleLocks {
         : Optional.of(new GrantedLock(locks, path, spec, fence.getAsLong(), beforeRelease));
   }
 
-  /// Gives back what is left, now or as soon as the service can be reached.
+  /// Releases all remaining locks, now or once the server is reachable.
   public void end() {
     ended = true;
     if (!used) {
@@ -73,7 +72,7 @@ public final class HandleLocks {
       try {
         locks.release(path.get(), spec);
       } catch (SkerryException e) {
-        // It is tried again in the background, and ends with the session.
+        // Retried in the background; at the latest, the lock ends with the session.
       }
     }
   }

@@ -34,9 +34,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/// Locks on files, and waiting for them.
+/// Implements [FileLocks] with metadata requests, long-polling while a lock is contended.
 public final class LockCalls implements FileLocks {
-  /// The service answers no later; a silent one is noticed soon.
+  /// Maximum long-poll duration; short, so that an unresponsive server is detected quickly.
   private static final long MAX_WAIT_MILLIS = 2_000;
 
   private final MetadataCalls calls;
@@ -110,9 +110,9 @@ public final class LockCalls implements FileLocks {
       } catch (CallFailedException e) {
         throw e.about(path.toString());
       }
-      // Given back later, they would take the new lock with them.
+      // Complete pending releases first; sent later, they would release the new lock too.
       for (LockSpec earlier : owed) {
-        release(path, file, earlier, /* onlyIfOwed= */ true);
+        release(path, file, earlier, /* onlyIfPending= */ true);
       }
     }
   }
@@ -151,7 +151,8 @@ public final class LockCalls implements FileLocks {
             Optional.of(use),
             by::set);
     held.granted(use, requireNonNull(by.get()), reply.getHolding());
-    calls.changed(path); // what others wrote under the lock must show, whatever age is allowed
+    // the previous holder's writes must be visible despite any staleness bound
+    calls.changed(path); 
     return reply.getFence();
   }
 
@@ -174,7 +175,7 @@ public final class LockCalls implements FileLocks {
       throws CallFailedException {
     try {
       if (!held.lost(use)) {
-        // Also if nobody has said that there is one: the answer to who took it may have been lost.
+        // Release even an unconfirmed lock: the acquire response may have been lost.
         released(path, spec, use);
         return;
       }
@@ -186,7 +187,7 @@ public final class LockCalls implements FileLocks {
         throw e;
       }
     }
-    held.released(use, spec, /* all= */ false); // it has gone with its session
+    held.released(use, spec, /* all= */ false); // it ended with its session
   }
 
   private void released(RemotePath path, LockSpec spec, HeldLocks.Use use)
@@ -216,14 +217,14 @@ public final class LockCalls implements FileLocks {
     held.later(
         () -> {
           try {
-            release(path, file, spec, /* onlyIfOwed= */ true);
+            release(path, file, spec, /* onlyIfPending= */ true);
           } catch (SkerryException e) {
             releaseLater(path, file, spec);
           }
         });
   }
 
-  /// By its number, or as the service finds it.
+  /// Resolves a path to its inode, with a stat unless the path is inode-based.
   private HeldLocks.FileId file(RemotePath path) throws SkerryException {
     Optional<Long> numbered = path.numbered();
     long inode =
@@ -258,8 +259,8 @@ public final class LockCalls implements FileLocks {
     }
   }
 
-  /// A lock that may have been taken when the thread was interrupted is asked for once more, so
-  /// that it is known; who has it then finds his thread interrupted.
+  /// If an interrupt leaves the outcome unknown, repeats the request to resolve it. If the lock is
+  /// then held, returns it with the interrupt flag set.
   private OptionalLong tryTakeInterrupted(RemotePath path, LockSpec spec)
       throws SkerryException, InterruptedException {
     if (Thread.interrupted()) {
@@ -310,7 +311,7 @@ public final class LockCalls implements FileLocks {
   private void release(RemotePath path, LockSpec spec) throws SkerryException {
     HeldLocks.FileId file = file(path);
     if (held.has(file, owner(spec))) {
-      release(path, file, spec, /* onlyIfOwed= */ false);
+      release(path, file, spec, /* onlyIfPending= */ false);
     }
   }
 

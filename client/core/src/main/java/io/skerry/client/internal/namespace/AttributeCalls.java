@@ -21,9 +21,9 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Extended attributes and access control lists of paths.
+/// Implements [FileAttributes] with metadata requests.
 public final class AttributeCalls implements FileAttributes {
-  /// Names on the wire are those of {@link AclEntry.Tag} behind this.
+  /// Prefix that maps {@link AclEntry.Tag} names to protobuf enum names.
   private static final String ON_WIRE = "ACL_";
 
   private final MetadataCalls calls;
@@ -127,12 +127,12 @@ public final class AttributeCalls implements FileAttributes {
     throw new SkerryException(
         ErrorCode.NOT_SUPPORTED,
         path.toString(),
-        path + ": its ACL has entries that this version does not know");
+        path + ": the ACL has entries that this client version does not support");
   }
 
   @Override
   public void setAcl(String path, List<AclEntry> entries) throws SkerryException {
-    setAcl(parse(path), /* byDefault= */ false, entries);
+    setAcl(parse(path), /* defaultAcl= */ false, entries);
   }
 
   private void setAcl(RemotePath path, boolean byDefault, List<AclEntry> entries)
@@ -153,7 +153,7 @@ public final class AttributeCalls implements FileAttributes {
 
   @Override
   public void setDefaultAcl(String path, List<AclEntry> entries) throws SkerryException {
-    setAcl(parse(path), /* byDefault= */ true, entries);
+    setAcl(parse(path), /* defaultAcl= */ true, entries);
   }
 
   private static RemotePath parse(String path) throws SkerryException {

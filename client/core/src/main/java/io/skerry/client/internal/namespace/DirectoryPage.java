@@ -11,10 +11,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// One page of a directory.
+/// One page of a directory listing.
 ///
-/// @param last name to continue after
-/// @param locations of contents, by name, as far as they were asked for and told
+/// @param last the name after which the next page starts
+/// @param locations storage locations by entry name, if requested and returned
 public record DirectoryPage(
     List<FileStatus> entries,
     boolean more,

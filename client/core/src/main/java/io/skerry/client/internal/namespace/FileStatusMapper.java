@@ -7,7 +7,7 @@ import io.skerry.proto.types.FileType;
 import java.time.Instant;
 import java.util.Optional;
 
-/// Attributes on the wire as the status that users see.
+/// Converts protobuf attributes to [FileStatus].
 public final class FileStatusMapper {
   private static final long NANOS = 1_000_000_000L;
   private static final Instant FIRST = Instant.ofEpochSecond(Long.MIN_VALUE / NANOS);
@@ -15,12 +15,11 @@ public final class FileStatusMapper {
 
   private FileStatusMapper() {}
 
-  /// The status of the file that was asked for by this path.
   public static FileStatus status(RemotePath path, Attributes attributes) {
     return status(path.toString(), path.name(), attributes);
   }
 
-  /// @param name the last one of the path
+  /// @param name the last path component
   static FileStatus status(String path, String name, Attributes attributes) {
     FileType type = FileType.ofNumber(attributes.getTypeValue());
     return new FileStatus(
@@ -45,7 +44,7 @@ public final class FileStatusMapper {
         attributes.getHoleBytes());
   }
 
-  /// The directory "/", which exists without being stored.
+  /// Returns the status of the synthetic directory `/`.
   public static FileStatus top(int namespaces) {
     return new FileStatus(
         "/",
@@ -73,8 +72,8 @@ public final class FileStatusMapper {
     return Instant.ofEpochSecond(Math.floorDiv(nanos, NANOS), Math.floorMod(nanos, NANOS));
   }
 
-  /// Nanoseconds since the epoch, UTC. What lies before 1677 or after 2262 becomes the nearest time
-  /// that there is, as on a disk of Linux: archives of Windows have files of 1601.
+  /// Converts to nanoseconds since the epoch, clamped to the years 1677 to 2262. Linux file systems
+  /// also clamp; Windows archives can contain timestamps from 1601.
   public static long nanos(Instant instant) {
     Instant near = instant.isBefore(FIRST) ? FIRST : instant.isAfter(LAST) ? LAST : instant;
     return near.getEpochSecond() * NANOS + near.getNano();

@@ -4,30 +4,30 @@ import io.skerry.client.FileStatus;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Takes content away that lies in more extents than one change may take: part by part, from the
-/// end. Whoever looks meanwhile sees the file as it is after some of the parts.
+/// Splits a truncate or hole punch that exceeds the extent limit of one command into steps, working
+/// back from the end. Concurrent readers may see intermediate states.
 public final class IncrementalExtentRemoval {
   private IncrementalExtentRemoval() {}
 
-  /// A change that makes a file end somewhere.
+  /// Sends one truncate request.
   @FunctionalInterface
   public interface Cut {
     FileStatus to(long size) throws SkerryException;
   }
 
-  /// The size of the file as it is.
+  /// Fetches the current file size.
   @FunctionalInterface
   public interface Size {
     long now() throws SkerryException;
   }
 
-  /// A change that makes a hole.
+  /// Sends one hole punch request.
   @FunctionalInterface
   public interface Punch {
     FileStatus at(long offset, long length) throws SkerryException;
   }
 
-  /// Cuts a file, at once if that is possible.
+  /// Truncates a file, in one step if possible.
   public static FileStatus truncate(long size, Cut cut, Size before) throws SkerryException {
     SkerryException tooMuch;
     try {
@@ -56,7 +56,7 @@ public final class IncrementalExtentRemoval {
     throw tooMuch;
   }
 
-  /// Makes a hole, at once if that is possible.
+  /// Punches a hole, in one step if possible.
   public static FileStatus punch(long offset, long length, Punch punch) throws SkerryException {
     try {
       return punch.at(offset, length);

@@ -12,11 +12,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/// What a page of a directory says of where contents are.
+/// Extracts storage locations from a listing response.
 final class ListedLocations {
   private ListedLocations() {}
 
-  /// By name; without the entries of which it says nothing.
+  /// Returns locations by entry name, omitting entries that have none in the response.
   static Map<String, List<ContentLocation>> of(ListReply reply) {
     Map<Integer, Holder> holders = new HashMap<>();
     for (NodeAddress node : reply.getNodesList()) {

@@ -30,9 +30,10 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 
-/// Queries and mutations about one path, with failures as users see them.
+/// Sends metadata queries and mutations through the cache and the session, and converts failures to
+/// [SkerryException].
 public final class MetadataCalls {
-  /// Each refusal is an entry in the log.
+  /// Backoff limit for allocation retries; each rejected attempt adds a Raft log entry.
   private static final long ALLOCATE_AGAIN_MILLIS = 1_500;
 
   private static final long NO_INODE = 0;
@@ -43,10 +44,10 @@ public final class MetadataCalls {
   private final Optional<Impersonation> impersonation;
   private final Principal principal;
 
-  /// The delegations as far as he may use them: others have not asked for answers of some age.
+  /// The cache, if this principal may use it. Impersonated users have not opted in to stale reads.
   private final Optional<Delegations> memory;
 
-  /// @param delegations answers from memory; empty: every question goes to the service
+  /// @param delegations the metadata cache; empty if disabled
   public MetadataCalls(
       MetadataRouter router, Sessions sessions, Optional<Delegations> delegations) {
     this(router, sessions, delegations, Optional.empty());
@@ -65,13 +66,13 @@ public final class MetadataCalls {
     this.memory = delegations.filter(kept -> impersonation.isEmpty() || kept.linearizable());
   }
 
-  /// The same calls, those on files being made for somebody else.
+  /// Returns a view whose file operations impersonate a user.
   public MetadataCalls actingFor(PosixUser user) {
     Impersonation other = new Impersonation(user.uid(), user.gid(), user.groups());
     return new MetadataCalls(router, sessions, delegations, Optional.of(other));
   }
 
-  /// Asks what may be answered from memory.
+  /// Runs a query that may be served from the cache.
   public <Q extends Message, R extends Message> R query(
       RemotePath path, CacheableQuery<Q, R> kind, Q request) throws SkerryException {
     if (memory.isEmpty() || path.pinned()) {
@@ -84,7 +85,7 @@ public final class MetadataCalls {
     }
   }
 
-  /// The same for what callers change and write back: never an answer of some age.
+  /// Runs a query that ignores the staleness bound, for read-modify-write callers.
   public <Q extends Message, R extends Message> R queryPresent(
       RemotePath path, CacheableQuery<Q, R> kind, Q request) throws SkerryException {
     return delegations.filter(Delegations::linearizable).isPresent()
@@ -92,15 +93,15 @@ public final class MetadataCalls {
         : query(path, kind.method(), request);
   }
 
-  /// Until when an answer of {@link #query} may be given again by somebody else; a moment that has
-  /// passed if it may not.
+  /// Returns the time until which an external cache may serve a response of [#query]; a past time
+  /// if it may not.
   public long keptUntilNanos(RemotePath path, Message request, Message response) {
     return memory.isEmpty()
         ? System.nanoTime()
         : memory.get().keptUntilNanos(path.namespace(), principal, request, response);
   }
 
-  /// Asks; safe to repeat.
+  /// Sends an idempotent query to the leader.
   public <Q, R> R query(RemotePath path, MethodDescriptor<Q, R> method, Q request)
       throws SkerryException {
     try {
@@ -112,9 +113,9 @@ public final class MetadataCalls {
     }
   }
 
-  /// Changes something exactly once.
+  /// Applies a mutation exactly once.
   ///
-  /// @param subject what a failure is about
+  /// @param subject the prefix for error messages
   public <Q, R> R mutate(
       RemotePath path,
       Supplier<String> subject,
@@ -135,8 +136,8 @@ public final class MetadataCalls {
     }
   }
 
-  /// Changes a file exactly once. If the client has locks on it, it is refused with LOCK_LOST when
-  /// they are gone.
+  /// Mutates a file exactly once. Fails with LOCK_LOST if this client has lost its locks on the
+  /// file.
   public <Q, R> R mutateFile(
       RemotePath path, long inode, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
@@ -160,7 +161,7 @@ public final class MetadataCalls {
     }
   }
 
-  /// Answers that were given until now, and are kept for their age only, are too old.
+  /// Evicts the namespace's cached responses that no delegation covers.
   public void changed(RemotePath path) {
     changed(path.namespace());
   }
@@ -169,17 +170,17 @@ public final class MetadataCalls {
     delegations.ifPresent(kept -> kept.changed(scope));
   }
 
-  /// Whether a session, as far as this client knows, may still commit what it was given.
+  /// Returns whether a session can still commit its allocations, according to local state.
   public boolean lives(String namespace, long session) {
     return sessions.lives(namespace, session);
   }
 
-  /// Those that the sessions tell of.
+  /// Returns the writers that session heartbeats report.
   public ActiveWriters writers() {
     return sessions.writers();
   }
 
-  /// Returns if the client may rely on its locks on a file, if it has any.
+  /// Fails with LOCK_LOST unless this client's locks on the file, if any, are valid.
   public void requireLocks(RemotePath path, long inode) throws SkerryException {
     sessions.requireLocks(path, inode);
   }
@@ -188,15 +189,15 @@ public final class MetadataCalls {
     return impersonation;
   }
 
-  /// Changes something exactly once; a failure is about the path.
+  /// Applies a mutation exactly once, naming `path` in errors.
   public <Q, R> R mutate(
       RemotePath path, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
     return mutate(path, path::toString, method, request);
   }
 
-  /// The same for a change that asks for chunks: it waits for storage nodes that are down as for a
-  /// leader (ADR 0131).
+  /// Applies a mutation that allocates chunks, retrying until the call timeout while too few
+  /// storage nodes are up (ADR 0131).
   public <Q, R> R allocate(
       RemotePath path, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
@@ -217,8 +218,8 @@ public final class MetadataCalls {
     }
   }
 
-  /// States something about the client's session in a namespace, which is opened if there is none;
-  /// safe to repeat.
+  /// Sends an idempotent request in a namespace's session, without impersonation. Opens the session
+  /// if necessary.
   public <Q, R> R state(String namespace, MethodDescriptor<Q, R> method, LongFunction<Q> request)
       throws SkerryException {
     try {
@@ -228,7 +229,7 @@ public final class MetadataCalls {
     }
   }
 
-  /// Asks with the number of the client's session; safe to repeat.
+  /// Sends an idempotent query that includes the session ID.
   public <Q, R> R queryInSession(
       RemotePath path, MethodDescriptor<Q, R> method, LongFunction<Q> request)
       throws SkerryException {
@@ -239,7 +240,7 @@ public final class MetadataCalls {
     }
   }
 
-  /// Asks the leader of group 0.
+  /// Queries the leader of the root group.
   public <Q, R> R queryCluster(MethodDescriptor<Q, R> method, Q request) throws SkerryException {
     try {
       return router.call(new RoutedCall<>("", method, request, false, router.deadline()));
@@ -248,7 +249,7 @@ public final class MetadataCalls {
     }
   }
 
-  /// Changes the cluster exactly once.
+  /// Applies a mutation to the root group exactly once, naming `subject` in errors.
   public <Q, R> R mutateCluster(
       String subject, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
@@ -259,13 +260,13 @@ public final class MetadataCalls {
     }
   }
 
-  /// A change of the cluster whose refusal is a sentence of the service.
+  /// Like [#mutateCluster], but reports the server's error message unchanged.
   public <Q, R> R administer(MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
     return administer("", method, request);
   }
 
-  /// The same in the group of a namespace.
+  /// Applies an administrative mutation to a namespace's metadata group.
   public <Q, R> R administer(
       String namespace, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
@@ -278,7 +279,7 @@ public final class MetadataCalls {
 
   /// Returns the status of a file, from the cache if possible.
   ///
-  /// @param rights without which it is refused: read 4, write 2, execute 1
+  /// @param permissions required permissions: read 4, write 2, execute 1
   public FileStatus stat(RemotePath path, LinkPolicy links, int rights) throws SkerryException {
     StatRequest request =
         StatRequest.newBuilder().setFile(path.reference(links)).setRights(rights).build();

@@ -40,7 +40,7 @@ public final class PagedListing implements DirectoryListing {
     return List.copyOf(all);
   }
 
-  /// Walks the pages; holds one at a time.
+  /// Iterates with one page in memory at a time.
   private final class Entries implements Iterator<FileStatus> {
     private DirectoryPage page = first;
     private int position;

@@ -23,9 +23,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /// Polls the change feed of a namespace. The server keeps no state per reader: each request carries
-/// the cursor, so any server answers a retry identically.
+/// the cursor, so a retry can go to any server.
 public final class RemoteChangeFeed implements ChangeFeed {
-  /// The service answers no later; a silent one is noticed soon.
+  /// Maximum long-poll duration; short, so that an unresponsive server is detected quickly.
   private static final int MAX_WAIT_MILLIS = 2_000;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
@@ -81,7 +81,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
     }
     requireOpen();
     if (reader != null) {
-      throw new IllegalStateException("another thread reads the feed");
+      throw new IllegalStateException("another thread is reading the feed");
     }
     reader = Thread.currentThread();
   }
@@ -89,7 +89,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
   private synchronized void end() {
     reader = null;
     if (closed) {
-      Thread.interrupted(); // by whoever has closed it
+      Thread.interrupted(); // clear the interrupt sent by close()
       requireOpen();
     }
   }
@@ -123,16 +123,16 @@ public final class RemoteChangeFeed implements ChangeFeed {
     }
   }
 
-  /// A place in the feed of a namespace: behind the event with this number.
+  /// The position after the event with this sequence number.
   private record Place(long incarnation, int namespace, long number) {
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{1,12})-(\\d{1,9})-(\\d{1,18})");
 
-    /// Reads what {@link #text} has written.
+    /// Parses the output of [#text].
     static Place parse(String text) throws SkerryException {
       Matcher parts = TEXT.matcher(text);
       if (!parts.matches()) {
         throw new SkerryException(
-            ErrorCode.INVALID_ARGUMENT, "", "\"" + text + "\" is no place in a change feed");
+            ErrorCode.INVALID_ARGUMENT, "", "\"" + text + "\" is not a valid change feed cursor");
       }
       return new Place(
           Long.parseLong(parts.group(1), 16),
@@ -149,19 +149,19 @@ public final class RemoteChangeFeed implements ChangeFeed {
     }
   }
 
-  /// Some events and where to go on.
+  /// A batch of events and the cursor after it.
   ///
-  /// @param root inode of what is watched
-  /// @param behind events that wait
+  /// @param root ID of the watched inode
+  /// @param backlog number of events after the cursor
   private record Page(long root, Place place, List<ChangeEvent> events, long behind) {
     Page {
       events = List.copyOf(events);
     }
   }
 
-  /// Finds what is to be watched. Reads nothing yet.
+  /// Resolves the watched path without consuming events.
   ///
-  /// @param from empty: the present end
+  /// @param from the starting cursor; empty for the current end of the feed
   private Page locate(RemotePath path, Optional<Place> from) throws SkerryException {
     FollowRequest.Builder request =
         FollowRequest.newBuilder().setFile(path.reference(LinkPolicy.FOLLOW));
@@ -169,12 +169,12 @@ public final class RemoteChangeFeed implements ChangeFeed {
     if (from.isEmpty()) {
       return now;
     }
-    // Whether the place is still there is found out here, not when the first event is waited for.
+    // Validate the cursor now rather than on the first poll.
     ask(path, request.setRoot(now.root()).setPlace(message(from.get())).setLimit(1).build());
     return new Page(now.root(), from.get(), List.of(), now.place().number() - from.get().number());
   }
 
-  /// The events behind a place; waits for some.
+  /// Long-polls for the events after a cursor.
   private Page follow(RemotePath path, long root, Place place, int waitMillis)
       throws SkerryException {
     return page(
@@ -244,7 +244,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
       case MOVED -> ChangeEvent.Kind.MOVED;
       case EXCHANGED -> ChangeEvent.Kind.EXCHANGED;
       case CONTENT -> ChangeEvent.Kind.CONTENT;
-      // What a newer service may tell: the file has changed somehow.
+      // Report unknown kinds from newer servers as a generic change.
       case ATTRIBUTES, FEED_EVENT_KIND_UNSPECIFIED, UNRECOGNIZED -> ChangeEvent.Kind.ATTRIBUTES;
     };
   }

@@ -23,9 +23,9 @@ import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 
-/// Calls about what was removed.
+/// Implements [Trash] with metadata requests.
 public final class TrashCalls implements Trash {
-  /// Things that one call lists or removes for good.
+  /// Maximum number of entries listed or purged per request.
   private static final int PAGE = 1_000;
 
   private final MetadataCalls calls;
@@ -41,7 +41,7 @@ public final class TrashCalls implements Trash {
     return () -> new Things(below, first);
   }
 
-  /// @param before `next` of the page before; 0 for the first
+  /// @param before `next` of the previous page; 0 for the first page
   private Page page(RemotePath below, long before) throws SkerryException {
     ListTrashReply reply =
         calls.query(
@@ -59,7 +59,7 @@ public final class TrashCalls implements Trash {
   }
 
   private static TrashedFile file(String namespace, TrashEntry entry) {
-    // Of a directory that is gone for good nobody knows the path.
+    // The path of a purged ancestor is unknown.
     String known = entry.getPath().startsWith("/") ? entry.getPath() : "/?/" + entry.getPath();
     List<String> names = Arrays.stream(known.split("/")).filter(name -> !name.isEmpty()).toList();
     RemotePath path = new RemotePath(namespace, names);
@@ -79,7 +79,7 @@ public final class TrashCalls implements Trash {
     return restore(file, Optional.empty());
   }
 
-  /// @param target empty: the old name
+  /// @param target empty for the original path
   private FileStatus restore(TrashedFile file, Optional<RemotePath> target) throws SkerryException {
     RemotePath path = target.isPresent() ? target.get() : RemotePath.parse(file.path());
     if (!path.namespace().equals(file.namespace())) {
@@ -111,7 +111,7 @@ public final class TrashCalls implements Trash {
 
   @Override
   public long empty(String namespace, List<TrashedFile> files) throws SkerryException {
-    // The oldest first: with its directory gone, nobody could say any more whose something is.
+    // Purge oldest first: an entry's permissions cannot be checked once its parent is purged.
     List<Long> numbers = new ArrayList<>(files.stream().map(TrashedFile::number).sorted().toList());
     long went = 0;
     for (int i = 0; i < numbers.size(); i += PAGE) {
@@ -121,7 +121,7 @@ public final class TrashCalls implements Trash {
     return went;
   }
 
-  /// Walks the pages; holds one at a time.
+  /// Iterates with one page in memory at a time.
   private final class Things implements Iterator<TrashedFile> {
     private final RemotePath below;
     private Page page;
@@ -154,16 +154,16 @@ public final class TrashCalls implements Trash {
     }
   }
 
-  /// Some of what is in the trash.
+  /// One page of a trash listing.
   ///
-  /// @param next where to go on; 0 at the end
+  /// @param next cursor of the next page; 0 at the end
   private record Page(List<TrashedFile> files, long next) {
     Page {
       files = List.copyOf(files);
     }
   }
 
-  /// @param numbers at most {@link #PAGE}
+  /// @param ids at most [#PAGE_SIZE] entry IDs
   private int purge(String namespace, List<Long> numbers) throws SkerryException {
     return calls
         .mutate(

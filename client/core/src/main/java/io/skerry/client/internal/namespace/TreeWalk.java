@@ -21,27 +21,27 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 
-/// Fetches the first pages of the directories that a walk in depth comes to next (ADR 0122). It
-/// stops by itself when nobody goes on.
+/// Prefetches the first pages of the directories that a depth-first traversal will visit next (ADR
+/// 0122). Prefetching stops when the caller stops iterating.
 public final class TreeWalk {
   static final int MAX_CALLS = 16;
   static final int MAX_PAGES = 1_024;
 
-  /// Entries and locations in pages that are ahead; calls under way may add theirs.
+  /// Soft limit on the entries and locations in prefetched pages; requests in flight may exceed it.
   static final int MAX_HELD = 20_000;
 
-  /// A walk never waits for them: what they have not begun it does itself.
+  /// The traversal never waits for a free thread: it runs unstarted prefetches itself.
   public static final Executor THREADS = Timers.daemons("skerry-walk", 2 * MAX_CALLS, MAX_PAGES);
 
   private final Pages pages;
   private final int levels;
   private final Executor threads;
 
-  // Directories by their places: for each level the number of the entry that leads there.
+  // Keyed by tree position: the entry index at each level.
   private final NavigableMap<long[], String> known = new TreeMap<>(Arrays::compare);
   private final NavigableMap<long[], Ahead> ahead = new TreeMap<>(Arrays::compare);
 
-  /// Grows with the walk: many look for a first file only.
+  /// Grows as the traversal advances, because many callers stop at the first file.
   private int maxPages;
 
   private int held;
@@ -51,7 +51,7 @@ public final class TreeWalk {
     DirectoryPage after(String directory, String name) throws SkerryException;
   }
 
-  /// @param levels entries deeper down are fetched only when they are asked for
+  /// @param levels depth to prefetch; deeper directories are fetched on demand
   public TreeWalk(Pages pages, int levels, Executor threads) {
     this.pages = pages;
     this.levels = levels;
@@ -62,7 +62,7 @@ public final class TreeWalk {
     return new Entries(new long[0], directory);
   }
 
-  /// What lies before this place has been passed over.
+  /// Advances to a position, discards earlier prefetches and returns the one for that position.
   private synchronized Optional<Ahead> reached(long[] place) {
     Optional<Ahead> there = Optional.ofNullable(ahead.get(place));
     Map<long[], Ahead> passed = ahead.headMap(place, true);
@@ -74,7 +74,9 @@ public final class TreeWalk {
     return there;
   }
 
-  /// @param first number of the page's first entry in its directory
+  /// Queues the subdirectories in a page for prefetching.
+  ///
+  /// @param first index of the page's first entry in its directory
   private synchronized void found(long[] place, long first, DirectoryPage page) {
     long number = first;
     for (FileStatus entry : page.entries()) {
@@ -102,14 +104,14 @@ public final class TreeWalk {
       try {
         threads.execute(page.call);
       } catch (RejectedExecutionException e) {
-        return; // it is listed when the walk comes to it
+        return; // it will be listed on demand
       }
       ahead.put(next.getKey(), page);
       calls++;
     }
   }
 
-  /// A first page that nobody has asked for yet.
+  /// The prefetch of a directory's first page.
   private final class Ahead {
     private final String directory;
     private final FutureTask<DirectoryPage> call;
@@ -141,11 +143,12 @@ public final class TreeWalk {
       }
     }
 
-    /// Empty if it has failed, which may be long ago: the walk asks again, and is told why.
+    /// Returns the page, or empty on failure. The error may be outdated, so the caller repeats the
+    /// request.
     Optional<DirectoryPage> await() {
       call.run();
       try {
-        return Optional.of(call.get()); // the call has its deadline
+        return Optional.of(call.get()); // bounded by the request deadline
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
         return Optional.empty();
@@ -182,7 +185,7 @@ public final class TreeWalk {
     }
   }
 
-  /// Of one directory; holds a page at a time.
+  /// Iterates over one directory, with one page in memory at a time.
   private final class Entries implements Iterator<TreeEntry> {
     private final long[] place;
     private final String directory;
@@ -193,7 +196,7 @@ public final class TreeWalk {
     Entries(long[] place, String directory) throws SkerryException {
       this.place = place;
       this.directory = directory;
-      // In a second listing of the directory above, another one may have this place.
+      // If the parent was listed again, this position may now be another directory.
       Optional<DirectoryPage> fetched =
           reached(place).filter(it -> it.directory.equals(directory)).flatMap(Ahead::await);
       take(fetched.isPresent() ? fetched.get() : pages.after(directory, ""));

@@ -3,7 +3,7 @@ package io.skerry.client.internal.path;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
 
-/// Parses the paths of calls that do not apply to the list of namespaces, or to their roots.
+/// Parses paths for operations that do not apply to `/` or to namespace roots.
 public final class CheckedPaths {
   private CheckedPaths() {}
 
@@ -20,7 +20,7 @@ public final class CheckedPaths {
     RemotePath parsed = RemotePath.parse(path);
     if (parsed.isTop()) {
       throw new SkerryException(
-          ErrorCode.INVALID_ARGUMENT, path, path + ": a path begins with /namespace");
+          ErrorCode.INVALID_ARGUMENT, path, path + ": path must start with /NAMESPACE");
     }
     return parsed;
   }

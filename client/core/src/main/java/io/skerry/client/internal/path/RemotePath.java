@@ -10,18 +10,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 
-/// An absolute path, checked: the namespace and the names below its root, or below an inode. The
-/// root of all namespaces, "/", has an empty namespace.
+/// A validated absolute path: a namespace and the components below its root or below an inode. The
+/// cluster root `/` has an empty namespace.
 ///
-/// @param start empty: the root of the namespace
+/// @param start the starting inode; empty for the namespace root
 public record RemotePath(
     String namespace, List<String> names, Optional<StartInode> start, Pin pin) {
-  /// Between the last name and what is expected of it; no name has a NUL. By the number, a name
-  /// that a program got from a stranger does not pass for a pin.
+  /// Separates a path from its pin. Names cannot contain NUL, and the random number prevents
+  /// untrusted input from forging a pin.
   private static final String PIN = "\0=" + ThreadLocalRandom.current().nextLong() + '=';
 
-  /// What is expected of the last name: the inode that it stands for, and that of its directory. 0
-  /// is any.
+  /// The expected inode IDs of the last component and of its parent; 0 matches any.
   public record Pin(long inode, long directory) {
     static final Pin NONE = new Pin(0, 0);
   }
@@ -30,18 +29,18 @@ public record RemotePath(
     names = List.copyOf(names);
   }
 
-  /// One whose last name may stand for anything.
+  /// Creates an unpinned path.
   public RemotePath(String namespace, List<String> names, Optional<StartInode> start) {
     this(namespace, names, start, Pin.NONE);
   }
 
-  /// One from the root of its namespace.
+  /// Creates an unpinned path that starts at the namespace root.
   public RemotePath(String namespace, List<String> names) {
     this(namespace, names, Optional.empty());
   }
 
-  /// Reads "/namespace/a/b", or what {@link #text} has written; doubled and trailing slashes and
-  /// "." mean nothing.
+  /// Parses `/namespace/a/b` or the output of [#text]. Ignores repeated slashes, trailing slashes
+  /// and `.` components.
   public static RemotePath parse(String text) throws SkerryException {
     int pin = text.indexOf(PIN);
     if (pin < 0) {
@@ -53,13 +52,13 @@ public record RemotePath(
       long directory = Long.parseLong(text.substring(comma + 1));
       return parseNames(text.substring(0, pin)).with(new Pin(inode, directory));
     } catch (NumberFormatException | IndexOutOfBoundsException e) {
-      throw refused(printable(text.substring(0, pin)), "nothing may be added to a pinned path");
+      throw refused(printable(text.substring(0, pin)), "cannot append to a pinned path");
     }
   }
 
   private static RemotePath parseNames(String text) throws SkerryException {
     if (!text.startsWith("/")) {
-      throw refused(text, "a path begins with /namespace");
+      throw refused(text, "path must start with /NAMESPACE");
     }
     List<String> parts = new ArrayList<>();
     Optional<StartInode> start = Optional.empty();
@@ -67,7 +66,7 @@ public record RemotePath(
       if (parts.size() == 1 && start.isEmpty() && StartInode.is(part)) {
         start =
             Optional.of(
-                StartInode.parse(part).orElseThrow(() -> refused(printable(text), "no inode")));
+                StartInode.parse(part).orElseThrow(() -> refused(printable(text), "invalid inode reference")));
         continue;
       }
       if (part.isEmpty() || part.equals(".")) {
@@ -90,29 +89,28 @@ public record RemotePath(
         : new RemotePath(parts.get(0), parts.subList(1, parts.size()), start);
   }
 
-  /// What an inode of this namespace has below it, whatever leads there.
+  /// Returns the path of an inode in this namespace.
   public RemotePath from(StartInode inode) {
     return new RemotePath(namespace, List.of(), Optional.of(inode));
   }
 
-  /// The same while its last name stands for this inode.
+  /// Returns this path, valid only while it refers to the given inode.
   public RemotePath expecting(long inode) throws SkerryException {
     return with(new Pin(inode, 0));
   }
 
-  /// The same while the names before the last lead to this inode.
+  /// Returns this path, valid only while its parent is the given inode.
   public RemotePath expectingDirectory(long inode) throws SkerryException {
     return with(new Pin(0, inode));
   }
 
   private RemotePath with(Pin expected) throws SkerryException {
     if (names.isEmpty() || Math.max(expected.inode(), expected.directory()) <= 0) {
-      throw refused(toString(), "pinning takes a name in a namespace and the number of an inode");
+      throw refused(toString(), "pinning requires a path below a namespace root and a positive inode ID");
     }
     return new RemotePath(namespace, names, start, expected);
   }
 
-  /// Whether anything is expected of its last name.
   public boolean pinned() {
     return !pin.equals(Pin.NONE);
   }
@@ -130,24 +128,23 @@ public record RemotePath(
     return safe.toString();
   }
 
-  /// Whether this is "/", which holds the namespaces.
+  /// Returns whether this is `/`, which lists the namespaces.
   public boolean isTop() {
     return namespace.isEmpty();
   }
 
-  /// Whether this is the root of a namespace.
   public boolean isNamespaceRoot() {
     return !isTop() && names.isEmpty() && start.isEmpty();
   }
 
-  /// The path of the directory that holds this; "/" holds itself.
+  /// Returns the parent path. The parent of `/` is `/`.
   public RemotePath parent() {
     return names.isEmpty()
         ? new RemotePath("", List.of())
         : new RemotePath(namespace, names.subList(0, names.size() - 1), start);
   }
 
-  /// Last name; of a namespace root the namespace, of "/" empty.
+  /// Returns the last component: the namespace name for a namespace root, empty for `/`.
   public String name() {
     return names.isEmpty() && start.isPresent()
         ? ""
@@ -167,12 +164,12 @@ public record RemotePath(
     return reference(LinkPolicy.KEEP);
   }
 
-  /// The inode that it names by number, and nothing below it.
+  /// Returns the inode ID if the path consists only of a starting inode.
   public Optional<Long> numbered() {
     return names.isEmpty() ? start.map(StartInode::inode) : Optional.empty();
   }
 
-  /// The file as requests name it.
+  /// Converts this path to its protobuf form.
   public FileRef reference(LinkPolicy links) {
     FileRef.Builder file =
         FileRef.newBuilder()
@@ -188,7 +185,7 @@ public record RemotePath(
     return file.build();
   }
 
-  /// As {@link #parse} reads it.
+  /// Returns the lossless form that [#parse] accepts.
   public String text() {
     String text = written(start.map(StartInode::text));
     return pinned() ? text + PIN + pin.inode() + ',' + pin.directory() : text;

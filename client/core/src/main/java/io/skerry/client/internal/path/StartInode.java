@@ -4,14 +4,15 @@ import com.google.protobuf.ByteString;
 import java.util.Base64;
 import java.util.Optional;
 
-/// An inode that a path begins at. Its text begins with NUL, which no name has.
+/// The inode at which a path starts. Its text form begins with NUL, so it cannot collide with a
+/// name.
 ///
-/// @param handle of an open of the file; empty for a directory
+/// @param handle an open handle of the file; empty for a directory
 public record StartInode(long inode, ByteString handle) {
   private static final char MARK = '\0';
   private static final char BEFORE_HANDLE = ':';
 
-  /// One that is found by its number alone.
+  /// Creates a reference without a handle.
   public StartInode(long inode) {
     this(inode, ByteString.EMPTY);
   }
@@ -42,7 +43,7 @@ public record StartInode(long inode, ByteString handle) {
         : number + BEFORE_HANDLE + Base64.getUrlEncoder().encodeToString(handle.toByteArray());
   }
 
-  /// For people.
+  /// Returns the display form, which omits the handle.
   @Override
   public String toString() {
     return "#" + inode;

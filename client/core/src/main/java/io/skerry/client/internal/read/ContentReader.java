@@ -30,7 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
-/// Reads one version of a file, from any position and from any thread.
+/// Reads one version of a file at arbitrary positions. Thread-safe.
 public final class ContentReader {
   private final DataContext context;
   private final RemotePath path;
@@ -39,33 +39,34 @@ public final class ContentReader {
   private final ExtentPages pages = new ExtentPages();
   private final SequentialReadDetector streak = new SequentialReadDetector();
 
-  /// What threads wait for, so that closing ends their waiting; and whether their stream is closed.
+  /// The fetches that threads are blocked on, so that closing can cancel them. The value tests
+  /// whether the fetch's stream is closed.
   private final Map<RangeFetch, BooleanSupplier> awaited = new ConcurrentHashMap<>();
 
   private final Set<ReadCursor> cursors = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean renewalWaits = new AtomicBoolean();
 
-  /// The beginnings of pages for which a call to hold their chunks waits or is under way.
+  /// Start offsets of the pages whose chunk lease request is queued or in flight.
   private final Set<Long> beingHeld = ConcurrentHashMap.newKeySet();
 
   private volatile boolean closed;
 
   /// Opens a file in one round trip, which returns attributes, extents, keys and capabilities.
   public static ContentReader open(DataContext context, RemotePath path) throws SkerryException {
-    return of(context, path, context.calls().open(path), 0, /* held= */ false);
+    return of(context, path, context.calls().open(path), 0, /* leased= */ false);
   }
 
-  /// The same, the service holding the file from this moment even if its last name goes.
+  /// Opens a file and acquires its lease immediately, so that it survives an unlink.
   ///
-  /// @param position of the bytes that will be read first
+  /// @param position offset of the first expected read
   public static ContentReader openHeld(
       DataContext context, RemotePath path, long position, int length) throws SkerryException {
     OpenFileReply reply = context.calls().openHeld(path, ExtentPageRequest.over(position, length));
-    return of(context, path, reply, position, /* held= */ true);
+    return of(context, path, reply, position, /* leased= */ true);
   }
 
-  /// @param from where the extents begin that were asked for with the open
-  /// @param held whether the service holds the file already
+  /// @param from start offset of the extents in `reply`
+  /// @param leased whether the open request has already acquired the lease
   public static ContentReader of(
       DataContext context, RemotePath path, OpenFileReply reply, long from, boolean held)
       throws SkerryException {
@@ -91,7 +92,7 @@ public final class ContentReader {
     return status;
   }
 
-  /// Leads to the file while it is open here, whatever becomes of its names.
+  /// Returns a path that survives renames and unlinks while the file is open.
   public RemotePath byNumber() {
     return path.from(new StartInode(status.inode(), hold.handle()));
   }
@@ -119,12 +120,12 @@ public final class ContentReader {
     return wanted;
   }
 
-  /// Fills all targets, or moves the position of none.
+  /// Fills all target buffers. Their positions advance only if every read succeeds.
   public void read(List<ReadRange> ranges) throws SkerryException {
     usable();
     for (ReadRange range : ranges) {
       if (range.position() > status.size() - range.target().remaining()) {
-        String reason = ": the range at " + range.position() + " ends behind byte " + status.size();
+        String reason = ": the range at " + range.position() + " extends past the file size of " + status.size();
         throw new SkerryException(ErrorCode.OUT_OF_RANGE, path.toString(), path + reason);
       }
     }
@@ -137,7 +138,7 @@ public final class ContentReader {
     ranges.forEach(range -> range.target().position(range.target().limit()));
   }
 
-  /// Reads on from there, further ranges being fetched ahead.
+  /// Returns a stream with read-ahead from an offset.
   public ReadCursor stream(long from) {
     ReadCursor cursor = new ReadCursor(this, from);
     cursors.add(cursor);
@@ -155,7 +156,7 @@ public final class ContentReader {
         .forEach(it -> it.getKey().cancel());
   }
 
-  /// Where the bytes of a stretch are, as far as the file goes.
+  /// Returns the storage locations of a range, clipped to the file size.
   public List<ContentLocation> locations(long position, long length) throws SkerryException {
     usable();
     long end = position + Math.min(length, Math.max(0, status.size() - position));
@@ -169,12 +170,12 @@ public final class ContentReader {
     return locations;
   }
 
-  /// How many bytes from a position within the file on can be read with one page of extents.
+  /// Returns the number of bytes from a position within the file to the end of its extent page.
   public long onePage(long position) throws SkerryException {
     return page(position).to() - position;
   }
 
-  /// What is at this position, at most the wanted bytes.
+  /// Returns the range to fetch at a position, at most `requested` bytes long.
   FileRange plan(long position, long wanted) throws SkerryException {
     return FileRange.plan(page(position), position, wanted);
   }
@@ -183,8 +184,8 @@ public final class ContentReader {
     return RangeFetch.start(plan(position, wanted), context);
   }
 
-  /// Waits for a range. When every copy failed, asks the metadata service for fresh locations and
-  /// grants of the same version until the call's deadline.
+  /// Waits for a range. If all replicas fail, retries with new locations and grants for the same
+  /// version until the call deadline.
   PlaintextRange await(RangeFetch first, BooleanSupplier streamClosed) throws SkerryException {
     Deadline deadline = Deadline.after(context.callTimeout().toNanos(), TimeUnit.NANOSECONDS);
     Backoff pause = new Backoff();
@@ -197,19 +198,20 @@ public final class ContentReader {
           context.calls().requireLocks(path, status.inode());
           return plain.get();
         }
-        // On a slow line the grants may have expired before the other copies had their turn.
+        // On a slow link, the grants may expire before the other replicas are tried.
         boolean outlived =
             fetch == first && !ExtentPage.readable(range.run().placed().grantedAtNanos());
         if (deadline.isExpired() && !outlived) {
-          throw hold.gone() ? changed() : fetch.unreadable(path); // old chunks may be collected
+          // its chunks may have been garbage-collected
+          throw hold.gone() ? changed() : fetch.unreadable(path); 
         }
         if (!placedAnew(fetch.range())) {
           pause.take(deadline);
-          forget(range.position());
+          expireGrants(range.position());
         }
         fetch = start(range.position(), range.length());
         if (fetch.range().length() != range.length()) {
-          return joined(fetch, range, streamClosed); // the same bytes lie in other chunks now
+          return joined(fetch, range, streamClosed); // the data moved to other chunks
         }
       }
     } catch (InterruptedException e) {
@@ -220,7 +222,9 @@ public final class ContentReader {
     }
   }
 
-  /// @param first begins the range and is shorter
+  /// Reads a range that now spans several extents.
+  ///
+  /// @param first the fetch of its first part
   private PlaintextRange joined(RangeFetch first, FileRange range, BooleanSupplier streamClosed)
       throws SkerryException {
     byte[] bytes = new byte[range.length()];
@@ -263,7 +267,7 @@ public final class ContentReader {
     if (kept.isPresent()) {
       return kept.get();
     }
-    // One whose grants are old is loaded again as it was, lest others push its beginning out.
+    // Reload an expired page from its original start; new overlapping pages could evict that part.
     Optional<ExtentPage> old = pages.first(page -> page.reaches(position));
     if (old.isPresent()) {
       ExtentPage again = load(old.get().from(), ExtentPages.wantedAgain(old.get()));
@@ -290,12 +294,13 @@ public final class ContentReader {
     ExtentPage page = ExtentPage.of(path, reply, position);
     if (!page.covers(position)) {
       throw new SkerryException(
-          ErrorCode.INTERNAL, path.toString(), path + ": the server left out byte " + position);
+          ErrorCode.INTERNAL, path.toString(), path + ": the server's extents do not cover offset " + position);
     }
     return page;
   }
 
-  /// The version is gone: what was loaded of it can be read as long as its chunks are kept.
+  /// Renews a cached page of a superseded version, which stays readable while its chunks are
+  /// leased.
   private ExtentPage loadGone(long position) throws SkerryException {
     return renewed(pages.first(page -> page.reaches(position)).orElseThrow(this::changed));
   }
@@ -313,7 +318,8 @@ public final class ContentReader {
     }
   }
 
-  /// Holding chunks cannot wait. Asking where they lie now can, and may be due for every open file.
+  /// Chunk leases are urgent. Location refreshes are not, and may be due for every open file, so
+  /// they are queued.
   private void told() {
     if (hold.gone()) {
       lapsing().forEach(this::holdChunks);
@@ -346,8 +352,7 @@ public final class ContentReader {
     }
   }
 
-  /// States again, while the version is gone, that its chunks are read. Of a version that is still
-  /// there and lies in other chunks now these are asked for.
+  /// Renews the chunk lease of a superseded version, or fetches the new locations of a current one.
   private void keep(ExtentPage page) {
     if (closed) {
       return;
@@ -358,17 +363,17 @@ public final class ContentReader {
         pages.replace(page, renewed);
       }
     } catch (SkerryException e) {
-      // It is stated again soon; a read that fails meanwhile says why.
+      // Retried with the next renewal. A read that fails in the meantime reports its own error.
     }
   }
 
-  /// Of the ranges that were fetched ahead and have failed together, the first asks for all.
+  /// Lets read-ahead ranges that failed together share the first one's refresh.
   private synchronized boolean placedAnew(FileRange range) {
     return pages.first(page -> page.newerThan(range)).isPresent();
   }
 
-  /// The next read asks for fresh locations and grants.
-  private synchronized void forget(long position) {
+  /// Forces the next read at this position to fetch new locations and grants.
+  private synchronized void expireGrants(long position) {
     pages.expire(position);
   }
 
@@ -376,7 +381,7 @@ public final class ContentReader {
     return new SkerryException(
         ErrorCode.VERSION_CONFLICT,
         path.toString(),
-        path + ": was changed by another writer while it was read; open it again");
+        path + ": the file was modified by another writer during the read; open it again");
   }
 
   void usable() throws SkerryException {
@@ -390,11 +395,11 @@ public final class ContentReader {
         ErrorCode.INVALID_ARGUMENT, path.toString(), path + ": the file is closed");
   }
 
-  /// Ends reads that are under way.
+  /// Closes the reader and cancels reads in progress.
   public void close() {
     closed = true;
     context.open().forget(hold);
     awaited.keySet().forEach(RangeFetch::cancel);
-    cursors.forEach(ReadCursor::close); // what they have fetched counts against others' memory
+    cursors.forEach(ReadCursor::close); // frees their share of the memory budget
   }
 }

@@ -29,7 +29,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// One range of a file on its way here, from whichever member sends the blocks that were sealed.
+/// Fetches and decrypts one file range, from a cache or from the first replica that returns
+/// authentic blocks.
 public final class RangeFetch {
   private static final BlockRequest NOBODY = new BlockRequest(List.of(), 0, 0, 0);
 
@@ -38,24 +39,24 @@ public final class RangeFetch {
   private final ArrayPool arrays;
   private final BlockRequest request;
 
-  /// For what storage nodes send; empty if there is none, or they are not asked.
+  /// Empty if the cache is disabled or the range is inline or a hole.
   private final Optional<DiskBlockCache> cache;
 
   private final Optional<MemoryBlockCache> memory;
 
-  /// From one of them.
+  /// The blocks found in either cache.
   private final List<BlockRun> kept;
 
   private final boolean inMemory;
 
-  /// The call that brings its blocks together with those of other ranges.
+  /// The request shared with adjacent ranges, if any.
   private final Optional<CoalescedRead> joint;
 
   private final List<String> failures = new ArrayList<>();
   private volatile HedgedRead race;
   private volatile boolean cancelled;
 
-  /// Where the reader wants the bytes, if he has said so.
+  /// The caller's destination buffer, if set.
   private Optional<PlaintextRange> target = Optional.empty();
 
   private RangeFetch(
@@ -87,24 +88,24 @@ public final class RangeFetch {
         run.placed().chunk(), range.firstBlock(), range.blocks(), run.blockBytes());
   }
 
-  /// Sends the request; nothing waits here.
+  /// Starts the fetch without blocking.
   public static RangeFetch start(FileRange range, DataContext context) {
     return start(range, context, Optional.empty());
   }
 
-  /// The same for blocks that may be in memory, and are kept there.
+  /// Starts a fetch that uses and populates the memory cache.
   static RangeFetch start(FileRange range, DataContext context, Optional<MemoryBlockCache> memory) {
     return new RangeFetch(range, context, memory, Optional.empty());
   }
 
-  /// One of the ranges of a call that is under way, in a client that keeps no blocks on its disk.
-  /// Cancelling one of them ends the call.
+  /// Returns the fetch for one range of a coalesced read. Requires the disk cache to be disabled.
+  /// Cancelling any of the ranges cancels the whole request.
   static RangeFetch within(CoalescedRead joint, FileRange range, DataContext context) {
     return new RangeFetch(range, context, Optional.empty(), Optional.of(joint));
   }
 
-  /// Spares a copy where the range is made of whole blocks. Whatever comes of it, the bytes that
-  /// are there now are lost.
+  /// Decrypts directly into this buffer if the range is block-aligned. The buffer may be
+  /// overwritten even if the fetch fails.
   void into(byte[] bytes, int offset) {
     target = Optional.of(PlaintextRange.inPlace(bytes, offset, range.length()));
   }
@@ -113,9 +114,9 @@ public final class RangeFetch {
     return range;
   }
 
-  /// Waits for the plaintext, trying every member.
+  /// Waits for the plaintext, trying every replica.
   ///
-  /// @return empty when no member could give it: see {@link #failures}
+  /// @return empty if all failed; see [#failures]
   public Optional<PlaintextRange> plain() throws UnreadableBlockException, InterruptedException {
     if (range.extent().isEmpty()) {
       return Optional.of(PlaintextRange.zeros(range.length()));
@@ -156,7 +157,7 @@ public final class RangeFetch {
     return ofMembers();
   }
 
-  /// What was to be had otherwise is of no use.
+  /// Falls back to a separate request after cached or coalesced blocks proved unusable.
   private void askNodes() {
     race = HedgedRead.start(request, nodes);
     if (cancelled) {
@@ -164,7 +165,7 @@ public final class RangeFetch {
     }
   }
 
-  /// Of a fragment that is slow or cannot be read the bytes are made of others.
+  /// Reads a shard, reconstructing it from the others if it is slow or unreadable.
   private Optional<PlaintextRange> ofShards()
       throws UnreadableBlockException, InterruptedException {
     long since = System.nanoTime();
@@ -203,7 +204,7 @@ public final class RangeFetch {
     return Optional.empty();
   }
 
-  /// What a member has sent, if it is what was sealed.
+  /// Decrypts the blocks of a finished attempt; empty if it failed or they are corrupt.
   private Optional<PlaintextRange> opened(Optional<ReadAttempt> ended)
       throws UnreadableBlockException {
     if (ended.isPresent()) {
@@ -226,7 +227,7 @@ public final class RangeFetch {
       throws UnreadableBlockException {
     Optional<PlaintextRange> opened = open(frames);
     if (opened.isEmpty()) {
-      failures.add(sender.name() + ": sent blocks that are damaged");
+      failures.add(sender.name() + ": returned corrupt blocks");
       nodes.failed(sender);
       CorruptionReport.send(sender, nodes);
     } else if (cache.isEmpty()) {
@@ -235,7 +236,7 @@ public final class RangeFetch {
     return opened;
   }
 
-  /// Opens what came with the answer of the metadata service.
+  /// Decrypts inline data.
   private Optional<PlaintextRange> open(InlineBlocks inline) throws UnreadableBlockException {
     PlacedExtent run = range.run();
     ChunkCipher cipher = run.key().cipher(run.placed().chunk());
@@ -243,12 +244,12 @@ public final class RangeFetch {
     Optional<byte[]> plain =
         inline.open(cipher, run.chunkLength(), run.blockBytes(), first, first + range.blocks());
     if (plain.isEmpty()) {
-      failures.add("the metadata service sent blocks that are damaged");
+      failures.add("the metadata server returned corrupt inline data");
     }
     return plain.map(bytes -> PlaintextRange.of(bytes, range.skip(), range.length()));
   }
 
-  /// Checks and decrypts all blocks; empty when a single one is not right.
+  /// Validates and decrypts all blocks; empty if any is invalid.
   private Optional<PlaintextRange> open(List<BlockRun> frames) throws UnreadableBlockException {
     PlacedExtent run = range.run();
     ChunkCipher cipher = run.key().cipher(run.placed().chunk());
@@ -297,16 +298,16 @@ public final class RangeFetch {
     return Optional.of(plain);
   }
 
-  /// Of all blocks of the range.
+  /// Returns the plaintext length of the blocks that the range touches.
   private int plainBytes(PlacedExtent run) {
     long from = (long) range.firstBlock() * run.blockBytes();
     long to = from + (long) range.blocks() * run.blockBytes();
     return (int) (Math.min(to, run.chunkLength()) - from);
   }
 
-  /// What each member said.
+  /// Returns the error from each replica.
   public String failures() {
-    return failures.isEmpty() ? "no storage node is known" : String.join("; ", failures);
+    return failures.isEmpty() ? "no known replica" : String.join("; ", failures);
   }
 
   SkerryException unreadable(RemotePath path) {
@@ -315,10 +316,10 @@ public final class RangeFetch {
     return new SkerryException(
         ErrorCode.UNAVAILABLE,
         path.toString(),
-        path + ": no copy of " + bytes + " can be read (" + failures() + ')');
+        path + ": no replica of " + bytes + " can be read (" + failures() + ')');
   }
 
-  /// Ends it; whoever waits for it goes away empty.
+  /// Cancels the fetch; a waiting thread gets an empty result.
   public void cancel() {
     cancelled = true;
     race.cancel();

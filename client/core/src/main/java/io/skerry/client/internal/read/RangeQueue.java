@@ -9,8 +9,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
 
-/// The ranges of one read that names its positions: as many are under way as the client's
-/// parallelism allows, and they are opened in order. For one thread.
+/// Pipelines the ranges of one positional read: fetches up to the configured parallelism and
+/// decrypts in order. Not thread-safe.
 final class RangeQueue implements AutoCloseable {
   private final ContentReader reader;
   private final SequentialReadDetector streak;
@@ -23,9 +23,9 @@ final class RangeQueue implements AutoCloseable {
     this.streak = streak;
   }
 
-  /// Asks for bytes that lie within the file, and waits for earlier ones to make room.
+  /// Starts reading a range within the file, waiting for earlier ranges if the pipeline is full.
   ///
-  /// @param target on the heap; its position stays
+  /// @param target a heap buffer; its position is not changed
   void add(long position, ByteBuffer target) throws SkerryException {
     Optional<MemoryBlockCache> memory =
         reader.context().memory().filter(any -> streak.scattered(position, target.remaining()));
@@ -57,7 +57,7 @@ final class RangeQueue implements AutoCloseable {
     plain.release(reader.context().ranges());
   }
 
-  /// Gives up what is under way.
+  /// Cancels the fetches in flight.
   @Override
   public void close() {
     underWay.forEach(wanted -> wanted.fetch().cancel());

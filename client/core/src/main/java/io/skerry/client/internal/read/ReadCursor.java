@@ -17,39 +17,39 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 
-/// Reads a file from front to back, fetching further ranges ahead while memory allows it.
+/// A sequential input stream that reads ahead within the memory budget.
 public final class ReadCursor extends InputStream {
-  /// What a stream fetches at once that gets no memory; less in a client that has little.
+  /// Fetch size when no budget is available; smaller if the total budget is small.
   private static final int FLOOR_BYTES = 256 << 10;
 
   private static final int FLOORS_IN_BUDGET = 256;
 
-  /// A block, unless a namespace has others.
+  /// Alignment of the first fetch after a seek: the default block size.
   private static final int PROBE_BYTES = 64 << 10;
 
-  /// A shorter gap is read: who skips little again and again needs ranges fetched ahead.
+  /// Shorter gaps are read through, so that frequent small skips keep their read-ahead.
   private static final int READ_OVER_BYTES = 256 << 10;
 
-  /// Of one call of a fast stream.
+  /// Maximum number of ranges per request of a fast stream.
   private static final int MAX_JOINT_RANGES = 4;
 
-  /// So many times as far a fast stream fetches ahead while memory is plenty: disks, line and
-  /// cipher then have a call each to work on (ADR 0120).
+  /// Read-ahead multiplier for fast streams while memory is ample, so that disk, network and
+  /// decryption each have a request to work on (ADR 0120).
   private static final int FAR_FACTOR = 3;
 
-  /// For streams that nobody closes.
+  /// Releases the memory of streams that are never closed.
   private static final Cleaner CLEANER = Cleaner.create();
 
   private final ContentReader reader;
   private final Cleaner.Cleanable cleaning;
 
-  /// Guards itself: closing waits for no read.
+  /// Guarded by its own monitor, so that `close` does not wait for a read.
   private final Deque<Ahead> ahead = new ArrayDeque<>();
 
-  /// What the range that is waited for or read took from the memory budget.
+  /// Budget reserved for the current range.
   private final AtomicLong held = new AtomicLong();
 
-  /// Taken beside the ranges: the one that is being opened is there twice, sealed and open.
+  /// Extra budget for the range being decrypted, which exists as both ciphertext and plaintext.
   private final AtomicLong opening = new AtomicLong();
 
   private final ReadRateTracker pace = new ReadRateTracker(System::nanoTime);
@@ -59,13 +59,13 @@ public final class ReadCursor extends InputStream {
   private long planned;
   private int depth = 2;
 
-  /// Whether nothing was read since a jump: the reader may want a few bytes only.
+  /// Whether nothing was read since a seek; the caller may need only a few bytes.
   private boolean jumped;
 
   private volatile boolean closed;
 
-  /// @param reader closes it, too
-  /// @param from first byte to read
+  /// @param reader closes this stream when it is closed
+  /// @param from offset of the first byte
   ReadCursor(ContentReader reader, long from) {
     this.reader = reader;
     this.planned = from;
@@ -74,7 +74,7 @@ public final class ReadCursor extends InputStream {
         CLEANER.register(this, new Drop(ahead, held, opening, reader.context().budget()));
   }
 
-  /// A range under way, and what it took from the memory budget.
+  /// A fetch in flight and its reserved budget.
   private record Ahead(RangeFetch fetch, long reserved) {}
 
   @Override
@@ -106,14 +106,14 @@ public final class ReadCursor extends InputStream {
     return count;
   }
 
-  /// @param length room for the reader's bytes; a range that fits is put there at once
+  /// @param length space in the caller's buffer; a range that fits is decrypted directly into it
   private boolean advance(byte[] bytes, int offset, int length) throws SkerryException {
     fetchAhead(jumped ? probeEnd(length) : Long.MAX_VALUE, length);
     jumped = false;
     Ahead next;
     synchronized (ahead) {
       if (closed) {
-        throw reader.closedFile(); // it must not look like the end
+        throw reader.closedFile(); // must not look like end of file
       }
       if (ahead.isEmpty()) {
         return false;
@@ -131,7 +131,7 @@ public final class ReadCursor extends InputStream {
     } finally {
       if (!came) {
         drop();
-        planned = next.fetch().range().position(); // whoever tries again gets this one
+        planned = next.fetch().range().position(); // a retry resumes here
       }
     }
     inCurrent = 0;
@@ -151,9 +151,10 @@ public final class ReadCursor extends InputStream {
     return (end + PROBE_BYTES - 1) / PROBE_BYTES * PROBE_BYTES;
   }
 
-  /// A reader can always go on: without memory he gets what he takes at once, or else a little.
+  /// Fills the read-ahead queue. Always makes progress: without budget it fetches the caller's read
+  /// size or a small minimum.
   ///
-  /// @param length room for the reader's bytes
+  /// @param length space in the caller's buffer
   private void fetchAhead(long limit, int length) throws SkerryException {
     long size = Math.min(limit, reader.status().size());
     MemoryBudget budget = reader.context().budget();
@@ -181,11 +182,11 @@ public final class ReadCursor extends InputStream {
     }
   }
 
-  /// Asks for several ranges in one call, if they allow it and there is memory to spare.
+  /// Tries to fetch several ranges in one request, if their layout and the budget allow.
   private boolean startJoint(long size) throws SkerryException {
     DataContext context = reader.context();
     if (context.kept().isPresent()) {
-      return false; // any of them may be on this machine's disk
+      return false; // any of the ranges may be in the disk cache
     }
     int most = Math.min(MAX_JOINT_RANGES, context.parallelism());
     List<FileRange> ranges = reader.plan(planned, size - planned).withFollowing(most, size);
@@ -225,14 +226,14 @@ public final class ReadCursor extends InputStream {
     }
   }
 
-  /// Ranges that are fetched ahead.
+  /// Returns the number of ranges in the read-ahead queue.
   public int waiting() {
     synchronized (ahead) {
       return ahead.size();
     }
   }
 
-  /// Fetches little of what lies beyond the ranges that are under way.
+  /// Seeks instead of reading if the target is well beyond the ranges in flight.
   @Override
   public synchronized long skip(long count) throws IOException {
     reader.usable();
@@ -269,7 +270,8 @@ public final class ReadCursor extends InputStream {
     new Drop(ahead, held, opening, reader.context().budget()).run();
   }
 
-  /// Gives up what is under way; knows neither the stream nor its reader.
+  /// Cancels fetches and releases their budget. As a cleaner action, it must not reference the
+  /// stream or its reader.
   private record Drop(Deque<Ahead> ahead, AtomicLong held, AtomicLong opening, MemoryBudget budget)
       implements Runnable {
     @Override

@@ -17,13 +17,12 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
-/// How a reader gets further extents and fresh grants of the version that it has open: by the
-/// service's handle while that is good, which leads there even if the file has been moved; then for
-/// a new one, which the service gives if the way to the file is still open; then through the path
-/// again. When no path leads there any more the service gives a fresh handle to who holds the file.
-/// Of a version that is gone only the chunks are left, which the service keeps while they are held.
+/// Obtains extents and new grants for a reader's file version. It tries, in order: the unexpired
+/// read handle, which survives renames; a new handle, issued if the file is still accessible; and
+/// the path. For an unlinked file, the server issues new handles to lease holders. Once the version
+/// is superseded, only its chunks remain, for as long as they are leased.
 final class ReadLease implements OpenFileLeaseRenewer.Open {
-  /// What the path says when it no longer leads to the file.
+  /// Errors indicating that the path no longer refers to this file version.
   private static final Set<ErrorCode> ELSEWHERE =
       Set.of(
           ErrorCode.NOT_FOUND,
@@ -36,17 +35,17 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
   private final FileStatus status;
   private final Runnable whenTold;
 
-  /// Read without waiting for a call that is under way.
+  /// Volatile, so that reading it does not wait for a request in flight.
   private volatile ByteString handle = ByteString.EMPTY;
 
   private long handleGivenNanos;
   private long handleUsableNanos;
   private boolean gone;
 
-  /// As the service has told it last.
+  /// The layout version that the server last reported.
   private long layout;
 
-  /// @param whenTold called each time the service has said how the version is now
+  /// @param renewalListener run after each lease renewal
   ReadLease(
       DataContext context,
       RemotePath path,
@@ -82,13 +81,13 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
     whenTold.run();
   }
 
-  /// Whether the chunks of a stretch are kept only for who reads them: because the version is gone,
-  /// or because its content lies in others now.
+  /// Returns whether only leases retain a page's chunks, because the version was superseded or its
+  /// data has moved.
   synchronized boolean lapses(ExtentPage page) {
     return gone || page.layout() != layout;
   }
 
-  /// Whether the version is gone.
+  /// Applies a renewal response and returns whether the version is superseded.
   private synchronized boolean took(HeldFile held) {
     gone |= !held.getCurrent();
     layout = gone ? layout : held.getLayout();
@@ -99,13 +98,13 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
     return gone;
   }
 
-  /// Whether only chunks are left of the version.
+  /// Returns whether the version was replaced or deleted, leaving only its chunks.
   synchronized boolean gone() {
     return gone;
   }
 
-  /// @throws SkerryException VERSION_CONFLICT if the version is gone, or the path leads to another
-  ///   file now
+  /// @throws SkerryException VERSION_CONFLICT if the version is superseded or the path refers to
+  ///   another file
   synchronized OpenFileReply load(ExtentPageRequest wanted) throws SkerryException {
     if (gone) {
       throw conflict();
@@ -117,7 +116,7 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
         if (e.errorCode() != ErrorCode.CAPABILITY_REFUSED) {
           throw e;
         }
-        // The servers' clocks are not this one: it was too late already.
+        // The handle has already expired by the server's clock.
       }
     }
     try {
@@ -131,9 +130,9 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
     }
   }
 
-  /// Asks what has become of the file that the path does not lead to.
+  /// Renews the lease to learn the state of a file that is no longer at its path.
   ///
-  /// @throws SkerryException if there is no way to it
+  /// @throws SkerryException if the version is no longer accessible
   private void ask(SkerryException elsewhere) throws SkerryException {
     boolean lost;
     try {
@@ -147,7 +146,8 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
     }
   }
 
-  /// The caller's own rights count, not those of the client, which may act for him.
+  /// Renews the handle with the caller's permissions, which differ from the client's under
+  /// impersonation.
   private OpenFileReply byNumber(ExtentPageRequest wanted, SkerryException elsewhere)
       throws SkerryException {
     try {
@@ -156,7 +156,7 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
       return reply;
     } catch (SkerryException e) {
       elsewhere.addSuppressed(e);
-      throw elsewhere; // it has a name, but another one
+      throw elsewhere; // the file was moved, not unlinked
     }
   }
 
@@ -191,7 +191,7 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
     return reply;
   }
 
-  /// The same stretch with fresh grants; of a version that is gone for the chunks that it had.
+  /// Returns a page with new grants; for a superseded version, grants for its original chunks.
   ExtentPage renewed(ExtentPage page) throws SkerryException {
     if (!gone()) {
       try {
@@ -214,7 +214,7 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
     return SkerryException.of(ErrorCode.VERSION_CONFLICT, path.toString());
   }
 
-  /// Uses a handle for three quarters of its life: a call takes time, too.
+  /// Stores a new handle. It is used for three quarters of its TTL, to allow for request latency.
   private void keep(OpenFileReply reply) {
     if (reply.getReadHandle().isEmpty()) {
       return;

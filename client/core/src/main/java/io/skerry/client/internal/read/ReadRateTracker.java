@@ -3,8 +3,8 @@ package io.skerry.client.internal.read;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Whether a stream is long and fast. Only then are long calls worth their memory, and over well
-/// before their capabilities are (ADR 0115).
+/// Detects sustained fast streams. Only for these are large requests worth their memory and sure to
+/// finish before their capabilities expire (ADR 0115).
 public final class ReadRateTracker {
   public static final int STRETCH_BYTES = 8 << 20;
   static final long STRETCH_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -14,13 +14,13 @@ public final class ReadRateTracker {
   private long bytes;
   private boolean wasFast;
 
-  /// @param clock as System.nanoTime()
+  /// @param clock a monotonic clock in nanoseconds
   ReadRateTracker(LongSupplier clock) {
     this.clock = clock;
     this.since = clock.getAsLong();
   }
 
-  /// So many more bytes have come to the reader.
+  /// Records bytes delivered to the reader.
   void took(int count) {
     bytes += count;
     if (bytes >= STRETCH_BYTES) {
@@ -30,14 +30,14 @@ public final class ReadRateTracker {
     }
   }
 
-  /// What was read so far counts for nothing.
+  /// Discards the measurement so far.
   void restart() {
     since = clock.getAsLong();
     bytes = 0;
     wasFast = false;
   }
 
-  /// Whether the last stretch was read in time, and the present one still may be.
+  /// Returns whether the previous window completed in time and the current one still can.
   boolean fast() {
     return wasFast && inTime();
   }

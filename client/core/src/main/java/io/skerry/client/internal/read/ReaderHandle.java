@@ -55,7 +55,7 @@ public final class ReaderHandle implements FileReader {
   public int read(long position, byte[] bytes, int offset, int length) throws SkerryException {
     Objects.checkFromIndexSize(offset, length, bytes.length);
     if (position < 0) {
-      throw new IllegalArgumentException("position " + position);
+      throw new IllegalArgumentException("negative position: " + position);
     }
     return content.read(position, bytes, offset, length);
   }
@@ -68,7 +68,7 @@ public final class ReaderHandle implements FileReader {
   @Override
   public InputStream stream(long from) {
     if (from < 0) {
-      throw new IllegalArgumentException("position " + from);
+      throw new IllegalArgumentException("negative position: " + from);
     }
     return content.stream(from);
   }
@@ -76,7 +76,7 @@ public final class ReaderHandle implements FileReader {
   @Override
   public List<ContentLocation> locations(long position, long length) throws SkerryException {
     if (position < 0 || length < 0) {
-      throw new IllegalArgumentException("position " + position + ", length " + length);
+      throw new IllegalArgumentException("invalid range: position " + position + ", length " + length);
     }
     return content.locations(position, length);
   }

@@ -1,16 +1,16 @@
 package io.skerry.client.internal.read;
 
-/// How far one reader's reads by position have followed each other: who goes through a file in this
-/// way is a stream, too.
+/// Detects positional reads that form a sequential scan, so that they bypass the block cache as
+/// streams do.
 final class SequentialReadDetector {
   private static final int MAX_SCATTERED_BYTES = 256 << 10;
 
   private long start;
   private long end;
 
-  /// Takes note of a read.
+  /// Records a read.
   ///
-  /// @return whether it is short, together with those that it follows
+  /// @return whether it counts as random: the contiguous run that it ends is still short
   synchronized boolean scattered(long position, int length) {
     if (position != end) {
       start = position;

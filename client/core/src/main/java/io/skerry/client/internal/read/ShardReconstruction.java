@@ -24,8 +24,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// Blocks of a fragment that cannot be read, made of the same stretch of others. One of these that
-/// is slower than usual gets a spare beside it, as a copy gets a rival.
+/// Reconstructs blocks of an unreadable shard from the same range of other shards. A slow shard
+/// read is hedged by reading a spare shard.
 final class ShardReconstruction {
   private final ShardLocations places;
   private final int missing;
@@ -37,26 +37,27 @@ final class ShardReconstruction {
   private final Deque<Integer> order;
   private final Deque<Part> underWay = new ArrayDeque<>();
 
-  /// Those under way that are not reckoned with any more.
+  /// Slow reads that are still in flight but no longer count toward the required number.
   private final Set<Part> late = new HashSet<>();
 
   private final List<Arrived> arrived = new ArrayList<>();
 
-  /// A fragment on its way here.
+  /// A shard read in flight.
   ///
-  /// @param since when it was asked for, as of System.nanoTime()
+  /// @param since start time, by `System.nanoTime()`
   private record Part(int shard, EncryptedBlocks blocks, HedgedRead race, long since) {}
 
   private record Arrived(int shard, List<ByteBuffer> blocks) {}
 
-  /// Opens blocks, as the storage node with their fragment would send them.
+  /// Decrypts reconstructed blocks, which have the same form as a storage node's response.
   interface Opener {
-    /// @return empty if they are not what was sealed
+    /// @return empty if authentication fails
     Optional<PlaintextRange> open(BlockRun blocks) throws UnreadableBlockException;
   }
 
-  /// @param direct asks for the fragment itself; all ends here when that is decided
-  /// @param failures gets what went wrong
+  /// @param direct the read of the missing shard itself; reconstruction stops if it succeeds or is
+  ///   cancelled
+  /// @param failures collects error messages
   ShardReconstruction(
       FileRange range, HedgedRead direct, StorageNodeTracker nodes, List<String> failures) {
     this.places = range.run().placed().coded().orElseThrow();
@@ -69,10 +70,10 @@ final class ShardReconstruction {
     this.order = order();
   }
 
-  /// Only the result shows that a node has sent wrong bytes: then one more fragment is fetched, and
-  /// each of the others is left out in turn.
+  /// Reconstructs and decrypts the range. A corrupt shard is detected only when decryption fails;
+  /// one more shard is then fetched, and each of the others is excluded in turn.
   ///
-  /// @return empty if too few fragments can be read
+  /// @return empty if too few intact shards are readable
   Optional<PlaintextRange> read(Opener opener)
       throws UnreadableBlockException, InterruptedException {
     int needed = places.coding().data();
@@ -84,7 +85,7 @@ final class ShardReconstruction {
       if (plain.isPresent()) {
         return plain;
       }
-      failures.add("the other fragments do not belong together");
+      failures.add("the remaining shards are inconsistent");
       return gather(needed + 1) ? withoutOne(opener) : Optional.empty();
     } finally {
       if (arrived.size() >= needed) {
@@ -110,7 +111,7 @@ final class ShardReconstruction {
     return Optional.empty();
   }
 
-  /// Whether so many fragments have arrived.
+  /// Reads until `count` shards have arrived, and returns whether they did.
   private boolean gather(int count) throws InterruptedException {
     while (arrived.size() < count) {
       if (direct.decided() || arrived.size() + underWay.size() + order.size() < count) {
@@ -135,7 +136,7 @@ final class ShardReconstruction {
     return underWay.stream().filter(part -> part.race().decided()).findFirst();
   }
 
-  /// Waits until something has become of this part, or another one has come.
+  /// Waits until this read finishes or becomes slow, or another one completes.
   private void await(Part part) throws InterruptedException {
     HedgedRead race = part.race();
     boolean spare = !order.isEmpty() && !late.contains(part);
@@ -157,8 +158,7 @@ final class ShardReconstruction {
     late.remove(part);
   }
 
-  /// The other fragments, those of nodes that seem well first; sums last, since they need decoding
-  /// in any case but are as good.
+  /// Orders the other shards with those on healthy nodes first, and data before parity.
   private Deque<Integer> order() {
     List<Integer> others = new ArrayList<>();
     for (int i = 0; i < places.shards().size(); i++) {
@@ -172,7 +172,7 @@ final class ShardReconstruction {
     return new ArrayDeque<>(others);
   }
 
-  /// Asks for the stretch of a fragment that is in the same rows.
+  /// Starts reading the same stripe rows from another shard.
   private void start(int shard) {
     int there = places.coding().blocksIn(chunkBlocks, shard) - wanted.firstBlock();
     BlockRequest request =
@@ -190,7 +190,7 @@ final class ShardReconstruction {
     underWay.add(new Part(shard, new EncryptedBlocks(request), race, System.nanoTime()));
   }
 
-  /// Blocks that a fragment has not count without bytes.
+  /// Records a shard, padding it with empty blocks if it is shorter than the range.
   private void arrive(int shard, List<ByteBuffer> sent) {
     List<ByteBuffer> blocks = new ArrayList<>(sent);
     while (blocks.size() < wanted.blocks()) {
@@ -199,7 +199,7 @@ final class ShardReconstruction {
     arrived.add(new Arrived(shard, blocks));
   }
 
-  /// @return no blocks if the fragments do not even fit by their lengths
+  /// @return no blocks if the shards have inconsistent lengths
   private BlockRun made(List<Arrived> used) {
     int[] present = used.stream().mapToInt(Arrived::shard).toArray();
     StripeRow row = new StripeRow(places.coding(), missing, present);

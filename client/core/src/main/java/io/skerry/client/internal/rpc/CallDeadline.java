@@ -5,8 +5,9 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// The time of one call. Who looks at it long after its end, and last did so before, has stood
-/// still with his process, since no wait of a call outlasts it. That is taken out, once.
+/// A deadline clock that discounts one process pause. No wait within a call outlasts its deadline,
+/// so a reading long after the deadline, following one before it, means that the process was
+/// suspended.
 public final class CallDeadline extends Deadline.Ticker {
   private static final long LATE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
@@ -21,7 +22,8 @@ public final class CallDeadline extends Deadline.Ticker {
     this.endNanos = lookedNanos + timeout.toNanos();
   }
 
-  /// For one thread; not to be compared with other deadlines, or given to gRPC.
+  /// Returns a deadline for use by one thread. Do not compare it with other deadlines or pass it to
+  /// gRPC.
   public static Deadline deadline(Duration timeout, LongSupplier nanoClock) {
     return Deadline.after(
         timeout.toNanos(), TimeUnit.NANOSECONDS, new CallDeadline(timeout, nanoClock));

@@ -5,11 +5,11 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// A call that will not be repeated any more, before it is known what it was about.
+/// The final failure of a metadata call, before a path is attached to form a [SkerryException].
 public final class CallFailedException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /// Codes whose own words say it all beside a path.
+  /// Codes whose standard text is sufficient next to a path.
   private static final Set<ErrorCode> PLAIN =
       EnumSet.of(
           ErrorCode.NOT_FOUND,
@@ -22,7 +22,7 @@ public final class CallFailedException extends Exception {
           ErrorCode.SYMBOLIC_LINK_LOOP,
           ErrorCode.STALE);
 
-  /// Codes whose message is a whole sentence that needs no words before it.
+  /// Codes whose message is self-contained and needs no prefix.
   private static final Set<ErrorCode> WHOLE =
       EnumSet.of(
           ErrorCode.UNAVAILABLE,
@@ -33,7 +33,7 @@ public final class CallFailedException extends Exception {
   private final ErrorCode code;
   private final boolean mayHaveRun;
 
-  /// Without a stack trace: what it is turned into has one, and missing names are common.
+  /// Omits the stack trace: NOT_FOUND is frequent, and the resulting [SkerryException] has its own.
   public CallFailedException(ErrorCode code, String message, boolean mayHaveRun) {
     super(message, null, /* enableSuppression= */ true, /* writableStackTrace= */ false);
     this.code = code;
@@ -50,17 +50,17 @@ public final class CallFailedException extends Exception {
     return code;
   }
 
-  /// Whether an attempt whose answer never came may have been executed.
+  /// Returns whether an attempt without a response may have been executed.
   public boolean mayHaveRun() {
     return mayHaveRun;
   }
 
-  /// The failure as a person shall see it, about this path.
+  /// Returns the user-facing exception for a path.
   public SkerryException about(String path) {
     return new SkerryException(code, path, path + ": " + words(), this);
   }
 
-  /// The failure of something that has no path: the server's own words.
+  /// Returns the user-facing exception with the server's message unchanged.
   public SkerryException plain() {
     String own = String.valueOf(getMessage());
     return new SkerryException(code, "", own.isEmpty() ? code.text() : own, this);
@@ -69,7 +69,7 @@ public final class CallFailedException extends Exception {
   private String words() {
     String own = String.valueOf(getMessage());
     if (own.startsWith(code.text() + ": ")) {
-      return own; // the server knows of a reason that the path does not show
+      return own; // the server added a specific reason
     }
     if (PLAIN.contains(code) || own.isEmpty() || own.equals(code.text())) {
       return code.text();

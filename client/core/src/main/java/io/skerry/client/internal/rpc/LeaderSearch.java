@@ -11,15 +11,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/// The order in which one call asks the servers: where the last one pointed, else the next in the
-/// row.
+/// Chooses the server for each attempt of one call: the last leader hint if there is one, otherwise
+/// round-robin.
 final class LeaderSearch {
   private final List<String> row;
   private final Set<String> asked = new LinkedHashSet<>();
   private final Set<String> hopeless = new LinkedHashSet<>();
   private final Map<String, Integer> silences = new HashMap<>();
 
-  /// Whom each server has named as leader in its last answer.
+  /// The leader that each server reported in its last response.
   private final Map<String, String> named = new HashMap<>();
 
   private final Map<String, String> reasons = new LinkedHashMap<>();
@@ -37,8 +37,8 @@ final class LeaderSearch {
     return next;
   }
 
-  /// How often a server has been silent, three at most. Its answer may be a large one on a slow
-  /// line: it gets more time with each.
+  /// Returns how often a server has timed out, capped at three. Its timeout grows each time,
+  /// because a large response may be crossing a slow link.
   int silences(String server) {
     return Math.min(3, silences.getOrDefault(server, 0));
   }
@@ -66,41 +66,42 @@ final class LeaderSearch {
       if (!row.contains(pointed)) {
         row.add(pointed);
       }
-      next = pointed; // the row goes on where it was, or a wrong hint would hide the rest of it
+      // keep the round-robin position, so that a wrong hint cannot starve other servers
+      next = pointed; 
       return;
     }
     position = (position + 1) % row.size();
     if (row.get(position).equals(server)) {
-      position = (position + 1) % row.size(); // a hint has led there just now
+      position = (position + 1) % row.size(); // just tried because of a hint
     }
     next = row.get(position);
   }
 
-  /// Notes why an attempt has failed, if more is known than that it gave no answer.
+  /// Records why an attempt failed, if a specific reason is known.
   void noticed(String server, Optional<String> reason) {
     reason.ifPresent(it -> reasons.put(server, it));
   }
 
-  /// A sentence for each of those, with a space before it.
+  /// Returns the recorded reasons as sentences, each with a leading space.
   String reasons() {
     return reasons.entrySet().stream()
         .map(it -> ' ' + it.getKey() + ": " + it.getValue() + '.')
         .collect(Collectors.joining());
   }
 
-  /// Whether every server of the row failed in a way that waiting does not mend.
+  /// Returns whether every server failed in a way that retrying will not fix.
   boolean allHopeless() {
     return hopeless.containsAll(row);
   }
 
-  /// One that others still follow, and that gives no answer here.
+  /// Returns a server that others report as leader but that does not respond to this client.
   Optional<String> silentLeader() {
     return named.values().stream()
         .filter(it -> asked.contains(it) && !named.containsKey(it))
         .findAny();
   }
 
-  /// Why a server has said last that it will answer later.
+  /// Returns the reason in the last RETRY or BUSY response.
   Optional<String> postponed() {
     return postponed;
   }

@@ -29,15 +29,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
-/// Finds the leader of a scope and repeats a call, unchanged, until it is answered or its deadline
-/// is over. A silent server costs one attempt's time, not the whole deadline.
+/// Finds the leader for a scope (a namespace or a metadata group) and retries a request unchanged
+/// until it gets a response or its deadline expires. Each attempt has its own timeout, so one
+/// unresponsive server cannot consume the deadline. Thread-safe.
 public final class MetadataRouter {
-  /// An answer from a healthy leader takes milliseconds; an election about a second.
+  /// A healthy leader responds in milliseconds; an election takes about a second.
   private static final long ATTEMPT_MILLIS = 3_000;
 
   private static final int REDIRECTS_WITHOUT_PAUSE = 2;
   private static final String INTERRUPTED = "interrupted while waiting for a metadata server";
-  private static final String MAJORITY = "is a majority of them running?";
+  private static final String MAJORITY = "check that a majority of them is running.";
 
   private final ChannelPool channels;
   private final ServerDiscovery servers;
@@ -47,10 +48,10 @@ public final class MetadataRouter {
   private final Optional<CertificateRenewal> renewal;
   private final Map<String, String> leaders = new ConcurrentHashMap<>();
 
-  /// When a leader has answered last.
+  /// Time of the last leader response, by scope.
   private final Map<String, Long> heardNanos = new ConcurrentHashMap<>();
 
-  /// @param renewal of the certificate, if that is ever replaced
+  /// @param renewal present if the client certificate can be replaced
   public MetadataRouter(
       ChannelPool channels,
       List<String> servers,
@@ -69,12 +70,13 @@ public final class MetadataRouter {
     return callTimeout;
   }
 
-  /// A deadline for one call of the user.
+  /// Returns a new deadline for one API call.
   public Deadline deadline() {
     return CallDeadline.deadline(callTimeout, System::nanoTime);
   }
 
-  /// Takes a lock that another call holds while it asks the servers for what both need.
+  /// Acquires a lock that another call may hold while it waits for a server, so a timeout is
+  /// reported as UNAVAILABLE.
   public void awaitTurn(Lock turn, Deadline deadline) throws CallFailedException {
     try {
       while (!turn.tryLock(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS)) {
@@ -92,9 +94,9 @@ public final class MetadataRouter {
   }
 
   private String unanswered(String asked) {
-    return "no metadata server answered within "
+    return "no metadata server responded within "
         + callTimeout.toSeconds()
-        + " s (asked "
+        + " s (tried "
         + asked
         + "): ";
   }
@@ -131,7 +133,7 @@ public final class MetadataRouter {
       }
       if (verdict.next() == Next.OTHER_SERVER_ONCE && search.allHopeless()) {
         throw new CallFailedException(
-            verdict.code(), verdict.message() + " (asked " + search.asked() + ')', mayHaveRun);
+            verdict.code(), verdict.message() + " (tried " + search.asked() + ')', mayHaveRun);
       }
       if (call.deadline().isExpired() || Thread.currentThread().isInterrupted()) {
         throw over(call, search, mayHaveRun);
@@ -158,34 +160,34 @@ public final class MetadataRouter {
     return renewal.isPresent() && renewal.get().hurry(call.deadline());
   }
 
-  /// @param unexamined whether it is of a change whose earlier attempts the server has not looked
-  ///   for
+  /// @param notDeduplicated whether the server rejected a mutation without checking for an earlier
+  ///   attempt
   private static CallFailedException refusal(
       RetryDecision verdict, boolean mayHaveRun, boolean unexamined) {
     return mayHaveRun && unexamined
         ? new CallFailedException(
             ErrorCode.OUTCOME_UNKNOWN,
-            "An earlier attempt may have been made; a later one was refused: " + verdict.message(),
+            "an earlier attempt may have been applied, but the retry was rejected: " + verdict.message(),
             true)
         : new CallFailedException(verdict.code(), verdict.message(), mayHaveRun);
   }
 
-  /// The server that has answered last for a scope.
+  /// Returns the last known leader of a scope.
   public Optional<String> leader(String scope) {
     return Optional.ofNullable(leaders.get(scope));
   }
 
-  /// When a leader has told something about a scope last.
+  /// Returns the time of the last leader response for a scope.
   public Optional<Long> heardNanos(String scope) {
     return Optional.ofNullable(heardNanos.get(scope));
   }
 
-  /// Addresses of the metadata servers at a site, as far as that is known.
+  /// Returns the addresses of the known metadata servers at a site.
   public List<String> serversAt(String site) {
     return servers.at(site);
   }
 
-  /// A stream to one server, which may not be the leader.
+  /// Creates a delegation stream to a server, which might not be the leader.
   public ClientCall<DelegateRequest, DelegateReply> delegate(String server, CallOptions options) {
     return channels
         .metadata(server)
@@ -193,13 +195,13 @@ public final class MetadataRouter {
         .newCall(SessionServiceGrpc.getDelegateMethod(), options);
   }
 
-  /// The cluster's metadata servers, as one of them has told.
+  /// Updates the known metadata servers from a response.
   public void learn(ServerList told) {
     servers.learn(told);
   }
 
-  /// Asks a server that answers, in the background, which servers there are now; so that a client
-  /// that only reads finds them when all of those it began with are gone.
+  /// Refreshes the server list in the background, so that even a read-only client survives the
+  /// replacement of all its configured servers.
   private void refresh(String server) {
     try {
       ClientCalls.asyncUnaryCall(
@@ -216,9 +218,9 @@ public final class MetadataRouter {
     }
   }
 
-  /// Asks one server, once.
+  /// Sends one attempt to one server.
   ///
-  /// @throws StatusRuntimeException if it does not answer so soon, or refuses
+  /// @throws StatusRuntimeException on timeout or rejection
   public <Q, R> R attempt(String server, RoutedCall<Q, R> call, long maxMillis) {
     long remaining = Math.max(1, call.deadline().timeRemaining(TimeUnit.MILLISECONDS));
     return channels
@@ -234,14 +236,14 @@ public final class MetadataRouter {
             : unanswered(search.asked())
                 + search
                     .silentLeader()
-                    .map(leader -> leader + " is said to lead; can it be reached from here?")
+                    .map(leader -> leader + " is the reported leader; check that it is reachable from this host.")
                     .orElse(MAJORITY)
                 + search.reasons()
-                + search.postponed().map(reason -> " One had said: " + reason + '.').orElse("");
+                + search.postponed().map(reason -> " Last server response: " + reason + '.').orElse("");
     boolean open = call.mutation() && mayHaveRun;
     return open
         ? new CallFailedException(
-            ErrorCode.OUTCOME_UNKNOWN, words + " The change may still be made.", true)
+            ErrorCode.OUTCOME_UNKNOWN, words + " The change may still be applied.", true)
         : new CallFailedException(ErrorCode.UNAVAILABLE, words, mayHaveRun);
   }
 
@@ -251,7 +253,8 @@ public final class MetadataRouter {
     }
   }
 
-  /// The likely leader first: as known here, as hinted, then whoever leads something else.
+  /// Orders servers by likelihood: the known leader, the persisted hint, leaders of other scopes,
+  /// then the rest.
   private List<String> candidates(String scope) {
     String known = leaders.get(scope);
     if (known != null) {

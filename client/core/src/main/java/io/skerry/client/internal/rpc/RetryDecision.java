@@ -13,11 +13,11 @@ import java.nio.channels.UnresolvedAddressException;
 import java.util.Optional;
 import javax.net.ssl.SSLException;
 
-/// What a failed attempt means for the next one.
+/// Classifies a failed attempt and decides how to retry.
 ///
-/// @param leader where to ask instead, if the server knew
-/// @param mayHaveRun whether the attempt may have been executed although it failed
-/// @param servers all metadata servers, as the one that was asked knows them
+/// @param leader the leader hint, if the server gave one
+/// @param mayHaveRun whether the attempt may have been executed despite the failure
+/// @param servers the metadata servers known to the responding server
 public record RetryDecision(
     Next next,
     ErrorCode code,
@@ -32,13 +32,13 @@ public record RetryDecision(
 
   /// What to do after a failed attempt.
   public enum Next {
-    /// The answer is final.
+    /// The error is final.
     GIVE_UP,
-    /// The same server will answer, later.
+    /// Retry the same server after a delay.
     SAME_SERVER,
-    /// Another server may answer.
+    /// Try another server.
     OTHER_SERVER,
-    /// Another server may answer, but if all behave like this it is not worth waiting for.
+    /// Try another server, but give up once all have failed this way.
     OTHER_SERVER_ONCE
   }
 
@@ -47,20 +47,20 @@ public record RetryDecision(
     return detail.isPresent() ? ofDetail(detail.get()) : ofTransport(failure);
   }
 
-  /// Whether the caller was turned away before anybody looked at his request: he has lost his
-  /// certificate or his role.
+  /// Returns whether the request was rejected for its certificate or role before duplicate
+  /// detection ran.
   static boolean unexamined(Throwable failure) {
     return of(failure).code() == ErrorCode.UNAUTHENTICATED
         || ErrorTrailer.detail(failure).filter(ErrorDetail::getUnexamined).isPresent();
   }
 
-  /// Why a server is unavailable that may well be running.
+  /// Returns why a server that may be running is unavailable, if known.
   static Optional<String> reason(Throwable failure) {
     return ErrorTrailer.detail(failure)
         .filter(detail -> ErrorCode.ofNumber(detail.getCode()) == ErrorCode.UNAVAILABLE)
         .map(ErrorDetail::getMessage)
         .filter(message -> !message.isEmpty())
-        .or(() -> cause(failure, UnknownHostException.class).map(e -> "the DNS tells no address"));
+        .or(() -> cause(failure, UnknownHostException.class).map(e -> "cannot resolve the host name"));
   }
 
   private static RetryDecision ofDetail(ErrorDetail detail) {
@@ -87,7 +87,7 @@ public record RetryDecision(
       return new RetryDecision(Next.OTHER_SERVER, ErrorCode.UNAVAILABLE, message, nobody, false);
     }
     if (tls.isPresent()) {
-      String words = "TLS was refused: " + tls.get().getMessage();
+      String words = "TLS connection failed: " + tls.get().getMessage();
       return new RetryDecision(
           Next.OTHER_SERVER_ONCE, ErrorCode.UNAUTHENTICATED, words, nobody, true);
     }

@@ -5,11 +5,11 @@ import io.grpc.MethodDescriptor;
 import io.skerry.transport.security.Impersonation;
 import java.util.Optional;
 
-/// One call on its way to the leader of a scope.
+/// A request to be routed to the leader of a scope.
 ///
-/// @param scope name of a namespace, or "" for group 0
-/// @param mutation whether a lost answer leaves the outcome open
-/// @param impersonation whom it is made for; empty: the client itself
+/// @param scope a namespace name, or the empty string for the root group
+/// @param mutation whether a lost response leaves the outcome unknown
+/// @param impersonation the impersonated user; empty for the client's own identity
 public record RoutedCall<Q, R>(
     String scope,
     MethodDescriptor<Q, R> method,

@@ -12,17 +12,16 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// The metadata servers as this client knows them, asked for again from time to time and kept among
-/// its hints.
+/// Tracks the current metadata servers and persists them with the leader hints.
 final class ServerDiscovery implements StreamObserver<ListServersReply> {
-  /// Asked for again after this long, by a client that makes calls.
+  /// Refresh interval while the client is active.
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final LeaderHints hints;
   private final AtomicLong askedAtNanos = new AtomicLong(System.nanoTime());
   private final KnownServers known;
 
-  /// By address.
+  /// Site names by server address.
   private volatile Map<String, String> sites = Map.of();
 
   ServerDiscovery(List<String> configured, LeaderHints hints) {
@@ -33,12 +32,12 @@ final class ServerDiscovery implements StreamObserver<ListServersReply> {
     ChannelResolver.lookAhead(known.all());
   }
 
-  /// What was told last comes first; what was configured stays a last resort.
+  /// Returns the most recently discovered servers, followed by the configured ones as a fallback.
   List<String> all() {
     return known.all();
   }
 
-  /// Takes note of what a server says.
+  /// Applies a server list from a response.
   synchronized void learn(ServerList list) {
     List<String> before = known.all();
     if (!known.learn(list)) {
@@ -48,7 +47,7 @@ final class ServerDiscovery implements StreamObserver<ListServersReply> {
     sites = sites(list);
     KnownServers.Told told = known.told();
     ChannelResolver.lookAhead(told.addresses());
-    // Hints are for what configuration does not say.
+    // Persist the list only if it adds information.
     if (!known.all().equals(before)) {
       hints.rememberServers(new LeaderHints.Servers(told.version(), told.addresses()));
     }
@@ -62,13 +61,13 @@ final class ServerDiscovery implements StreamObserver<ListServersReply> {
     return Map.copyOf(sites);
   }
 
-  /// Addresses of the servers at a site, as far as anybody has told.
+  /// Returns the addresses of the known servers at a site.
   List<String> at(String site) {
     Map<String, String> told = sites;
     return known.all().stream().filter(address -> site.equals(told.get(address))).toList();
   }
 
-  /// Whether it is time to ask; one caller in a while gets true.
+  /// Returns true, to one caller per interval, if the list should be refreshed.
   boolean stale() {
     long last = askedAtNanos.get();
     long now = System.nanoTime();
@@ -82,7 +81,7 @@ final class ServerDiscovery implements StreamObserver<ListServersReply> {
 
   @Override
   public void onError(Throwable failure) {
-    // A later call asks again.
+    // A later call retries the refresh.
   }
 
   @Override

@@ -4,13 +4,13 @@ import io.skerry.client.internal.transport.ChannelPool;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Keeps a busy client connected to the metadata servers that do not lead, so that a new leader
-/// does not begin with the handshakes of all who wait for it (ADR 0113).
+/// Keeps a busy client connected to the followers, so that a new leader is not flooded with TLS
+/// handshakes after a failover (ADR 0113).
 final class StandbyConnections {
-  /// Who makes fewer calls would hardly notice a handshake, and costs no further connection.
+  /// Calls between connection checks. A client with fewer calls opens no extra connections.
   static final int CALLS = 100;
 
-  /// A server that is down is tried no more often.
+  /// Minimum interval between attempts to connect to a server that is down.
   private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final ChannelPool channels;
@@ -23,7 +23,7 @@ final class StandbyConnections {
     this.servers = servers;
   }
 
-  /// A leader has answered a call. Waits for no connection and never fails.
+  /// Records a leader response. Never blocks or throws.
   void answered() {
     if (calls.incrementAndGet() % CALLS != 0 || System.nanoTime() - restedAtNanos < 0) {
       return;
@@ -33,7 +33,8 @@ final class StandbyConnections {
       try {
         channels.metadata(server).connect();
       } catch (IllegalStateException | IllegalArgumentException e) {
-        // The client is being closed, or the address is none: who needs that server is told.
+        // The client is closing or the address is invalid. A request to that server would report
+        // it.
       }
     }
   }

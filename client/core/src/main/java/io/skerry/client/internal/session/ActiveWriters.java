@@ -8,29 +8,27 @@ import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
 
-/// The writers of a client that have chunks on storage nodes and have not committed them. Renewals
-/// of sessions say where these lie, so that nodes which leave wait for them (ADR 0104). Holds them
-/// only weakly: a file that nobody closes is forgotten with its writer.
+/// Tracks writers with uploaded but uncommitted chunks. Session renewals report these replicas, so
+/// that a node does not leave a placement group before they are committed (ADR 0104). Writers are
+/// referenced weakly, so a leaked one is eventually dropped. Thread-safe.
 public final class ActiveWriters {
-  /// The service looks at no more.
+  /// The server ignores entries beyond this limit.
   private static final int MAX_TOLD = 4_096;
 
   private final Map<String, Set<Writer>> byNamespace = new HashMap<>();
 
-  /// One of them.
+  /// A source of uncommitted replica locations.
   public interface Writer {
-    /// Called by any thread, which must not be kept waiting.
+    /// May be called from any thread and must not block.
     List<UncommittedCopies> uncommitted();
   }
 
   ActiveWriters() {}
 
-  /// It is asked from now on.
   public synchronized void add(String namespace, Writer writer) {
     of(namespace).add(writer);
   }
 
-  /// It is asked no more.
   public synchronized void remove(String namespace, Writer writer) {
     of(namespace).remove(writer);
   }

@@ -19,8 +19,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 
-/// Which locks this client believes to have, file by file. What it does to such a file names the
-/// session's holding, so that the service refuses it when others may have the lock.
+/// Tracks this client's advisory locks per file. Mutations of a locked file carry the session's
+/// fencing token, so that the server rejects them if the lock was lost. Thread-safe.
 public final class HeldLocks implements AutoCloseable {
   private static final long AGAIN_MILLIS = 1_000;
 
@@ -37,14 +37,15 @@ public final class HeldLocks implements AutoCloseable {
     }
   }
 
-  /// The locks on one file. Guarded by itself, but for the guard.
+  /// The lock state of one file. All fields except `guard` are guarded by the entry's monitor.
   static final class Entry {
-    /// Held for reading by what relies on the holding, for writing by who may end it.
+    /// Read-locked by operations that rely on the fencing token, write-locked by those that may
+    /// invalidate it.
     final ReadWriteLock guard = new ReentrantReadWriteLock(true);
 
     private final Map<Owner, LockedRanges> owners = new HashMap<>();
 
-    /// Once for each answer that is waited for.
+    /// One element per acquire request in flight.
     private final List<Owner> asking = new ArrayList<>();
 
     /// Releases that the service has not confirmed, oldest first.
@@ -55,10 +56,10 @@ public final class HeldLocks implements AutoCloseable {
     private int users;
   }
 
-  /// The locks of a session on a file, as the service numbers them.
+  /// The server-issued token for a session's locks on a file.
   public record Holding(Session session, long number) {}
 
-  /// Something that is done while the holding lasts; must be closed.
+  /// Pins a file's lock state for the duration of an operation. Must be closed.
   public record Use(HeldLocks held, FileId file, Entry entry, Optional<Holding> holding, Lock lock)
       implements AutoCloseable {
     @Override
@@ -75,12 +76,11 @@ public final class HeldLocks implements AutoCloseable {
   static CallFailedException lostFailure() {
     return new CallFailedException(
         ErrorCode.LOCK_LOST,
-        "the service was out of reach for too long, others may have the lock; unlock or close the"
-            + " file, and lock it again",
+        "the metadata service was unreachable for too long, and another client may hold the lock; unlock or close the file, then lock it again",
         false);
   }
 
-  /// For what relies on the locks that there are on a file, if there are any.
+  /// Pins a file's lock state, if this client has locks on it.
   ///
   /// @throws CallFailedException LOCK_LOST if they were lost
   public Optional<Use> use(String namespace, long inode) throws CallFailedException {
@@ -91,7 +91,7 @@ public final class HeldLocks implements AutoCloseable {
     return entries.containsKey(file) ? Optional.of(enter(file, false)) : Optional.empty();
   }
 
-  /// The same for who begins to lock a file.
+  /// Pins a file's lock state, creating it if necessary. Only shared access fails with LOCK_LOST.
   public Use enter(FileId file, boolean exclusively) throws CallFailedException {
     Entry entry =
         entries.compute(
@@ -111,7 +111,7 @@ public final class HeldLocks implements AutoCloseable {
     throw lostFailure();
   }
 
-  @SuppressWarnings("LockNotBeforeTry") // closed by who gets it
+  @SuppressWarnings("LockNotBeforeTry") // unlocked by close()
   private Use locked(FileId file, Entry entry, Lock lock) {
     lock.lock();
     synchronized (entry) {
@@ -131,14 +131,14 @@ public final class HeldLocks implements AutoCloseable {
         });
   }
 
-  /// The owner asks for a lock, until {@link #answered}.
+  /// Records an acquire request; [#endAcquire] must follow.
   public void asks(Use use, Owner owner) {
     synchronized (use.entry) {
       use.entry.asking.add(owner);
     }
   }
 
-  /// @param perhaps whether he may have it now
+  /// @param mayBeHeld whether the request succeeded or has an unknown outcome
   public void answered(Use use, LockSpec spec, boolean perhaps) {
     synchronized (use.entry) {
       Owner owner = Owner.of(spec);
@@ -163,23 +163,23 @@ public final class HeldLocks implements AutoCloseable {
     }
   }
 
-  /// A release has failed.
+  /// Records a failed release for retry.
   ///
-  /// @return whether that is news
+  /// @return false if it was already pending
   public boolean owe(Use use, LockSpec spec) {
     synchronized (use.entry) {
       return use.entry.owed.add(spec);
     }
   }
 
-  /// What an owner has yet to give back.
+  /// Returns an owner's unconfirmed releases.
   public List<LockSpec> owed(Use use, Owner owner) {
     synchronized (use.entry) {
       return use.entry.owed.stream().filter(spec -> Owner.of(spec).equals(owner)).toList();
     }
   }
 
-  /// The service has granted a lock.
+  /// Records the fencing token of a granted lock.
   public void granted(Use use, Session session, long number) {
     synchronized (use.entry) {
       use.entry.holding = Optional.of(new Holding(session, number));
@@ -187,10 +187,9 @@ public final class HeldLocks implements AutoCloseable {
     }
   }
 
-  /// The owner does not count on these bytes any more. While he counts on others that were lost,
-  /// the file stays fenced.
+  /// Records a release. After a loss, the file stays fenced until all lost ranges are released.
   ///
-  /// @param all whether he is known to have no others
+  /// @param all whether the owner is known to have no other locks
   public void released(Use use, LockSpec spec, boolean all) {
     synchronized (use.entry) {
       Owner owner = Owner.of(spec);
@@ -212,7 +211,7 @@ public final class HeldLocks implements AutoCloseable {
     }
   }
 
-  /// The session has no lock on the file any more.
+  /// Records that the session has no locks left on the file.
   public void over(Use use) {
     synchronized (use.entry) {
       use.entry.holding = Optional.empty();
@@ -231,8 +230,8 @@ public final class HeldLocks implements AutoCloseable {
     }
   }
 
-  /// A session is over, and all locks with it.
-  void lost(Session session) {
+  /// Marks all locks of an ended session as lost.
+  void onSessionLost(Session session) {
     for (Entry entry : entries.values()) {
       synchronized (entry) {
         entry.lost |= entry.holding.filter(holding -> holding.session() == session).isPresent();
@@ -240,12 +239,12 @@ public final class HeldLocks implements AutoCloseable {
     }
   }
 
-  /// A number that no owner of this client has yet.
+  /// Returns an owner ID that is unique within this client.
   public long newOwner() {
     return owners.incrementAndGet();
   }
 
-  /// Does something a moment later, unless the client is being closed, and its sessions with it.
+  /// Schedules a retry, unless the client is closing, which releases its locks anyway.
   public synchronized void later(Runnable task) {
     if (closed) {
       return;

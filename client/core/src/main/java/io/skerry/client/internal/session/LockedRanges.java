@@ -3,7 +3,7 @@ package io.skerry.client.internal.session;
 import java.util.List;
 import java.util.TreeMap;
 
-/// The bytes of a file that one owner believes to have locked. Ranges include both their ends.
+/// The byte ranges that one owner has locked, according to local state. Both ends are inclusive.
 final class LockedRanges {
   private final TreeMap<Long, Long> lasts = new TreeMap<>();
 

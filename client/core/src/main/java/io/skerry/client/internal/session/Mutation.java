@@ -6,10 +6,10 @@ import io.skerry.transport.security.Impersonation;
 import java.util.Optional;
 import java.util.function.Function;
 
-/// A change that is to be made exactly once.
+/// A request to apply exactly once.
 ///
-/// @param request makes the message for a request number
-/// @param impersonation whom it is made for; empty: the client itself
+/// @param request builds the message for a request ID
+/// @param impersonation the impersonated user; empty for the client's own identity
 public record Mutation<Q, R>(
     String scope,
     MethodDescriptor<Q, R> method,

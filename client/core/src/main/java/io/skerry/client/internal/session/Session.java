@@ -6,12 +6,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// A lease with one metadata group and its request numbers. The server keeps the outcome of a
-/// number until it learns, from `answeredBelow` of a later request, that the caller has it.
+/// A lease with one metadata group, and its request numbering. The server retains each request's
+/// outcome until a later request acknowledges it. Thread-safe.
 public final class Session {
   private static final int MAX_OUTSTANDING = 512;
 
-  /// The server refuses a number that is so far ahead of the oldest one without an answer.
+  /// The server rejects a request number this far ahead of the oldest outstanding one.
   private static final int WINDOW = 1_024;
 
   private final String scope;
@@ -20,28 +20,28 @@ public final class Session {
   private final int leaseMillis;
   private final Semaphore places = new Semaphore(MAX_OUTSTANDING);
 
-  /// Which numbers of the window have no answer, each at its remainder.
+  /// Ring buffer of outstanding requests, indexed by number modulo `WINDOW`.
   private final boolean[] outstanding = new boolean[WINDOW];
 
   private final LongSupplier nanoClock;
   private long last;
 
-  /// The oldest number without an answer; the next one if all have theirs.
+  /// The oldest outstanding request number, or the next number if none is outstanding.
   private long oldest = 1;
 
-  /// When a renewal that was answered was sent.
+  /// Send time of the last successful renewal.
   private long renewedNanos;
 
   private volatile boolean over;
 
-  /// When a mutation was answered last.
+  /// Completion time of the last mutation.
   private long usedNanos;
 
-  /// For so long after the last renewal the service expects no other one; 0 from the next mutation
-  /// on.
+  /// Time after the last renewal for which an idle session needs no other. Any mutation resets it
+  /// to 0.
   private long restNanos;
 
-  /// @param askedNanos when it was asked for
+  /// @param requestedAtNanos send time of the open request
   Session(String scope, OpenSessionReply opened, long askedNanos, LongSupplier nanoClock) {
     this.scope = scope;
     this.id = opened.getSession();
@@ -52,31 +52,33 @@ public final class Session {
     this.usedNanos = askedNanos;
   }
 
-  /// The service has answered a renewal that was sent then.
+  /// Records a successful renewal.
   ///
-  /// @param restMillis that it grants; void if something has been changed meanwhile
+  /// @param idleExtensionMillis extension granted to an idle session; ignored if a mutation has
+  ///   intervened
   synchronized void renewed(long sentNanos, int restMillis) {
     renewedNanos = sentNanos;
     restNanos = idle(sentNanos) ? TimeUnit.MILLISECONDS.toNanos(restMillis) : 0;
   }
 
-  /// Whether nothing has been changed since a lease before that moment.
+  /// Returns whether there has been no mutation since one lease period before `nanos`.
   synchronized boolean idle(long nanos) {
     return oldest > last && nanos - usedNanos >= TimeUnit.MILLISECONDS.toNanos(leaseMillis);
   }
 
-  /// Whether it needs no renewal now.
+  /// Returns whether the idle extension makes a renewal unnecessary.
   synchronized boolean rests() {
     return nanoClock.getAsLong() - renewedNanos < restNanos;
   }
 
-  /// Whether what the session has may be relied on: half its lease is left.
+  /// Returns whether at least half the lease remains, so that locks and allocations are safe to
+  /// use.
   synchronized boolean trusted() {
     long silent = nanoClock.getAsLong() - renewedNanos;
     return !over && silent < restNanos + TimeUnit.MILLISECONDS.toNanos(leaseMillis) / 2;
   }
 
-  /// The service does not know it any more.
+  /// Marks the session as ended on the server.
   void end() {
     over = true;
   }
@@ -101,12 +103,12 @@ public final class Session {
     return leaseMillis;
   }
 
-  /// A number for one mutation; {@link #answered} must follow.
+  /// Allocates the request ID for a mutation; [#complete] must follow.
   RequestId begin() {
     places.acquireUninterruptibly();
     synchronized (this) {
       awaitWindow();
-      // The usual lease again, from now or from the end of the rest.
+      // The normal lease resumes now or at the end of the idle extension, whichever is earlier.
       renewedNanos += Math.min(restNanos, nanoClock.getAsLong() - renewedNanos);
       restNanos = 0;
       last++;
@@ -115,14 +117,14 @@ public final class Session {
     }
   }
 
-  /// Waits until the deadline of the oldest call at most.
+  /// The wait is bounded by the deadline of the oldest call.
   private synchronized void awaitWindow() {
     boolean interrupted = false;
     while (windowFull()) {
       try {
         wait();
       } catch (InterruptedException e) {
-        interrupted = true; // the call will tell
+        interrupted = true; // the RPC reports the interrupt
       }
     }
     if (interrupted) {
@@ -134,7 +136,7 @@ public final class Session {
     return last + 1 - oldest >= WINDOW;
   }
 
-  /// The caller has its answer, or was told that none will come: the number is never sent again.
+  /// Records that a request got its response or was abandoned. Its number is never sent again.
   void answered(RequestId request) {
     synchronized (this) {
       usedNanos = nanoClock.getAsLong();

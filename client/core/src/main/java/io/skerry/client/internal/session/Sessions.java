@@ -32,15 +32,16 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 
-/// The sessions of one client, opened at the first mutation in a scope and renewed while it lives.
+/// Manages a client's sessions, one per scope (a namespace or a metadata group). They are opened on
+/// first use and renewed until the client closes. Thread-safe.
 public final class Sessions implements AutoCloseable {
   private static final long END_MILLIS = 1_000;
   private static final int RENEWALS_IN_LEASE = 3;
 
-  /// Further ones wait, one for each session at most.
+  /// Further renewals are queued, at most one per session.
   private static final int RENEWALS_AT_ONCE = 64;
 
-  /// What no namespace's name begins with.
+  /// A prefix that no namespace name can have.
   private static final String GROUP = "#";
 
   private final MetadataRouter router;
@@ -51,7 +52,7 @@ public final class Sessions implements AutoCloseable {
   private final Map<String, Lock> openings = new ConcurrentHashMap<>();
   private Optional<ScheduledExecutorService> renewer = Optional.empty();
 
-  /// A group that does not answer must not keep the sessions of others from being renewed.
+  /// A pool, so that an unresponsive metadata group does not delay other renewals.
   private final ExecutorService renewals =
       Timers.daemons("skerry-renewal", RENEWALS_AT_ONCE, Integer.MAX_VALUE);
 
@@ -61,13 +62,13 @@ public final class Sessions implements AutoCloseable {
     this(router, /* delegations= */ false);
   }
 
-  /// @param delegations whether the client will keep answers in memory
+  /// @param delegations whether the client caches metadata
   public Sessions(MetadataRouter router, boolean delegations) {
     this.router = router;
     this.delegations = delegations;
   }
 
-  /// A group of metadata servers as a scope, for workers.
+  /// Returns the scope that addresses a metadata group directly, as workers do.
   public static String scope(int group) {
     return GROUP + group;
   }
@@ -86,15 +87,15 @@ public final class Sessions implements AutoCloseable {
     return (int) Math.min(Integer.MAX_VALUE, callTimeout().toMillis());
   }
 
-  /// Executes one mutation exactly once, or says that nobody knows.
+  /// Applies a mutation exactly once, or fails with OUTCOME_UNKNOWN.
   public <Q, R> R mutate(
       String scope, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws CallFailedException {
     return mutate(scope, method, request, Optional.empty());
   }
 
-  /// @param request makes the message for a request number
-  /// @param impersonation whom it is made for; empty: the client itself
+  /// @param request builds the message for a request ID
+  /// @param impersonation the impersonated user; empty for the client's own identity
   <Q, R> R mutate(
       String scope,
       MethodDescriptor<Q, R> method,
@@ -105,8 +106,8 @@ public final class Sessions implements AutoCloseable {
         new Mutation<>(scope, method, request, impersonation), Optional.empty(), session -> {});
   }
 
-  /// @param locks that it relies on: it is refused with LOCK_LOST if they are gone
-  /// @param by told of the session in which it is done
+  /// @param locks the locks that the mutation relies on; it fails with LOCK_LOST if they are lost
+  /// @param onAttempt receives the session of each attempt
   public <Q, R> R mutate(Mutation<Q, R> wanted, Optional<HeldLocks.Use> locks, Consumer<Session> by)
       throws CallFailedException {
     Optional<HeldLocks.Holding> holding = locks.flatMap(HeldLocks.Use::holding);
@@ -118,7 +119,7 @@ public final class Sessions implements AutoCloseable {
       }
       Session session =
           holding.isPresent() ? holding.get().session() : session(wanted.scope(), deadline);
-      // After a sleep: the outcome of a change in a session that is gone might never be known.
+      // Confirm the session after a suspend: in an expired one, the outcome might never be known.
       if (!session.trusted() && !confirmed(session, deadline)) {
         continue;
       }
@@ -157,11 +158,11 @@ public final class Sessions implements AutoCloseable {
     }
   }
 
-  /// Outcomes go with their session, as locks do.
+  /// The server discards recorded outcomes when their session ends.
   private static CallFailedException unknown(CallFailedException cause) {
     return new CallFailedException(
         ErrorCode.OUTCOME_UNKNOWN,
-        "the session ended before an answer came: the change may or may not have been made",
+        "the session ended before a response arrived; the change may or may not have been applied",
         true,
         cause);
   }
@@ -178,8 +179,8 @@ public final class Sessions implements AutoCloseable {
     return router.callTimeout();
   }
 
-  /// Returns if the client may rely on its locks on a file, if it has any; asks the service if that
-  /// has not answered for half the lease.
+  /// Fails with LOCK_LOST unless this client's locks on the file, if any, are valid. Renews the
+  /// session first if half its lease has elapsed.
   public void requireLocks(RemotePath path, long inode) throws SkerryException {
     try {
       Optional<HeldLocks.Use> locks = held.use(path.namespace(), inode);
@@ -211,7 +212,7 @@ public final class Sessions implements AutoCloseable {
       return true;
     } catch (CallFailedException e) {
       if (e.code() != ErrorCode.SESSION_LOST) {
-        // Whatever came of the renewal, the caller's own change was not sent.
+        // Regardless of the renewal's outcome, the caller's mutation was not sent.
         throw new CallFailedException(e.code(), String.valueOf(e.getMessage()), false, e);
       }
       lost(session);
@@ -219,7 +220,8 @@ public final class Sessions implements AutoCloseable {
     }
   }
 
-  /// States something about the session, which changes nothing that is written.
+  /// Sends a request that carries the session ID but changes no durable state. Reopens a lost
+  /// session.
   public <Q, R> R state(
       String scope,
       MethodDescriptor<Q, R> method,
@@ -243,22 +245,22 @@ public final class Sessions implements AutoCloseable {
     }
   }
 
-  /// Whether a session is the present one and has been heard of lately.
+  /// Returns whether a session is current and was renewed recently.
   public boolean lives(String scope, long id) {
     Session known = live.get(scope);
     return known != null && known.id() == id && known.trusted();
   }
 
-  /// The session in a scope, which is opened if there is none.
+  /// Returns the session of a scope, opening it if necessary.
   public Session current(String scope) throws CallFailedException {
     return session(scope, router.deadline());
   }
 
-  /// The service does not know the session any more.
+  /// Discards a session that has ended on the server.
   public void lost(Session session) {
     session.end();
     live.remove(session.scope(), session);
-    held.lost(session);
+    held.onSessionLost(session);
   }
 
   private Session session(String scope, Deadline deadline) throws CallFailedException {
@@ -274,7 +276,7 @@ public final class Sessions implements AutoCloseable {
         return other;
       }
       long asked = SuspendAwareClock.nanos();
-      // A repeated call may open a second session; it holds nothing and ends by itself.
+      // A retry may open a duplicate session, which owns nothing and expires.
       OpenSessionReply reply =
           router.call(
               new RoutedCall<>(
@@ -293,7 +295,7 @@ public final class Sessions implements AutoCloseable {
     }
   }
 
-  /// @param sinceNanos when the last renewal began: one that took long is followed at once
+  /// @param sinceNanos start of the last renewal, so that a slow one is followed immediately
   private synchronized void keepAlive(Session session, long sinceNanos) {
     if (closed || session.over()) {
       return;
@@ -318,11 +320,11 @@ public final class Sessions implements AutoCloseable {
       }
     } catch (CallFailedException e) {
       if (e.code() == ErrorCode.SESSION_LOST) {
-        // The next mutation opens another one; chunks of this one are refused at their commit.
+        // The next mutation opens a new session; commits of this one's chunks will be rejected.
         lost(session);
       }
     } catch (IllegalStateException e) {
-      // The channels were closed while this was on its way.
+      // The channels were closed during the renewal.
     } finally {
       keepAlive(session, begun);
     }
@@ -347,7 +349,7 @@ public final class Sessions implements AutoCloseable {
     session.renewed(sent, reply.getRestMillis());
   }
 
-  /// Ends the session in a scope, if there is one; if it is not told in time it ends by itself.
+  /// Ends a scope's session, if any. If the server does not respond in time, the session expires.
   public void end(String scope) {
     Session session = live.remove(scope);
     if (session != null) {
@@ -356,7 +358,7 @@ public final class Sessions implements AutoCloseable {
     }
   }
 
-  /// Ends all sessions as far as a second allows; the rest end by themselves.
+  /// Spends up to one second ending sessions; the rest expire.
   @Override
   public void close() {
     List<Session> ending;

@@ -23,8 +23,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/// One attempt to store one sealed chunk, sent to all members at the same time. A member that fails
-/// or stalls is left behind as long as enough others go on.
+/// One attempt to upload an encrypted chunk to all its replicas in parallel. A replica that fails
+/// or stalls is dropped; the upload continues while a write quorum remains.
 public final class ChunkUpload {
   static final long MAX_QUEUE_BYTES = 2L << 20;
 
@@ -43,10 +43,10 @@ public final class ChunkUpload {
   private long encryptedBytes;
   private long enoughAt;
 
-  /// What a whole chunk is.
+  /// The length and checksum of a complete chunk.
   ///
-  /// @param length bytes of plaintext
-  /// @param checksum CRC-32C of all sealed blocks in order
+  /// @param length plaintext bytes
+  /// @param checksum CRC-32C of all encrypted blocks in order
   public record Sum(int length, int checksum, long encryptedBytes) {}
 
   private ChunkUpload(LocatedChunk placed, StorageNodeTracker nodes, UploadRequirements terms) {
@@ -56,14 +56,14 @@ public final class ChunkUpload {
     this.timeout = new SlowReplicaPolicy(placed.members(), terms, nodes.suspects(), nodes.site());
   }
 
-  /// Opens a stream to every member. Nothing waits here; a member that cannot be reached fails by
-  /// itself.
+  /// Opens a stream to each replica without blocking. Connection failures are reported
+  /// asynchronously.
   public static ChunkUpload start(
       LocatedChunk placed, StorageNodeTracker nodes, UploadRequirements terms) {
     return start(placed, nodes, terms, placed.members().stream().map(UploadRoute::to).toList());
   }
 
-  /// The same over these routes, which lead to every member.
+  /// Opens streams along these routes, which must cover every replica.
   public static ChunkUpload start(
       LocatedChunk placed,
       StorageNodeTracker nodes,
@@ -157,9 +157,9 @@ public final class ChunkUpload {
     return placed;
   }
 
-  /// Hands the next blocks to all members; waits while the slowest has too much queued.
+  /// Queues blocks for all replicas, blocking while any queue is full.
   ///
-  /// @return whether enough members go on
+  /// @return whether a write quorum is still possible
   public boolean send(BlockRun run) throws InterruptedException {
     if (!awaitRoom()) {
       return false;
@@ -196,7 +196,8 @@ public final class ChunkUpload {
     }
   }
 
-  /// Those that the chunk could do without, if enough others have taken all there is.
+  /// Returns the backlogged replicas that may be dropped, provided a quorum has accepted all
+  /// frames.
   private List<ReplicaStream<? extends MessageLite>> lagging(
       List<ReplicaStream<? extends MessageLite>> crowded) {
     if (members.stream().filter(ReplicaStream::drained).count() < terms.minReplicas()) {
@@ -209,7 +210,7 @@ public final class ChunkUpload {
       throws InterruptedException {
     for (ReplicaStream<? extends MessageLite> stream : lagging) {
       if (timeout.spent(stream.member())) {
-        stream.leaveBehind("kept the others waiting");
+        stream.leaveBehind("lagged behind the other replicas");
         return;
       }
     }
@@ -219,10 +220,10 @@ public final class ChunkUpload {
     lagging.forEach(stream -> timeout.lagged(stream.member(), waited));
   }
 
-  /// Gives up members that did not move for too long; tells how long the others still have, 0 if
-  /// none is left.
+  /// Fails stalled replicas. Returns the nanoseconds until the next one would time out, or 0 if
+  /// none remain.
   private long dropStalled(List<ReplicaStream<? extends MessageLite>> waitedFor) {
-    // A thin line is waited for unless enough others, on better ones, are ahead.
+    // Congestion extends the timeout, unless a quorum on uncongested links is ahead.
     long ahead = members.stream().filter(it -> !waitedFor.contains(it) && it.unhindered()).count();
     boolean needed = terms.allReceipts() || ahead < terms.minReplicas();
     long soonest = Long.MAX_VALUE;
@@ -245,10 +246,10 @@ public final class ChunkUpload {
   }
 
   private void pause(long nanos) throws InterruptedException {
-    TimeUnit.NANOSECONDS.timedWait(monitor, nanos); // not at all for 0
+    TimeUnit.NANOSECONDS.timedWait(monitor, nanos); // returns immediately for 0
   }
 
-  /// Says that the chunk is complete: all its frames have been sent.
+  /// Ends the streams after the chunk's last frame.
   public void end(Sum sum) {
     complete(sum);
     WriteFrame frame = WriteFrame.newBuilder().setEnd(writeEnd()).build();
@@ -257,9 +258,10 @@ public final class ChunkUpload {
     }
   }
 
-  /// The receipts of all members; of a straggler only if it comes soon after there are enough.
+  /// Waits for receipts. Once there is a quorum, stragglers get only a short grace period, unless
+  /// all replicas are required.
   ///
-  /// @return empty when there will never be enough
+  /// @return empty if a write quorum is no longer possible
   public Optional<List<Receipt>> receipts() throws InterruptedException {
     synchronized (monitor) {
       while (viable()) {
@@ -271,7 +273,7 @@ public final class ChunkUpload {
         if (received() >= terms.minReplicas() && !terms.allReceipts()) {
           long left = stragglerNanos(missing) - (System.nanoTime() - enoughAt);
           if (left <= 0) {
-            missing.forEach(member -> member.leaveBehind("sent no receipt in time"));
+            missing.forEach(member -> member.leaveBehind("timed out waiting for the receipt"));
             break;
           }
           pause(left);
@@ -302,7 +304,7 @@ public final class ChunkUpload {
     return (int) members.stream().filter(member -> member.receipt().isPresent()).count();
   }
 
-  /// Whether enough members have confirmed or may still do so.
+  /// Returns whether a write quorum has been reached or is still possible.
   public boolean viable() {
     synchronized (monitor) {
       return members.stream().filter(member -> member.failure().isEmpty()).count()
@@ -310,21 +312,22 @@ public final class ChunkUpload {
     }
   }
 
-  /// Whether every member has everything: then no connection holds a frame any more.
+  /// Returns whether all replicas have acknowledged, so that no connection still references a
+  /// frame.
   public boolean allReceived() {
     synchronized (monitor) {
       return received() == members.size();
     }
   }
 
-  /// Whether every member has confirmed or failed.
+  /// Returns whether every replica has acknowledged or failed.
   public boolean over() {
     synchronized (monitor) {
       return members.stream().noneMatch(ReplicaStream::live);
     }
   }
 
-  /// The members that have confirmed or may still do so, if they are enough.
+  /// Returns the replicas that have not failed, if they form a write quorum.
   public Optional<UncommittedCopies> replicas() {
     UncommittedCopies.Builder replicas =
         UncommittedCopies.newBuilder().setPg(placed.pg()).setMinCopies(terms.minReplicas());
@@ -336,7 +339,7 @@ public final class ChunkUpload {
     }
   }
 
-  /// Why this answer cannot be the receipt of this chunk, if it cannot.
+  /// Returns an error message if a receipt does not match this chunk.
   Optional<String> judge(ChunkReplica member, Receipt response) {
     boolean right =
         ended
@@ -347,7 +350,7 @@ public final class ChunkUpload {
             && response.getChunk().getLow() == placed.chunk().low()
             && response.getLength() == length
             && response.getChecksum() == checksum;
-    return right ? Optional.empty() : Optional.of("sent a receipt for something else");
+    return right ? Optional.empty() : Optional.of("returned a mismatched receipt");
   }
 
   void receiptArrived(ReplicaStream<? extends MessageLite> stream) {
@@ -369,14 +372,14 @@ public final class ChunkUpload {
     monitor.notifyAll();
   }
 
-  /// The member passes nothing on any more, so nobody hears of those that rely on it.
+  /// Fails the pending replicas that depend on a relay whose stream has ended.
   void relayEnded(ReplicaStream<? extends MessageLite> relay) {
     members.stream()
         .filter(other -> other.reliesOn(relay))
-        .forEach(other -> other.fail(relay.member().name() + " did not pass it on", false));
+        .forEach(other -> other.fail(relay.member().name() + " did not forward the chunk", false));
   }
 
-  /// Nodes that the next attempt should not use.
+  /// Returns the nodes that the next attempt should avoid.
   public Set<Integer> blamedNodes() {
     synchronized (monitor) {
       Set<Integer> blamed = new TreeSet<>();
@@ -387,7 +390,7 @@ public final class ChunkUpload {
     }
   }
 
-  /// What went wrong, by node.
+  /// Returns the error from each failed node.
   public String failures() {
     synchronized (monitor) {
       List<String> words = new ArrayList<>();
@@ -395,14 +398,14 @@ public final class ChunkUpload {
         member.failure().ifPresent(reason -> words.add(member.member().name() + ": " + reason));
       }
       return words.isEmpty()
-          ? "only " + members.size() + " of " + terms.minReplicas() + " members are known"
+          ? "only " + members.size() + " of " + terms.minReplicas() + " required replicas have a known address"
           : String.join("; ", words);
     }
   }
 
   public void cancel() {
     synchronized (monitor) {
-      members.forEach(member -> member.fail("given up", false));
+      members.forEach(member -> member.fail("cancelled", false));
     }
   }
 }

@@ -10,8 +10,8 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/// One call for ranges that follow each other in a chunk (ADR 0115). They take their blocks in
-/// their order, on one thread at a time; any thread may cancel.
+/// One request for consecutive ranges of a chunk (ADR 0115). The ranges must take their blocks in
+/// order, on one thread at a time; any thread may cancel.
 public final class CoalescedRead {
   private final HedgedRead race;
   private final Deque<BlockRun> frames = new ArrayDeque<>();
@@ -19,9 +19,9 @@ public final class CoalescedRead {
   private Optional<ChunkReplica> sender = Optional.empty();
   private boolean givenUp;
 
-  /// Sends the request; nothing waits here.
+  /// Sends the request without blocking.
   ///
-  /// @param ranges of {@link FileRange#withFollowing}
+  /// @param ranges a result of [FileRange#withFollowing]
   public CoalescedRead(List<FileRange> ranges, StorageNodeTracker nodes) {
     BlockRequest first = ranges.get(0).request();
     int blocks = ranges.stream().mapToInt(FileRange::blocks).sum();
@@ -31,9 +31,9 @@ public final class CoalescedRead {
             nodes);
   }
 
-  /// Waits until a member has answered, trying all of them.
+  /// Waits for a complete response and returns the replica that sent it.
   ///
-  /// @return empty when none has: see {@link #failures}
+  /// @return empty if all replicas failed; see [#failures]
   public Optional<ChunkReplica> sender() throws InterruptedException {
     long since = System.nanoTime();
     while (sender.isEmpty()) {
@@ -52,14 +52,14 @@ public final class CoalescedRead {
     return sender;
   }
 
-  /// What each member said that has not answered.
+  /// Returns the error from each failed replica.
   public List<String> failures() {
     return failures;
   }
 
-  /// What the sender has sent for the next range; nothing of it is checked.
+  /// Returns the unverified blocks of the next range.
   ///
-  /// @return empty when the range has to ask for itself
+  /// @return empty if the range must be requested separately
   public Optional<List<BlockRun>> take(FileRange range) {
     int end = range.firstBlock() + range.blocks();
     List<BlockRun> own = new ArrayList<>();
@@ -67,19 +67,20 @@ public final class CoalescedRead {
       BlockRun frame = frames.remove();
       own.add(frame);
       if (frame.blocks() > end - frame.firstBlock()) {
-        giveUp(); // a node may cut its frames where it likes, though ours never do so
+        // the protocol lets a frame span ranges, though current nodes never do this
+        giveUp(); 
       }
     }
     return givenUp ? Optional.empty() : Optional.of(own);
   }
 
-  /// No further range gets anything of the answer.
+  /// Discards the rest of the response.
   public void giveUp() {
     givenUp = true;
     frames.clear();
   }
 
-  /// Ends it; whoever waits for it goes away empty.
+  /// Cancels the request; a waiting thread gets an empty result.
   public void cancel() {
     race.cancel();
   }

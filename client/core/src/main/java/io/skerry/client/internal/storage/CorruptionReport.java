@@ -10,8 +10,9 @@ import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.marshal.BulkMethods;
 import java.util.concurrent.TimeUnit;
 
-/// Tells a storage node that what it sent of a chunk was damaged. It looks for itself and has a bad
-/// copy replaced. Nobody waits for the answer, and if the report is lost the node finds out later.
+/// Reports corrupt blocks to the storage node that sent them, which verifies its replica and has it
+/// replaced if necessary. Fire-and-forget: if the report is lost, a later scrub finds the
+/// corruption.
 public final class CorruptionReport implements StreamObserver<BulkMessage<ReadFrame>> {
   private static final long CALL_SECONDS = 10;
 
@@ -25,7 +26,7 @@ public final class CorruptionReport implements StreamObserver<BulkMessage<ReadFr
             CallOptions.DEFAULT.withDeadlineAfter(CALL_SECONDS, TimeUnit.SECONDS)),
         ReadRequest.newBuilder()
             .setCapability(member.proof())
-            .setBlocks(1) // all that a node answers that does not know of doubts
+            .setBlocks(1) // limits the response of a node that ignores the flag
             .setDoubted(true)
             .build(),
         new CorruptionReport());

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.zip.CRC32C;
 
-/// Blocks as storage nodes have them, checked, but not opened.
+/// Reads blocks and verifies their checksums without decrypting them.
 public final class EncryptedBlocks {
   private final BlockRequest request;
   private final List<ByteBuffer> blocks = new ArrayList<>();
@@ -19,9 +19,9 @@ public final class EncryptedBlocks {
     this.request = request;
   }
 
-  /// Waits for what was asked for, trying every member.
+  /// Waits for the requested blocks, trying every replica.
   ///
-  /// @return whether it is here
+  /// @return whether the read succeeded
   public boolean read(HedgedRead race) throws InterruptedException {
     long since = System.nanoTime();
     for (var ended = race.next(since); ended.isPresent(); ended = race.next(since)) {
@@ -32,7 +32,7 @@ public final class EncryptedBlocks {
     return false;
   }
 
-  /// Whether an attempt that has ended brings what was asked for; then it has won its race.
+  /// Accepts a finished attempt as the winner if it returned the requested blocks intact.
   public boolean take(HedgedRead race, ReadAttempt attempt) {
     Optional<List<BlockRun>> frames = attempt.frames();
     if (frames.isPresent() && split(frames.get())) {
@@ -42,23 +42,23 @@ public final class EncryptedBlocks {
     failures.add(
         frames.isEmpty()
             ? attempt.failure()
-            : attempt.member().name() + ": sent blocks that are damaged");
+            : attempt.member().name() + ": returned corrupt blocks");
     return false;
   }
 
-  /// Each block, in order.
+  /// Returns the blocks in order.
   public List<ByteBuffer> all() {
     return blocks;
   }
 
-  /// What each member said.
+  /// Returns the error from each failed replica.
   public String failures() {
-    return failures.isEmpty() ? "no storage node is known" : String.join("; ", failures);
+    return failures.isEmpty() ? "no known replica" : String.join("; ", failures);
   }
 
-  /// Takes frames apart.
+  /// Splits frames into blocks.
   ///
-  /// @return whether they are what was asked for
+  /// @return whether they are intact and match the request
   private boolean split(List<BlockRun> frames) {
     blocks.clear();
     for (BlockRun frame : frames) {

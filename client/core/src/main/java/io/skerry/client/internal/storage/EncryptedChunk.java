@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
 
-/// The blocks of one chunk, compressed where that pays, sealed, and kept as frames until the chunk
-/// is safe. What was written can be had from them again, so the plaintext is not kept.
+/// Compresses and encrypts the blocks of a chunk and buffers the frames until the chunk is durable.
+/// The plaintext is not retained, because a retry can decrypt the frames.
 public final class EncryptedChunk {
   private final int blockBytes;
   private final ArrayPool buffers;
@@ -31,7 +31,7 @@ public final class EncryptedChunk {
     this.compressor = compressor;
   }
 
-  /// Seals what follows: whole blocks, but for the last block of the chunk.
+  /// Encrypts the next frame. Only the chunk's last block may be partial.
   public BlockRun add(byte[] plain, int offset, int count) {
     int run = (count + blockBytes - 1) / blockBytes;
     byte[] encrypted = buffers.take(count + run * BlockLayout.TAG_BYTES);
@@ -82,8 +82,8 @@ public final class EncryptedChunk {
     frames.add(frame);
   }
 
-  /// Opens everything and seals it as another chunk, into other arrays: a connection may still hold
-  /// the old ones. What was compressed stays so.
+  /// Re-encrypts all frames for a new chunk ID, preserving compression. Uses new arrays, because a
+  /// connection may still reference the old ones.
   public void encryptAgain(ChunkCipher other) {
     List<BlockRun> old = List.copyOf(frames);
     frames.clear();
@@ -113,7 +113,7 @@ public final class EncryptedChunk {
         other.encrypt(block, plain, encrypted, at);
       }
       if (!opened) {
-        throw new IllegalStateException("a block that was kept in memory has changed");
+        throw new IllegalStateException("a buffered block was corrupted in memory");
       }
       at += lengths[i];
     }
@@ -124,12 +124,12 @@ public final class EncryptedChunk {
     return frames;
   }
 
-  /// Bytes of plaintext.
+  /// Returns the plaintext length in bytes.
   public int length() {
     return length;
   }
 
-  /// CRC-32C of all sealed blocks in order.
+  /// Returns the CRC-32C of all encrypted blocks in order.
   public int checksum() {
     return (int) whole.getValue();
   }
@@ -138,9 +138,10 @@ public final class EncryptedChunk {
     return new ChunkUpload.Sum(length, checksum(), encryptedBytes);
   }
 
-  /// Gives up what is kept.
+  /// Drops the frames.
   ///
-  /// @param nobodyHolds whether no connection can hold an array any more
+  /// @param recycle whether to return the arrays to the pool, which is safe only if no connection
+  ///   references them
   public void release(boolean nobodyHolds) {
     if (nobodyHolds) {
       frames.forEach(frame -> buffers.giveBack(frame.bytes()));

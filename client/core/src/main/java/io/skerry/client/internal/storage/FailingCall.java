@@ -5,7 +5,7 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/// A call that cannot be made: it fails as one does that gets no connection.
+/// A call that fails immediately with UNAVAILABLE, as if the connection had failed.
 final class FailingCall<Q, R> extends ClientCall<Q, R> {
   private final String reason;
 

@@ -7,9 +7,9 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.EnumSet;
 import java.util.Set;
 
-/// What failed calls to storage nodes say.
+/// Classifies storage node errors and builds exceptions for the write path.
 public final class Failures {
-  /// Refusals that another node would give as well.
+  /// Errors that do not indicate a faulty node, because other nodes would return them too.
   private static final Set<ErrorCode> BLAMELESS =
       EnumSet.of(
           ErrorCode.CAPABILITY_REFUSED,
@@ -21,7 +21,8 @@ public final class Failures {
 
   private Failures() {}
 
-  /// A new exception each time: one that is thrown twice cannot be suppressed by itself.
+  /// Copies a sticky error for rethrowing, because try-with-resources cannot suppress an exception
+  /// with itself.
   public static SkerryException repeated(SkerryException e) {
     return new SkerryException(e.errorCode(), e.path(), String.valueOf(e.getMessage()), e);
   }

@@ -3,8 +3,8 @@ package io.skerry.client.internal.storage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// How many reads may be sent to a second node because the first is slow: one in ten, so that nodes
-/// which are all slow do not get twice the work, and some at once when one of them stops.
+/// A token bucket that limits hedging to one read in ten, so that a uniformly slow cluster does not
+/// get twice the load. It allows a burst when one node hangs.
 final class HedgeBudget {
   private static final int PRICE = 10;
   private static final int MAX = 64 * PRICE;
@@ -12,12 +12,12 @@ final class HedgeBudget {
   private final AtomicInteger saved = new AtomicInteger(MAX / 2);
   private final AtomicLong hedged = new AtomicLong();
 
-  /// A read has begun.
+  /// Adds a token for a new read.
   void earn() {
     saved.updateAndGet(now -> Math.min(MAX, now + 1));
   }
 
-  /// Whether a second node may be asked; it counts as done.
+  /// Consumes the tokens for one hedged read, if available.
   boolean trySpend() {
     int before = saved.getAndUpdate(now -> now >= PRICE ? now - PRICE : now);
     if (before < PRICE) {
@@ -27,12 +27,12 @@ final class HedgeBudget {
     return true;
   }
 
-  /// A second node is asked whatever is saved.
+  /// Counts a hedged read that bypasses the budget.
   void overdraw() {
     hedged.incrementAndGet();
   }
 
-  /// Reads for which a second node was asked so far.
+  /// Returns the number of hedged reads so far.
   long hedged() {
     return hedged.get();
   }

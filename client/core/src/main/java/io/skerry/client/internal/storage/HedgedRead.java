@@ -12,30 +12,29 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/// The members that are asked for a range: the best one, the next one when it fails, and the next
-/// one beside it when it is silent for longer than it mostly is (hedged requests: Dean and Barroso,
-/// "The Tail at Scale", 2013).
+/// Reads a range from the best replica, fails over to the next, and sends a concurrent request if a
+/// replica is slower than usual (hedged requests: Dean and Barroso, "The Tail at Scale", 2013).
 public final class HedgedRead {
-  /// When as many nodes are asked twice as may be, there is room for one more a little later.
+  /// Delay before checking again when the hedge budget is exhausted.
   private static final long HEDGE_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final BlockRequest request;
   private final StorageNodeTracker nodes;
   private final Deque<ChunkReplica> order;
 
-  /// Guards the attempts, too.
+  /// Also guards the attempts.
   private final Object lock;
 
-  /// Whether something has happened in another race of the same lock that ends the waiting.
+  /// Tests whether a related read that shares the lock has made further waiting unnecessary.
   private final BooleanSupplier elsewhere;
 
   private final List<ReadAttempt> running = new ArrayList<>();
   private boolean cancelled;
 
-  /// Once only: on a thin line that is full, rivals are as silent as the first.
+  /// The budget is bypassed only once: on a saturated link, more requests would stall too.
   private boolean overdrawn;
 
-  /// Once only, too: the one that is ahead may hang.
+  /// Redundant attempts are cancelled only once, because the remaining one may hang.
   private boolean dropped;
 
   private HedgedRead(
@@ -47,14 +46,14 @@ public final class HedgedRead {
     this.order = new ArrayDeque<>(nodes.readOrder(request.members()));
   }
 
-  /// Asks the best member; nothing waits here.
+  /// Sends a request to the best replica without blocking.
   public static HedgedRead start(BlockRequest request, StorageNodeTracker nodes) {
     return new HedgedRead(request, nodes, new Object(), () -> false).started();
   }
 
-  /// The same for other blocks that are waited for only until this race is {@link #decided}.
+  /// Starts a read of other blocks, whose waits end once this read [#isReady].
   ///
-  /// @param sibling whether another race that was begun so has an answer; that ends a wait, too
+  /// @param sibling tests whether another related read has a response, which also ends a wait
   public HedgedRead beside(BlockRequest other, BooleanSupplier sibling) {
     return new HedgedRead(other, nodes, lock, () -> decided() || sibling.getAsBoolean()).started();
   }
@@ -67,14 +66,14 @@ public final class HedgedRead {
     return this;
   }
 
-  /// Whether an answer waits to be taken, or nobody wants one any more.
+  /// Returns whether a complete response is available or the read was cancelled.
   public boolean decided() {
     synchronized (lock) {
       return cancelled || running.stream().anyMatch(ReadAttempt::answered);
     }
   }
 
-  /// Whether every member has had its turn.
+  /// Returns whether no attempt is running and no replica is left to try.
   public boolean spent() {
     synchronized (lock) {
       return running.isEmpty() && order.isEmpty();
@@ -89,19 +88,19 @@ public final class HedgedRead {
     }
   }
 
-  /// Waits until a member has sent all or has failed, and asks further ones meanwhile.
+  /// Waits for an attempt to complete or fail, hedging as needed.
   ///
-  /// @param since when somebody began to wait for the range, as of System.nanoTime()
-  /// @return empty when no member is left, or nobody wants the range any more
+  /// @param since when the caller started waiting, by `System.nanoTime()`
+  /// @return empty if no replica is left or the read is no longer needed
   public Optional<ReadAttempt> next(long since) throws InterruptedException {
-    return next(since, /* alone= */ false);
+    return next(since, /* hasFallback= */ false);
   }
 
-  /// The same for somebody who has another way to the bytes.
+  /// Like [#next], for callers with a fallback such as shard reconstruction.
   ///
-  /// @return empty, too, when the last member is in trouble, or silent for longer than it mostly is
+  /// @return empty also if the last replica is unhealthy or slower than usual
   public Optional<ReadAttempt> nextUnlessSlow(long since) throws InterruptedException {
-    return next(since, /* alone= */ true);
+    return next(since, /* hasFallback= */ true);
   }
 
   private Optional<ReadAttempt> next(long since, boolean alone) throws InterruptedException {
@@ -133,8 +132,8 @@ public final class HedgedRead {
     }
   }
 
-  /// Rivals that were asked before the line showed itself full only take from the one that is
-  /// ahead.
+  /// If all attempts are congested, keeps only the most advanced; the others just take its
+  /// bandwidth.
   private void dropNeedless() {
     if (running.size() < 2 || !running.stream().allMatch(ReadAttempt::congested)) {
       return;
@@ -159,7 +158,7 @@ public final class HedgedRead {
   private boolean tooQuiet(long since) {
     ReadAttempt last = running.get(running.size() - 1);
     if (last.congested() && nodes.congestedBeside(last.member())) {
-      return false; // the line is this client's own: a rival would only take from it
+      return false; // the client's own link is saturated, so hedging would not help
     }
     if (!overdrawn && last.hangs(since)) {
       overdrawn = true;
@@ -169,7 +168,7 @@ public final class HedgedRead {
     return quietFor(since) <= 0 && nodes.hedges().trySpend();
   }
 
-  /// How much longer the member that was asked last may be silent without a rival.
+  /// Returns the nanoseconds until the latest attempt should be hedged.
   private long quietFor(long since) {
     return running.get(running.size() - 1).askOthersAfter(since);
   }
@@ -187,7 +186,7 @@ public final class HedgedRead {
     }
   }
 
-  /// The range is there; who was asked after the winner need not have been slow.
+  /// Finishes the read. Attempts that started after the winner are not necessarily counted as slow.
   public void wonBy(ReadAttempt winner) {
     synchronized (lock) {
       running.stream().filter(other -> !other.slowerThan(winner)).forEach(ReadAttempt::cancel);
@@ -195,7 +194,7 @@ public final class HedgedRead {
     }
   }
 
-  /// The range is there, and whoever still runs was slower.
+  /// Finishes the read and counts all running attempts as slow.
   public void won() {
     synchronized (lock) {
       running.forEach(ReadAttempt::overtaken);
@@ -209,7 +208,7 @@ public final class HedgedRead {
     }
   }
 
-  /// Ends it; whoever waits for it goes away empty.
+  /// Cancels the read; a waiting thread gets an empty result.
   public void cancel() {
     synchronized (lock) {
       cancelled = true;

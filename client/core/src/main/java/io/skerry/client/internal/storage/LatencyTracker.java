@@ -3,16 +3,17 @@ package io.skerry.client.internal.storage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// How long a storage node takes to begin an answer, as this client has seen it.
+/// Tracks the mean and 95th percentile of a storage node's time to first byte. Thread-safe.
 final class LatencyTracker {
-  /// A node that is not asked because it was slow would never be seen to be fast again.
+  /// Samples expire, because a node that is avoided as slow would otherwise never be measured
+  /// again.
   private static final long BELIEVED_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final double MIN_NANOS = 25e6;
   private static final double MAX_NANOS = 1e9;
   private static final double UNKNOWN_NANOS = 100e6;
 
-  /// One answer in twenty takes longer than the bound that is kept.
+  /// The fraction of responses above the tracked percentile.
   private static final double SLOW_SHARE = 0.05;
 
   private static final double STEP = 0.1;
@@ -26,33 +27,34 @@ final class LatencyTracker {
   private int silent;
   private long silentAt;
 
-  /// @param clock as System.nanoTime()
+  /// @param clock a monotonic clock in nanoseconds
   LatencyTracker(LongSupplier clock) {
     this.clock = clock;
     this.seenAt = clock.getAsLong();
   }
 
-  /// It began to answer after this time. The bound goes up by much with a slow answer and down by
-  /// little with a fast one, and stays where both balance (stochastic approximation of a quantile,
-  /// Robbins and Monro, 1951).
+  /// Records a time to first byte. The percentile estimate takes a large step up for a slower
+  /// sample and a small step down for a faster one (stochastic approximation; Robbins and Monro,
+  /// 1951).
   synchronized void answered(long nanos) {
     count(nanos);
     slow *= nanos > slow ? 1 + STEP * (1 - SLOW_SHARE) : 1 - STEP * SLOW_SHARE;
     slow = Math.min(MAX_NANOS, Math.max(MIN_NANOS, slow));
   }
 
-  /// It has ended an answer.
+  /// Records a complete response.
   synchronized void finished() {
     silent = 0;
   }
 
-  /// It had not ended after this time, and nobody waited any longer.
+  /// Records a read that was abandoned unfinished after `nanos`.
   ///
-  /// @return in how many seconds this has happened since its last whole answer
+  /// @return the number of such events since the last complete response, counting at most one per
+  ///   second
   synchronized int unanswered(long nanos) {
     if (silent == 0 || clock.getAsLong() - silentAt > SILENCE_NANOS) {
       silentAt = clock.getAsLong();
-      silent++; // many reads wait at once
+      silent++; // concurrent reads count once
     }
     count(nanos);
     return silent;
@@ -60,16 +62,18 @@ final class LatencyTracker {
 
   private void count(long nanos) {
     boolean unknown = average == 0 || isOld();
-    average = unknown ? nanos : average + (nanos - average) / 8; // over about eight answers
+    // EWMA over about eight samples
+    average = unknown ? nanos : average + (nanos - average) / 8; 
     seenAt = clock.getAsLong();
   }
 
-  /// After how many nanoseconds of silence somebody else should be asked, too.
+  /// Returns the time without progress after which a read should be hedged.
   synchronized long timeout() {
     return (long) slow;
   }
 
-  /// 0 below 4 ms or if not known lately, one more for each doubling.
+  /// Returns a logarithmic latency class: 0 below 4 ms or without recent samples, plus one per
+  /// doubling.
   synchronized int level() {
     long millis = isOld() ? 0 : TimeUnit.NANOSECONDS.toMillis(average);
     return 64 - Long.numberOfLeadingZeros(millis >> 2);

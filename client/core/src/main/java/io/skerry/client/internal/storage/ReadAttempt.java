@@ -19,20 +19,20 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/// One range on its way from one member. All attempts for a range are guarded by one lock, on which
-/// the reader of the range waits.
+/// One read request to one replica. All attempts for a range share a lock, on which the reading
+/// thread waits.
 public final class ReadAttempt
     implements ClientResponseObserver<ReadRequest, BulkMessage<ReadFrame>> {
-  /// Nobody may have waited for a range that was fetched ahead; it does not stay for ever.
+  /// Bounds read-ahead requests that no thread ever waits for.
   private static final long CALL_SECONDS = 600;
 
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
   private static final long STALL_OF_SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// A node that is only busy is seldom silent for so long.
+  /// A node that is merely busy is rarely unresponsive for this long.
   private static final long HANGING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /// Of a frame beside its blocks; all of a frame stays in memory with them.
+  /// Maximum frame overhead, because the whole frame stays in memory with its blocks.
   private static final int MAX_ENVELOPE_BYTES = 128 << 10;
 
   private final ChunkReplica member;
@@ -50,7 +50,7 @@ public final class ReadAttempt
   private long progressAt = System.nanoTime();
   private long lostBefore;
 
-  /// @param lock notified when the attempt has ended, in one way or the other
+  /// @param lock notified when the attempt completes or fails
   ReadAttempt(ChunkReplica member, StorageNodeTracker nodes, BlockRequest request, Object lock) {
     this.member = member;
     this.nodes = nodes;
@@ -68,7 +68,7 @@ public final class ReadAttempt
     return congestion.lasts();
   }
 
-  /// That have come so far.
+  /// Returns the number of bytes received so far.
   long bytes() {
     synchronized (lock) {
       return bytes;
@@ -83,7 +83,7 @@ public final class ReadAttempt
         .build();
   }
 
-  /// Sends the request; nothing waits here.
+  /// Sends the request without blocking.
   void ask() {
     synchronized (lock) {
       if (!ended()) {
@@ -122,7 +122,7 @@ public final class ReadAttempt
       if (bytes > request.encryptedBytes()
           || frames.size() == request.blocks()
           || frame.run().filter(run -> run.bytes().length - size <= MAX_ENVELOPE_BYTES).isEmpty()) {
-        fail("sent more than it was asked for", true);
+        fail("returned more data than requested", true);
         return;
       }
       frame.run().ifPresent(frames::add);
@@ -156,8 +156,8 @@ public final class ReadAttempt
     stream.ifPresent(requests -> requests.cancel(reason, null));
   }
 
-  /// Notes a failure. A call that has ended by itself must not be cancelled as well: when it ends
-  /// while it begins, gRPC would still send the request and find its call cancelled.
+  /// Records a failure without cancelling the call. If a call fails while starting, gRPC still
+  /// sends the request, which would throw on a cancelled call.
   private void over(String reason, boolean nodeIsToBlame) {
     failure = Optional.of(reason);
     blamed = nodeIsToBlame;
@@ -165,38 +165,38 @@ public final class ReadAttempt
     lock.notifyAll();
   }
 
-  /// Whether all frames are there, or none will come any more.
+  /// Returns whether the attempt has completed or failed.
   boolean ended() {
     synchronized (lock) {
       return complete || failure.isPresent();
     }
   }
 
-  /// Whether all frames are there.
+  /// Returns whether all frames have arrived.
   boolean answered() {
     synchronized (lock) {
       return complete && failure.isEmpty();
     }
   }
 
-  /// How long to wait on before the member is given up; that is done here when it was silent for
-  /// too long.
+  /// Returns the nanoseconds until the stall timeout, and fails the attempt if it has passed.
   ///
-  /// @param since when somebody began to wait for the range, as of System.nanoTime()
-  /// @param better whether there is a member that nobody suspects; if not, a slow one is the best
+  /// @param since when the caller started waiting, by `System.nanoTime()`
+  /// @param hasAlternative whether a healthy source exists; if not, even a suspect node gets the
+  ///   full timeout
   long giveUpAfter(long since, boolean better) {
     synchronized (lock) {
       long timeout = better && nodes.suspect(member.node()) ? STALL_OF_SUSPECT_NANOS : STALL_NANOS;
       long unexcused = System.nanoTime() - progressAt - (congestion.lostNanos() - lostBefore);
       long left = timeout - Math.min(unexcused, silence(since, timeout));
       if (left <= 0) {
-        fail("sent nothing for " + TimeUnit.NANOSECONDS.toSeconds(timeout) + " s", true);
+        fail("sent no data for " + TimeUnit.NANOSECONDS.toSeconds(timeout) + " s", true);
       }
       return left;
     }
   }
 
-  /// How long to wait on before somebody else is asked, too.
+  /// Returns the nanoseconds until this attempt should be hedged.
   long askOthersAfter(long since) {
     synchronized (lock) {
       long timeout = nodes.timeout(member);
@@ -204,7 +204,8 @@ public final class ReadAttempt
     }
   }
 
-  /// Whether it has been silent for so long that it seems to hang, in all other reads, too.
+  /// Returns whether the node appears hung: it has sent nothing recently for this or any other
+  /// read.
   boolean hangs(long since) {
     synchronized (lock) {
       return silence(since, HANGING_NANOS) >= HANGING_NANOS
@@ -212,7 +213,8 @@ public final class ReadAttempt
     }
   }
 
-  /// Whether it began before the winner, or has not begun to answer in its usual time.
+  /// Returns whether this attempt started before the winner or has exceeded its usual time to first
+  /// byte.
   boolean slowerThan(ReadAttempt winner) {
     synchronized (lock) {
       return startedAt - winner.startedAt < 0
@@ -220,16 +222,16 @@ public final class ReadAttempt
     }
   }
 
-  /// Time without a frame; at most half of the patience of it before somebody waited for the range,
-  /// since nobody may have had time to receive any.
+  /// Returns the time since the last frame. Time before the caller started waiting counts for at
+  /// most half the timeout, because the client may have been too busy to receive.
   private long silence(long since, long timeout) {
     long now = System.nanoTime();
     return Math.min(now - progressAt, now - since + timeout / 2);
   }
 
-  /// What came, when it has ended.
+  /// Returns the frames of a finished attempt.
   ///
-  /// @return empty when the member failed
+  /// @return empty if it failed
   public Optional<List<BlockRun>> frames() {
     synchronized (lock) {
       if (failure.isPresent()) {
@@ -248,7 +250,7 @@ public final class ReadAttempt
     }
   }
 
-  /// Another member has sent all.
+  /// Cancels this attempt and records it as slow, because another source finished first.
   void overtaken() {
     synchronized (lock) {
       if (!ended()) {
@@ -261,7 +263,7 @@ public final class ReadAttempt
   void cancel() {
     synchronized (lock) {
       if (!ended()) {
-        fail("not wanted any more", false);
+        fail("cancelled", false);
       }
       frames.clear();
     }

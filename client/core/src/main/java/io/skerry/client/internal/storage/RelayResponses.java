@@ -9,7 +9,7 @@ import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.transport.marshal.BulkMessage;
 import java.util.List;
 
-/// What comes back from a member that passes a chunk on: an answer for each that gets it.
+/// Dispatches a relay's responses, one per replica, to the corresponding streams.
 final class RelayResponses
     implements ClientResponseObserver<BulkMessage<WriteFrame>, MemberAnswer> {
   private final ReplicaStream<WriteFrame> relay;

@@ -16,20 +16,19 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/// One chunk on its way to one member, in frames or in one message. All state is guarded by the
-/// upload's monitor, which is notified of what somebody may wait for; frames that the connection
-/// does not take yet wait in a queue. Frames are handed over outside the monitor, by one thread at
-/// a time, for the connection copies them then.
+/// Sends one chunk to one replica, queueing frames under flow control. All state is guarded by the
+/// upload's monitor. Frames are passed to gRPC outside the monitor, by one thread at a time,
+/// because gRPC copies them during that call.
 final class ReplicaStream<M extends MessageLite>
     implements ClientResponseObserver<BulkMessage<M>, Receipt> {
-  /// Nodes end a stream on which nothing has come for longer than this; that is not their fault.
+  /// Nodes close streams that are idle for longer than this, which is not a node fault.
   private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private final ChunkReplica member;
   private final ChunkUpload upload;
   private final Congestion congestion;
 
-  /// Who passes the chunk on to this member, if it does not get it from here.
+  /// The stream whose node forwards the chunk to this replica; empty for a direct upload.
   private final Optional<ReplicaStream<M>> relay;
 
   private final Deque<BulkMessage<M>> queue = new ArrayDeque<>();
@@ -56,12 +55,12 @@ final class ReplicaStream<M extends MessageLite>
     this.lostBefore = congestion.lostNanos();
   }
 
-  /// Another member that gets the chunk from this one.
+  /// Returns a stream for a replica to which this node forwards the chunk.
   ReplicaStream<M> onward(ChunkReplica other) {
     return new ReplicaStream<>(other, upload, Optional.of(this));
   }
 
-  /// Sends the only message there is. The receipt's clock starts here.
+  /// Sends the chunk as one message and starts the receipt timeout.
   void send(ClientCall<BulkMessage<M>, Receipt> call, BulkMessage<M> message) {
     synchronized (upload.monitor()) {
       ended = true;
@@ -87,7 +86,7 @@ final class ReplicaStream<M extends MessageLite>
     return failure;
   }
 
-  /// Whether the failure speaks against the node, and not against the permission or the placement.
+  /// Returns whether the node caused the failure, rather than the capability or the placement.
   boolean blamed() {
     return blamed;
   }
@@ -96,17 +95,17 @@ final class ReplicaStream<M extends MessageLite>
     return queuedBytes > ChunkUpload.MAX_QUEUE_BYTES;
   }
 
-  /// Whether it has not failed, and all frames so far are with the connection.
+  /// Returns whether the stream has not failed and gRPC has accepted all frames so far.
   boolean drained() {
     return failure.isEmpty() && relay.map(ReplicaStream::drained).orElse(queue.isEmpty());
   }
 
-  /// The same, and its line is not congested.
+  /// Returns whether the stream is drained and its link is not congested.
   boolean unhindered() {
     return drained() && !relay.orElse(this).congestion.lasts();
   }
 
-  /// Whether everything is with the connection and only the receipt is missing.
+  /// Returns whether everything was sent and only the receipt is outstanding.
   boolean awaitsReceipt() {
     return relay.map(ReplicaStream::awaitsReceipt).orElse(ended && queue.isEmpty());
   }
@@ -115,7 +114,7 @@ final class ReplicaStream<M extends MessageLite>
     return relay.map(ReplicaStream::idleNanos).orElseGet(() -> System.nanoTime() - progressAt);
   }
 
-  /// How much of that is the line's fault.
+  /// Returns the part of [#idleNanos] caused by link congestion.
   long congestedNanos() {
     return relay
         .map(ReplicaStream::congestedNanos)
@@ -136,7 +135,7 @@ final class ReplicaStream<M extends MessageLite>
     return relay.filter(other::equals).isPresent();
   }
 
-  /// Starts the clock of a wait: only a wait can find that nothing moves.
+  /// Restarts the stall timer. Called when a wait starts, because earlier idle time is not a stall.
   void expectProgress() {
     progressAt = System.nanoTime();
     lostBefore = congestion.lostNanos();
@@ -161,7 +160,7 @@ final class ReplicaStream<M extends MessageLite>
     drain();
   }
 
-  /// The same for the frame that no other follows. The receipt's clock starts here.
+  /// Queues the last frame and starts the receipt timeout.
   void offerLast(BulkMessage<M> frame) {
     synchronized (upload.monitor()) {
       ended = true;
@@ -172,7 +171,7 @@ final class ReplicaStream<M extends MessageLite>
 
   private void drain() {
     if (drains.getAndIncrement() != 0) {
-      return; // whoever drains now will look again
+      return; // the draining thread will loop again
     }
     int seen = 1;
     do {
@@ -192,7 +191,7 @@ final class ReplicaStream<M extends MessageLite>
         }
       } catch (IllegalStateException e) {
         synchronized (upload.monitor()) {
-          // Given up meanwhile: nothing can be sent any more.
+          // The call was cancelled concurrently.
           fail("the stream was closed", false);
         }
         return;
@@ -263,22 +262,22 @@ final class ReplicaStream<M extends MessageLite>
     }
   }
 
-  /// Gives the member up. Called with the monitor held; does nothing when there is a result
-  /// already.
+  /// Fails and cancels the stream, unless it already has a result. The caller must hold the
+  /// monitor.
   void fail(String reason, boolean nodeIsToBlame) {
     if (over(reason, nodeIsToBlame)) {
       requests.ifPresent(stream -> stream.cancel(reason, null));
     }
   }
 
-  /// Gives up a member that is not needed. One that was known to be down got next to no time, so
-  /// nothing more speaks against it: it may be back.
+  /// Drops a replica that the quorum does not need. A node already marked down was given almost no
+  /// time and may have recovered, so it is not made suspect.
   void leaveBehind(String reason) {
     fail(reason, member.up());
   }
 
-  /// Notes a failure. A call that has ended by itself must not be cancelled as well: when it ends
-  /// while it begins, gRPC would still send the message and find its call cancelled.
+  /// Records a failure without cancelling the call. If a call fails while starting, gRPC still
+  /// sends the message, which would throw on a cancelled call.
   private boolean over(String reason, boolean nodeIsToBlame) {
     if (!live()) {
       return false;

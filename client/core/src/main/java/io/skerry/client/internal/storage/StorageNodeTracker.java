@@ -20,13 +20,14 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// What this client has seen of the storage nodes: which fail, how fast they answer, how much they
-/// carried. Nothing here is believed for long.
+/// Tracks the failures, latency and traffic of storage nodes as observed by this client, and
+/// selects replicas accordingly. Health and latency observations expire after a few seconds.
+/// Thread-safe.
 public final class StorageNodeTracker {
-  /// As long as the metadata service needs to notice a dead node.
+  /// Matches the time that the metadata service takes to detect a dead node.
   private static final long SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-  /// Reads in a row that others had to answer for a node.
+  /// Number of consecutive lost hedges after which a node becomes suspect.
   private static final int MAX_OVERTAKEN = 3;
 
   private final ChannelPool channels;
@@ -41,7 +42,7 @@ public final class StorageNodeTracker {
     this.rack = rack;
   }
 
-  /// Where the client stands; empty: nowhere.
+  /// Returns the client's site; empty if unknown.
   String site() {
     return site;
   }
@@ -51,8 +52,8 @@ public final class StorageNodeTracker {
     try {
       return channels.storage(member.address(), member.name()).newCall(method, options);
     } catch (IllegalArgumentException e) {
-      // A node says itself where it is; the other members must still be asked.
-      return new FailingCall<>("its address is of no use: " + e.getMessage());
+      // Nodes advertise their own addresses; an invalid one must not prevent trying other replicas.
+      return new FailingCall<>("invalid address: " + e.getMessage());
     }
   }
 
@@ -60,41 +61,41 @@ public final class StorageNodeTracker {
     return record(member).congestion;
   }
 
-  /// Whether the line to another node is congested.
+  /// Returns whether the link to any other node is congested.
   boolean congestedBeside(ChunkReplica member) {
     return records.entrySet().stream()
         .anyMatch(it -> it.getKey() != member.node() && it.getValue().congestion.lasts());
   }
 
-  /// The member failed or was silent just now.
+  /// Marks a node as suspect after a failure or timeout.
   public void failed(ChunkReplica member) {
     record(member).suspectUntil.set(System.nanoTime() + SUSPECT_NANOS);
   }
 
-  /// The member does what it should.
+  /// Clears a node's suspect state.
   void well(ChunkReplica member) {
     record(member).suspectUntil.set(System.nanoTime());
   }
 
-  /// The member began to answer a read after this time.
+  /// Records the time to first byte of a read.
   void answered(ChunkReplica member, long nanos) {
     record(member).times.answered(nanos);
   }
 
-  /// The member has ended an answer to a read. To begin one shows nothing.
+  /// Records a completed read. Only a complete response proves that the node is healthy.
   void finished(ChunkReplica member) {
     well(member);
     record(member).times.finished();
   }
 
-  /// The member had not ended its answer to a read after this time when another one was done.
+  /// Records a read that was still running after `nanos`, when another replica finished.
   void overtaken(ChunkReplica member, long nanos) {
     if (record(member).times.unanswered(nanos) >= MAX_OVERTAKEN) {
-      failed(member); // else one that hangs near by would be asked first again and again
+      failed(member); // otherwise a hung local node would always be tried first
     }
   }
 
-  /// After how many nanoseconds of silence of this member another one should be asked, too.
+  /// Returns the time without progress after which a read from this node should be hedged.
   long timeout(ChunkReplica member) {
     return record(member).times.timeout();
   }
@@ -109,7 +110,7 @@ public final class StorageNodeTracker {
     record.frameAt.set(System.nanoTime());
   }
 
-  /// Nanoseconds since the member has sent a frame of any read.
+  /// Returns the time since the node last sent a frame for any read.
   long silence(ChunkReplica member) {
     return System.nanoTime() - record(member).frameAt.get();
   }
@@ -123,7 +124,7 @@ public final class StorageNodeTracker {
     return record != null && record.suspectUntil.get() - System.nanoTime() > 0;
   }
 
-  /// Whether nothing speaks against a member.
+  /// Returns whether a node is up and not suspect.
   public boolean seemsWell(ChunkReplica member) {
     return member.up() && !suspect(member.node());
   }
@@ -134,9 +135,8 @@ public final class StorageNodeTracker {
     return suspects;
   }
 
-  /// The members in the order in which to read: those that seem well, at the own site, fast. The
-  /// own rack makes up for one doubling of the time to answer and no more, so that a node there
-  /// that is busy shares its readers with the others.
+  /// Orders replicas for reading by health, site and latency. Being in the client's rack offsets
+  /// only one doubling of latency, so that a busy local node sheds load.
   public List<ChunkReplica> readOrder(List<ChunkReplica> members) {
     List<Ranked> ranked = new ArrayList<>(members.size());
     for (ChunkReplica member : members) {
@@ -157,8 +157,8 @@ public final class StorageNodeTracker {
     return ranked.stream().map(Ranked::member).toList();
   }
 
-  /// How to send a chunk to its members: to another site only once, where one passes it on to the
-  /// others. Who has been in trouble gets it by itself, and keeps nobody else waiting.
+  /// Plans an upload that crosses to each remote site once, where a relay forwards it. Unhealthy
+  /// nodes get direct streams, so that they delay no other replica.
   public List<UploadRoute> routes(List<ChunkReplica> members) {
     List<UploadRoute> routes = new ArrayList<>();
     Map<String, List<ChunkReplica>> away = new TreeMap<>();
@@ -177,7 +177,7 @@ public final class StorageNodeTracker {
     return routes;
   }
 
-  /// What every node carried so far.
+  /// Returns the bytes transferred per node.
   public TransferStatistics statistics() {
     return new TransferStatistics(
         records.values().stream()
@@ -193,7 +193,8 @@ public final class StorageNodeTracker {
         member.node(), any -> new NodeRecord(member, channels.congestion(member.name())));
   }
 
-  /// Sorts members for reading; latency counts in powers of two, so that equals share the load.
+  /// The sort key of a replica. Latency is bucketed by powers of two, so that similar nodes share
+  /// the load.
   private record Ranked(
       ChunkReplica member, int trouble, int distance, int latency, int rack, int lot) {
     static final Comparator<Ranked> ORDER =
@@ -204,7 +205,7 @@ public final class StorageNodeTracker {
             .thenComparingInt(Ranked::lot);
   }
 
-  /// One node's record.
+  /// The observations for one node.
   private static final class NodeRecord {
     private final String name;
     private final String site;

@@ -1,8 +1,8 @@
 package io.skerry.client.internal.storage;
 
-/// What an upload waits for.
+/// The block size and durability requirements of an upload.
 ///
-/// @param blockBytes plaintext bytes of a block
-/// @param minReplicas receipts without which it has failed
-/// @param allReceipts whether it waits for every member
+/// @param blockBytes plaintext bytes per block
+/// @param minReplicas the write quorum
+/// @param waitForAllReplicas whether to wait for every replica
 public record UploadRequirements(int blockBytes, int minReplicas, boolean allReceipts) {}

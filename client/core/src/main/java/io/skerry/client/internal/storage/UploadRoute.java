@@ -3,8 +3,7 @@ package io.skerry.client.internal.storage;
 import io.skerry.client.internal.layout.ChunkReplica;
 import java.util.List;
 
-/// How a chunk gets to some of its members: it is sent to the first one, which passes it on to the
-/// others.
+/// An upload stream to `first`, which forwards the chunk to the replicas in `forwardTo`.
 record UploadRoute(ChunkReplica first, List<ChunkReplica> onward) {
   UploadRoute {
     onward = List.copyOf(onward);

@@ -1,5 +1,5 @@
 /// Transfers chunks to and from storage nodes: replica selection, hedged reads and quorum uploads.
-/// Only ciphertext is sent. Start at [StorageNodes].
+/// Only ciphertext is sent. Start at [StorageNodeTracker].
 @NullMarked
 package io.skerry.client.internal.storage;
 

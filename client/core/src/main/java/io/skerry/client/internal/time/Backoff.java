@@ -4,7 +4,7 @@ import io.grpc.Deadline;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-/// The growing, jittered pause between attempts: 10 to 200 ms.
+/// Exponential backoff with jitter, from 10 to 200 ms by default. Not thread-safe.
 public final class Backoff {
   private static final long FIRST_MILLIS = 10;
   private static final long LAST_MILLIS = 200;
@@ -16,17 +16,18 @@ public final class Backoff {
     this(LAST_MILLIS);
   }
 
-  /// One that grows further.
+  /// Creates a backoff with a custom maximum delay.
   public Backoff(long lastMillis) {
     this.lastMillis = lastMillis;
   }
 
-  /// Waits before the next attempt, not beyond the deadline. An interrupt ends it and stays set.
+  /// Sleeps before the next attempt, at most until the deadline. If interrupted, returns early with
+  /// the interrupt flag set.
   public void take(Deadline deadline) {
     take(deadline, 0);
   }
 
-  /// The same, less the time that the last attempt has waited at its server.
+  /// Like [#sleep(Deadline)], minus the time that the last attempt took.
   public void take(Deadline deadline, long waitedMillis) {
     long millis = ThreadLocalRandom.current().nextLong(ceilingMillis / 2, ceilingMillis + 1);
     ceilingMillis = Math.min(lastMillis, ceilingMillis * 2);

@@ -4,37 +4,38 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 
-/// Time that passes while the machine sleeps, too. System.nanoTime() stands still then on Linux,
-/// though leases run out.
+/// A monotonic clock that includes system suspend. On Linux, `System.nanoTime()` stops during
+/// suspend, while leases continue to expire.
 public final class SuspendAwareClock {
   private static final long START_NANOS = System.nanoTime();
   private static final long START_MILLIS = System.currentTimeMillis();
 
-  /// Less than this is no step of the clock: the two are not read at the same moment.
+  /// Smaller differences are not treated as clock steps, because the two clocks are not read
+  /// atomically.
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   private static final AtomicReference<Sleep> SLEEP = new AtomicReference<>(new Sleep(0, 0));
 
-  /// @param aheadNanos by which the time of day has gone on longer
-  /// @param nanos the sum of all that it has gained
+  /// @param aheadNanos current lead of the wall clock over the monotonic clock
+  /// @param nanos total of all increases in that lead
   record Sleep(long aheadNanos, long nanos) {
     Sleep seeing(long ahead) {
       if (ahead > aheadNanos) {
         return new Sleep(ahead, nanos + ahead - aheadNanos);
       }
-      // A clock that is set back must not hide as much of later sleep.
+      // Rebase after a backward step, which would otherwise mask a later suspend.
       return aheadNanos - ahead > STEP_NANOS ? new Sleep(ahead, nanos) : this;
     }
   }
 
   private SuspendAwareClock() {}
 
-  /// Nanoseconds since a moment that is the same for the whole process. A time of day that is set
-  /// forward counts as sleep: then leases are asked about once too often.
+  /// Returns nanoseconds since a process-wide origin. A forward step of the wall clock counts as
+  /// suspend, which only causes an extra lease check.
   public static long nanos() {
     while (true) {
       Sleep before = Objects.requireNonNull(SLEEP.get());
-      // In this order a thread that is held up between the two sees no gain.
+      // In this order, preemption between the two reads is not mistaken for suspend.
       long wall = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - START_MILLIS);
       long awake = System.nanoTime() - START_NANOS;
       Sleep now = before.seeing(wall - awake);

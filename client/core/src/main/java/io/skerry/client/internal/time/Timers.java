@@ -6,13 +6,13 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/// Threads that do something in the background and keep no program from ending.
+/// Creates executors with daemon threads, which do not prevent JVM exit.
 public final class Timers {
   private static final long IDLE_SECONDS = 10;
 
   private Timers() {}
 
-  /// One thread of this name.
+  /// Returns a single-threaded scheduler.
   public static ScheduledThreadPoolExecutor daemon(String name) {
     ScheduledThreadPoolExecutor executor =
         new ScheduledThreadPoolExecutor(
@@ -26,9 +26,9 @@ public final class Timers {
     return executor;
   }
 
-  /// Threads of this name that come and go with what there is to do.
+  /// Returns a pool whose threads start on demand and exit when idle.
   ///
-  /// @param waiting tasks beyond these are refused
+  /// @param queueCapacity tasks beyond this limit are rejected
   public static ThreadPoolExecutor daemons(String name, int threads, int waiting) {
     ThreadPoolExecutor executor =
         new ThreadPoolExecutor(
@@ -46,7 +46,7 @@ public final class Timers {
     return executor;
   }
 
-  /// Has one of these threads run a task, or the caller if none can be started.
+  /// Submits a task, or runs it on the calling thread if no thread can be started.
   public static void runSomehow(Executor threads, Runnable task) {
     try {
       threads.execute(task);
@@ -55,7 +55,7 @@ public final class Timers {
     }
   }
 
-  /// Shows what a timer's future would keep to itself.
+  /// Passes a failure to the uncaught exception handler; a scheduled future would swallow it.
   public static void report(Throwable failure) {
     Thread thread = Thread.currentThread();
     thread.getUncaughtExceptionHandler().uncaughtException(thread, failure);

@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
-/// Keeps the connections of a client whose certificate is replaced on the present one.
+/// Polls for a new client certificate and switches the channel pool to it.
 public final class CertificateRenewal implements AutoCloseable {
-  /// Certificates live for ten seconds at least and are renewed at half that.
+  /// Certificates last at least ten seconds and are renewed at half their lifetime.
   private static final long LOOK_MILLIS = 2_000;
 
   private final ScheduledThreadPoolExecutor timer = Timers.daemon("skerry-certificate");
@@ -24,7 +24,7 @@ public final class CertificateRenewal implements AutoCloseable {
   private final Supplier<MutualTls> present;
   private Future<?> hurried = CompletableFuture.completedFuture(true);
 
-  /// @param present answers the certificate to use now; may ask the cluster for it
+  /// @param source supplies the current credentials; may contact the cluster
   public CertificateRenewal(ChannelPool channels, Supplier<MutualTls> present) {
     this.channels = channels;
     this.present = present;
@@ -36,13 +36,14 @@ public final class CertificateRenewal implements AutoCloseable {
     try {
       channels.use(present.get());
     } catch (RuntimeException | OutOfMemoryError e) {
-      Timers.report(e); // the timer would never look again
+      Timers.report(e); // throwing would cancel the periodic task
     }
   }
 
-  /// Looks at once, for a call that was refused: the machine may have slept through the renewal.
+  /// Polls immediately after an authentication failure, because a suspend may have delayed the
+  /// renewal.
   ///
-  /// @return whether that was done in time
+  /// @return whether the poll finished before the deadline
   public boolean hurry(Deadline deadline) {
     try {
       soon().get(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);

@@ -32,28 +32,27 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 
-/// The connections of one client: one channel for each address and server name, opened at first
-/// use. When the client gets another certificate, calls take new channels; those that are under way
-/// end on the old ones.
+/// A client's gRPC channels, opened lazily, one per address and server name. After a certificate
+/// change, new calls use new channels while calls in flight finish on the old ones. Thread-safe.
 public final class ChannelPool implements AutoCloseable {
   /// A message is at most one frame of blocks or one page of a listing.
   private static final int MAX_MESSAGE_BYTES = 16 << 20;
 
   private static final int FLOW_WINDOW_BYTES = 2 << 20;
 
-  /// The longest read of a stream fits into half of it, from where on a window is refilled: so it
-  /// takes one round trip, and no word back. What a node may send is bounded by what it was asked.
+  /// The largest read fits in half the window, the threshold for window updates, so it completes in
+  /// one round trip. Memory stays bounded because nodes may send only what was requested.
   private static final int STORAGE_WINDOW_BYTES = 9 << 20;
 
   private static final int KEEP_ALIVE_SECONDS = 20;
   private static final int KEEP_ALIVE_TIMEOUT_SECONDS = 5;
   private static final long CLOSE_MILLIS = 1_000;
 
-  /// Each encrypts some gigabytes a second; more of them only make starting and ending slower.
+  /// Each event loop encrypts several GB/s; more loops only slow down startup and shutdown.
   private static final int MAX_LOOPS = 8;
 
-  /// The client's own: gRPC's shared ones stay in a system call for a second after the last
-  /// channel, and a Java that ends waits 0.3 s for a thread that is in one.
+  /// Dedicated event loops. gRPC's shared ones stay in a system call for a second after the last
+  /// channel closes, which delays JVM exit by 0.3 s.
   private final EventLoopGroup loops =
       new MultiThreadIoEventLoopGroup(
           Math.min(MAX_LOOPS, NettyRuntime.availableProcessors()),
@@ -64,7 +63,7 @@ public final class ChannelPool implements AutoCloseable {
   private final Map<Target, Connected> open = new HashMap<>();
   private final Map<String, Congestion> congestions = new ConcurrentHashMap<>();
 
-  /// Of the certificate before; closed with the next one.
+  /// Channels that use the previous certificate; closed at the next change.
   private List<Connected> old = List.of();
 
   private Optional<SslContext> context = Optional.empty();
@@ -74,19 +73,19 @@ public final class ChannelPool implements AutoCloseable {
     this.tls = tls;
   }
 
-  /// To any metadata server at this address, host:port.
+  /// Returns a connection that accepts any metadata server at this host:port.
   public MetadataCaller metadata(String address) {
     return connected(new Target(address, ServerNames.ofRole(Role.METADATA), FLOW_WINDOW_BYTES))
         .caller();
   }
 
-  /// To exactly this storage node, wherever it is said to be.
+  /// Returns a channel that verifies the identity of this specific storage node.
   public ManagedChannel storage(String address, String node) {
     String name = ServerNames.ofNode(Role.STORAGE, node);
     return connected(new Target(address, name, STORAGE_WINDOW_BYTES)).channel();
   }
 
-  /// Of all connections that there have been to a storage node.
+  /// Returns the congestion state shared by all connections to a storage node.
   public Congestion congestion(String node) {
     return congestionTo(ServerNames.ofNode(Role.STORAGE, node));
   }
@@ -95,17 +94,17 @@ public final class ChannelPool implements AutoCloseable {
     return congestions.computeIfAbsent(serverName, any -> new Congestion());
   }
 
-  /// Whether a handshake has failed for the other side's silence, and not its refusal.
+  /// Returns whether a handshake timed out, as opposed to being rejected.
   public static boolean unanswered(SSLException failure) {
     return failure instanceof SslHandshakeTimeoutException;
   }
 
-  /// What channels are opened with.
+  /// Returns the credentials for new channels.
   public synchronized MutualTls tls() {
     return tls;
   }
 
-  /// Opens channels with this certificate from now on.
+  /// Switches to new credentials.
   synchronized void use(MutualTls next) {
     if (closed || next.equals(tls)) {
       return;
@@ -126,7 +125,7 @@ public final class ChannelPool implements AutoCloseable {
       known = connect(target);
       open.put(target, known);
     } else if (known.channel().getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
-      // The pause between attempts is the caller's; gRPC's own grows to minutes.
+      // Callers apply their own backoff; gRPC's grows to minutes.
       known.channel().resetConnectBackoff();
     }
     return known;
@@ -157,7 +156,7 @@ public final class ChannelPool implements AutoCloseable {
     return context.get();
   }
 
-  /// Everything but TLS, which differs between calling and joining.
+  /// Returns a builder without TLS settings, which differ for join requests.
   static NettyChannelBuilder builder(String address, String serverName) {
     return ChannelResolver.to(address, serverName)
         .intercept(new Detached())
@@ -169,7 +168,7 @@ public final class ChannelPool implements AutoCloseable {
         .keepAliveTimeout(KEEP_ALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
-  /// Ends all calls, within two seconds.
+  /// Cancels all calls and closes the channels, within two seconds.
   @Override
   public void close() {
     List<Connected> all;
@@ -194,8 +193,8 @@ public final class ChannelPool implements AutoCloseable {
         .awaitUninterruptibly(CLOSE_MILLIS);
   }
 
-  /// An application may call from a gRPC handler of its own. What begins there serves others, too,
-  /// and must not end with that handler's call.
+  /// Detaches calls from the current gRPC context. An application may call from its own gRPC
+  /// handler, whose cancellation must not end streams shared with other callers.
   private static final class Detached implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(

@@ -41,8 +41,8 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 
-/// One joining, or one exchange of an access token: shows the token's secret to a server that
-/// proved to be of the token's cluster, and gets a certificate for a key.
+/// Exchanges a join token or access token for a certificate. The secret is sent only to a server
+/// verified against the token's CA fingerprint.
 public final class JoinCall {
   private static final String PROOF_CONTEXT = "skerry-join-v1";
   private static final long ATTEMPT_SECONDS = 5;
@@ -64,7 +64,7 @@ public final class JoinCall {
     this.request = request().addAllHosts(hosts).build();
   }
 
-  /// An exchange.
+  /// Creates a call that exchanges an access token.
   public JoinCall(AccessToken token, KeyPair key, long timeoutMillis)
       throws GeneralSecurityException {
     this.token = token.place();
@@ -95,21 +95,22 @@ public final class JoinCall {
     try {
       return Base64.getUrlDecoder().decode(token.secret());
     } catch (IllegalArgumentException e) {
-      throw new GeneralSecurityException("the token's secret is damaged", e);
+      throw new GeneralSecurityException("the token's secret is malformed", e);
     }
   }
 
-  /// Asks the token's servers, and the leader that one of them names, until the deadline.
+  /// Tries the token's servers, following leader hints, until the deadline.
   public JoinReply ask() throws SkerryException {
     Deque<String> servers = new ArrayDeque<>(token.servers());
-    String last = "no server was asked";
+    String last = "no server was contacted";
     Map<String, Integer> attempts = new HashMap<>();
     Set<String> strangers = new HashSet<>();
     while (true) {
       String server = servers.remove();
       servers.addLast(server);
       try {
-        // Each dead address of a name takes its time, so a second attempt gets more.
+        // Retries get longer timeouts, because a host name may resolve to several unreachable
+        // addresses.
         int attempt = attempts.merge(server, 1, Integer::sum);
         return verified(ask(server, ATTEMPT_SECONDS * Math.min(MAX_ATTEMPT_GROWTH, attempt)));
       } catch (StatusRuntimeException e) {
@@ -150,7 +151,7 @@ public final class JoinCall {
     }
   }
 
-  /// Why the server is not one of the token's cluster, if that is what failed.
+  /// Returns the reason if the failure was caused by an untrusted server certificate.
   private static Optional<String> stranger(StatusRuntimeException e) {
     Throwable at = e;
     for (int depth = 0; at != null && depth < 16; depth++) {
@@ -197,23 +198,23 @@ public final class JoinCall {
           .protocols("TLSv1.3")
           .build();
     } catch (SSLException e) {
-      throw new IllegalStateException("this Java has no TLS 1.3", e);
+      throw new IllegalStateException("this JVM does not support TLS 1.3", e);
     }
   }
 
-  /// Believes the reply only if it fits the token and the key.
+  /// Checks that the issued certificate matches the token's CA and this call's key.
   private JoinReply verified(JoinReply reply) throws SkerryException {
     try {
       X509Certificate authority = Pem.certificates(reply.getAuthority()).get(0);
       X509Certificate own = Pem.certificates(reply.getCertificateChain()).get(0);
       if (!JoinToken.fingerprint(authority).equals(token.authorityFingerprint())
           || !own.getPublicKey().equals(key.getPublic())) {
-        throw new GeneralSecurityException("certificate or authority is not the one asked for");
+        throw new GeneralSecurityException("the certificate or CA does not match the request");
       }
       own.verify(authority.getPublicKey());
     } catch (GeneralSecurityException e) {
       throw new SkerryException(
-          ErrorCode.TOKEN_REFUSED, "", "the server's answer cannot be used: " + e.getMessage(), e);
+          ErrorCode.TOKEN_REFUSED, "", "invalid response from the server: " + e.getMessage(), e);
     }
     return reply;
   }

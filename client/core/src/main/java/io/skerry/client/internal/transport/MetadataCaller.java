@@ -17,15 +17,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/// Makes calls to one metadata server: those on names, once there are several, on one stream for
-/// all threads (ADR 0034), everything else each on a stream of its own.
+/// Sends calls to one metadata server. After the first few, namespace calls from all threads are
+/// multiplexed on one stream (ADR 0034); all others are unary RPCs.
 public final class MetadataCaller {
-  /// Who makes only a few calls opens no stream that stays.
+  /// A client with fewer calls does not open a long-lived stream.
   private static final int CALLS_BEFORE = 16;
 
   private static final String ON_NAMES = NamespaceServiceGrpc.SERVICE_NAME;
 
-  /// Its replies are long and would hold up the others.
+  /// Not multiplexed, because its large responses would cause head-of-line blocking.
   private static final String LIST = NamespaceServiceGrpc.getListMethod().getFullMethodName();
 
   private final ManagedChannel channel;
@@ -33,7 +33,7 @@ public final class MetadataCaller {
   private final AtomicLong calls = new AtomicLong();
   private Optional<RpcMultiplexer> line = Optional.empty();
 
-  /// @param loop the connection's own thread
+  /// @param loop the channel's event loop
   MetadataCaller(ManagedChannel channel, Executor loop) {
     this.channel = channel;
     this.loop = loop;
@@ -43,17 +43,16 @@ public final class MetadataCaller {
     return channel;
   }
 
-  /// Begins to connect, unless it is connected.
+  /// Starts connecting, unless already connected.
   public void connect() {
     channel.getState(/* requestConnection= */ true);
   }
 
-  /// Makes a call and waits for its answer.
+  /// Sends a request and waits for the response.
   ///
-  /// @param impersonation whom it is made for; empty: the client itself
-  /// @param timeoutMillis the longest wait
-  /// @throws StatusRuntimeException if it fails; after its time with DEADLINE_EXCEEDED, and if this
-  ///   thread is interrupted, which it stays, with CANCELLED
+  /// @param impersonation the impersonated user; empty for the client's own identity
+  /// @throws StatusRuntimeException on failure: DEADLINE_EXCEEDED on timeout, or CANCELLED if
+  ///   interrupted, with the interrupt flag left set
   public <Q, R> R call(
       MethodDescriptor<Q, R> method,
       Q request,
@@ -84,7 +83,7 @@ public final class MetadataCaller {
     return now;
   }
 
-  /// The same with a header that says whom the call is made for.
+  /// Returns a channel that attaches the impersonation header.
   private static Channel on(Channel channel, Impersonation impersonation) {
     Metadata headers = new Metadata();
     headers.put(Impersonation.HEADER, impersonation.bytes());

@@ -7,7 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/// A call that a thread waits for: the one that made it.
+/// The pending result of a multiplexed call. Only the thread that created it may wait for it.
 final class PendingCall {
   private final Thread caller = Thread.currentThread();
   private volatile @Nullable CallAnswer response;
@@ -23,8 +23,8 @@ final class PendingCall {
     LockSupport.unpark(caller);
   }
 
-  /// @throws StatusRuntimeException DEADLINE_EXCEEDED after that time, CANCELLED if this thread is
-  ///   interrupted, which it stays, and what the call failed with
+  /// @throws StatusRuntimeException the call's failure, DEADLINE_EXCEEDED on timeout, or CANCELLED
+  ///   if interrupted, with the interrupt flag left set
   CallAnswer await(long millis) {
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
     while (true) {
@@ -39,7 +39,7 @@ final class PendingCall {
       long left = end - System.nanoTime();
       if (left <= 0) {
         throw Status.DEADLINE_EXCEEDED
-            .withDescription("no answer within " + millis + " ms")
+            .withDescription("no response within " + millis + " ms")
             .asRuntimeException();
       }
       LockSupport.parkNanos(this, left);

@@ -13,8 +13,8 @@ import java.util.List;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedTrustManager;
 
-/// Trusts exactly the metadata servers of the authority whose fingerprint a token carries. The
-/// check is made during the handshake, so that nobody else ever sees the token's secret.
+/// Trusts only metadata servers certified by the CA with a token's fingerprint. The check runs
+/// during the handshake, before the token's secret is sent.
 final class PinnedCaVerifier extends X509ExtendedTrustManager {
   private static final int DNS_NAME = 2;
 
@@ -28,20 +28,20 @@ final class PinnedCaVerifier extends X509ExtendedTrustManager {
   public void checkServerTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
     if (chain.length < 2) {
-      throw new CertificateException("the server did not show the cluster's authority");
+      throw new CertificateException("the server did not present the cluster's CA certificate");
     }
     X509Certificate leaf = chain[0];
     X509Certificate authority = chain[chain.length - 1];
     try {
       if (!JoinToken.fingerprint(authority).equals(fingerprint)) {
         throw new CertificateException(
-            "the server belongs to another cluster than the token: another authority");
+            "the server belongs to another cluster: its CA does not match the token");
       }
       leaf.verify(authority.getPublicKey());
     } catch (CertificateException e) {
       throw e;
     } catch (GeneralSecurityException e) {
-      throw new CertificateException("the server's certificate is not of the authority", e);
+      throw new CertificateException("the server's certificate is not signed by the cluster's CA", e);
     }
     leaf.checkValidity();
     authority.checkValidity();
@@ -72,7 +72,7 @@ final class PinnedCaVerifier extends X509ExtendedTrustManager {
   @Override
   public void checkClientTrusted(X509Certificate[] chain, String authType)
       throws CertificateException {
-    throw new CertificateException("this side is a client");
+    throw new CertificateException("client certificate verification is not supported");
   }
 
   @Override

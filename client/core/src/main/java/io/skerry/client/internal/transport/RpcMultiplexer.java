@@ -28,15 +28,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/// One stream on which the calls of many threads go to one server. The connection's own thread
-/// takes what waits and sends it as one message, so that the more threads call, the more calls
-/// share a message. When the stream ends, all its calls fail as single ones would.
+/// Multiplexes calls from many threads on one stream to a server. The event loop sends all queued
+/// calls as one message, so batches grow with concurrency. If the stream ends, its pending calls
+/// fail as unary calls would.
 final class RpcMultiplexer extends ClientCall.Listener<AnswerBatch> {
-  /// Calls that wait; the server takes four times as many, since there those count, too, whose
-  /// callers have given up.
+  /// Maximum number of pending calls. The server allows four times as many, because it also counts
+  /// abandoned calls.
   private static final int MAX_CALLS = 1_000;
 
-  /// Of a message; one request alone may have more.
+  /// Target message size; a single request may exceed it.
   private static final int BATCH_BYTES = 256 << 10;
 
   private final Executor loop;
@@ -47,7 +47,7 @@ final class RpcMultiplexer extends ClientCall.Listener<AnswerBatch> {
   private final AtomicLong numbers = new AtomicLong();
   private volatile Optional<StatusRuntimeException> ended = Optional.empty();
 
-  /// @param loop the connection's own thread
+  /// @param loop the channel's event loop
   RpcMultiplexer(Channel channel, Executor loop) {
     this.loop = loop;
     this.stream = channel.newCall(CallServiceGrpc.getCallsMethod(), CallOptions.DEFAULT);
@@ -55,22 +55,18 @@ final class RpcMultiplexer extends ClientCall.Listener<AnswerBatch> {
     stream.request(1);
   }
 
-  /// Whether it takes calls.
   boolean open() {
     return ended.isEmpty();
   }
 
-  /// Whether as many calls wait as a stream should have.
   boolean full() {
     return pending.size() >= MAX_CALLS;
   }
 
-  /// Makes a call and waits for its answer.
+  /// Sends a request and waits for the response.
   ///
-  /// @param impersonation value of the header that says whom it is made for; empty: the client
-  ///   itself
-  /// @param timeoutMillis the longest wait
-  /// @throws StatusRuntimeException as a call of its own would
+  /// @param impersonation the impersonation header value; empty for the client's own identity
+  /// @throws StatusRuntimeException as a unary call would
   <Q, R> R call(
       MethodDescriptor<Q, R> method, Q request, ByteString impersonation, long timeoutMillis) {
     long number = numbers.incrementAndGet();
@@ -141,7 +137,7 @@ final class RpcMultiplexer extends ClientCall.Listener<AnswerBatch> {
       return (R) prototype.getParserForType().parseFrom(response.getReply());
     } catch (InvalidProtocolBufferException e) {
       throw Status.INTERNAL
-          .withDescription("the reply cannot be read")
+          .withDescription("cannot parse the response")
           .withCause(e)
           .asRuntimeException();
     }
@@ -151,7 +147,7 @@ final class RpcMultiplexer extends ClientCall.Listener<AnswerBatch> {
   public void onMessage(AnswerBatch batch) {
     for (CallAnswer response : batch.getAnswersList()) {
       @Nullable PendingCall call = pending.get(response.getNumber());
-      if (call != null) { // else its caller has gone
+      if (call != null) { // null if the caller stopped waiting
         call.answer(response);
       }
     }
@@ -161,9 +157,10 @@ final class RpcMultiplexer extends ClientCall.Listener<AnswerBatch> {
   @Override
   public void onClose(Status status, Metadata trailers) {
     Status end =
-        status.isOk() ? Status.UNAVAILABLE.withDescription("the server has hung up") : status;
+        status.isOk() ? Status.UNAVAILABLE.withDescription("the server closed the stream") : status;
     StatusRuntimeException failure = end.asRuntimeException(trailers);
-    // Said of one call these mean that it has not run; of a whole stream they do not.
+    // For a single call these codes mean "not executed", but that does not hold for a stream's
+    // calls.
     boolean saysNotRun =
         ErrorTrailer.detail(failure)
             .map(detail -> ErrorCode.ofNumber(detail.getCode()))

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/// The chunks of a writer's next commit. Two are under way at most: one being filled, one waiting
-/// for receipts. Guarded by the writer.
+/// Collects the chunks for a writer's next commit. At most two are in flight: one being filled and
+/// one awaiting receipts. Guarded by the writer's lock.
 final class ChunkPipeline {
-  /// Keeps a commit within what the metadata service takes as one command.
+  /// Keeps a commit within the server's limit for one command.
   private static final int EXTENTS_IN_COMMIT = 2_000;
 
   private static final long MEMORY_WAIT_MILLIS = 5_000;
@@ -23,24 +23,24 @@ final class ChunkPipeline {
   private Optional<PendingChunk> waiting = Optional.empty();
   private int extents;
 
-  /// @param inline whether the service would keep the file's bytes itself, as it is now
+  /// @param inline tests whether the file is currently small enough to store inline
   ChunkPipeline(MemoryBudget budget, BooleanSupplier inline) {
     this.budget = budget;
     this.inline = inline;
   }
 
-  /// Whether a commit has to come before another chunk.
+  /// Returns whether a commit is required before another chunk is started.
   boolean full() {
     return extents > EXTENTS_IN_COMMIT;
   }
 
-  /// The one to be filled, when none has room.
+  /// Starts filling a new chunk.
   void begin(PendingChunk chunk) {
     filling = Optional.of(chunk);
     extents++;
   }
 
-  /// So many bytes, one at least, come next for another place.
+  /// Prepares for a write of `length` bytes, at least one, at a non-contiguous offset.
   void moveTo(long place, int length) throws SkerryException, InterruptedException {
     boolean mayJump = filling.isPresent() && !full() && !inline.getAsBoolean();
     if (mayJump && filling.get().jump(place, length)) {
@@ -50,7 +50,7 @@ final class ChunkPipeline {
     }
   }
 
-  /// The chunk that is being filled, unless it can take no more.
+  /// Returns the chunk being filled, unless it is full and cannot grow.
   Optional<PendingChunk> withRoom() throws SkerryException, InterruptedException {
     if (filling.isPresent() && filling.get().full()) {
       PendingChunk chunk = filling.get();
@@ -61,7 +61,8 @@ final class ChunkPipeline {
     return filling;
   }
 
-  /// More room, or none: then the chunk ends short. Only who holds no memory waits for some.
+  /// Tries to reserve more memory; otherwise the chunk ends short. Waits only while holding no
+  /// reservation.
   private boolean grow(PendingChunk chunk) throws SkerryException, InterruptedException {
     if (waiting.filter(PendingChunk::received).isPresent()) {
       settleWaiting();
@@ -83,7 +84,7 @@ final class ChunkPipeline {
     }
   }
 
-  /// Sends the chunk on its way, unless the commit takes it along.
+  /// Finishes a chunk by uploading it or preparing it for inline storage.
   private void end(PendingChunk chunk) throws SkerryException, InterruptedException {
     if (inline.getAsBoolean()) {
       chunk.endInline();
@@ -92,7 +93,8 @@ final class ChunkPipeline {
     }
   }
 
-  /// Others lack the memory of this chunk. An outage costs nothing here.
+  /// Flushes an idle chunk under memory pressure. If the upload fails, the data stays buffered for
+  /// a retry.
   void storeIdle(PendingChunk chunk) throws SkerryException, InterruptedException {
     boolean idle = chunk.memory().held() && chunk.memory().idle();
     if (idle && storeWaiting() && filling.equals(Optional.of(chunk))) {
@@ -116,7 +118,7 @@ final class ChunkPipeline {
     }
   }
 
-  /// Waits until all are stored, and hands them over for a commit.
+  /// Waits until all chunks are stored, then removes and returns them for a commit.
   List<NewChunk> takeAll() throws SkerryException, InterruptedException {
     pushFilling();
     settleWaiting();
@@ -126,7 +128,7 @@ final class ChunkPipeline {
     return all;
   }
 
-  /// Stops those that are under way.
+  /// Cancels the chunks in flight.
   void abandon() {
     filling.ifPresent(PendingChunk::abandon);
     waiting.ifPresent(PendingChunk::abandon);

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// Chunks allocated ahead for one writer, in batches that grow while the file does.
+/// Preallocates chunks for one writer, in batches that grow with the file.
 public final class ChunkPreallocator {
   private static final int MAX_BATCH = 8;
 
@@ -25,14 +25,14 @@ public final class ChunkPreallocator {
   private final RemotePath path;
   private final Deque<LocatedChunk> ready = new ArrayDeque<>();
 
-  /// Those that were taken and are in no commit yet.
+  /// Chunks handed to the writer but not yet committed.
   private final Map<ChunkId, LocatedChunk> taken = new HashMap<>();
 
   private final UncommittedUploads uploads;
   private final int minReplicas;
   private int nextBatch = 1;
 
-  /// The session of what is stored and not yet committed; 0: nothing is.
+  /// The session of the stored but uncommitted chunks; 0 if there are none.
   private long storedIn;
 
   public ChunkPreallocator(DataContext context, RemotePath path, WriteHandle handle) {
@@ -43,14 +43,13 @@ public final class ChunkPreallocator {
     ready.addAll(handle.chunks());
   }
 
-  /// What has become of those that were taken.
   UncommittedUploads uploads() {
     return uploads;
   }
 
-  /// A chunk whose grant is fresh and whose members seem well.
+  /// Returns a chunk with a valid grant, preferring one with a quorum of healthy nodes.
   ///
-  /// @param failed nodes on which the last attempt at this chunk failed
+  /// @param failed nodes on which earlier attempts to store this data failed
   LocatedChunk take(Set<Integer> failed) throws SkerryException {
     Set<Integer> avoid = new TreeSet<>(failed);
     avoid.addAll(context.nodes().suspects());
@@ -60,19 +59,19 @@ public final class ChunkPreallocator {
     return takeNext();
   }
 
-  /// A chunk for what the metadata service keeps itself: where else it could go does not matter.
+  /// Returns a chunk for inline data, regardless of its placement.
   LocatedChunk takeInline() throws SkerryException {
     if (!skipTo(next -> true)) {
-      allocated(context.calls().allocate(path, nextBatch, Set.of(), /* small= */ true));
+      allocated(context.calls().allocate(path, nextBatch, Set.of(), /* inline= */ true));
     }
     return takeNext();
   }
 
-  /// @return whether one is left
+  /// Discards chunks until the next one is usable and matches. Returns whether there is one.
   private boolean skipTo(Predicate<LocatedChunk> wanted) {
     for (LocatedChunk next = ready.peek(); next != null; next = ready.peek()) {
       if (!usable(next)) {
-        nextBatch = 1; // the file grows too slowly for more
+        nextBatch = 1; // the file grows too slowly for larger batches
       } else if (wanted.test(next)) {
         return true;
       }
@@ -87,14 +86,14 @@ public final class ChunkPreallocator {
     return next;
   }
 
-  /// Storage nodes have confirmed one.
+  /// Records that storage nodes have acknowledged a chunk.
   ///
-  /// @throws SkerryException NOT_ALLOCATED if earlier ones have gone with their session. The commit
-  ///   would say so, too, but perhaps days later
+  /// @throws SkerryException NOT_ALLOCATED if earlier chunks were lost with their session. This
+  ///   fails early; the commit might not happen for days.
   void stored(LocatedChunk chunk) throws SkerryException {
     if (storedIn != 0 && storedIn != chunk.session()) {
       String reason =
-          ": what was written since the last commit has gone with its session; write it again";
+          ": data written since the last commit was lost because the session expired; write it again";
       throw new SkerryException(ErrorCode.NOT_ALLOCATED, path.toString(), path + reason);
     }
     storedIn = chunk.session();
@@ -105,7 +104,7 @@ public final class ChunkPreallocator {
         it -> taken.remove(new ChunkId(it.getChunk().getHigh(), it.getChunk().getLow())));
   }
 
-  /// All that were taken are committed, or never will be.
+  /// Releases the chunks that were handed out but not committed.
   void clear() {
     taken.values().forEach(chunk -> context.leftovers().add(path.namespace(), chunk));
     taken.clear();
@@ -113,14 +112,14 @@ public final class ChunkPreallocator {
     storedIn = 0;
   }
 
-  /// Gives back what no storage node has heard of; nothing is taken any more.
+  /// Returns unused chunks to the spare pool when the writer closes.
   void end() {
     context.calls().keep(path, ready);
     ready.clear();
   }
 
-  /// Chunks of a session that has ended can be written, and not committed. Those of a task are of
-  /// the worker's session, which is looked after elsewhere.
+  /// Chunks of an ended session could be uploaded but not committed. Session 0 marks a worker
+  /// task's chunks, whose session is managed separately.
   private boolean usable(LocatedChunk chunk) {
     return chunk.usable() && (chunk.session() == 0 || context.calls().lives(path, chunk));
   }
@@ -132,12 +131,12 @@ public final class ChunkPreallocator {
   private void allocate(Set<Integer> avoid) throws SkerryException {
     List<LocatedChunk> chunks;
     try {
-      chunks = context.calls().allocate(path, nextBatch, avoid, /* small= */ false);
+      chunks = context.calls().allocate(path, nextBatch, avoid, /* inline= */ false);
     } catch (SkerryException e) {
       if (avoid.isEmpty() || e.errorCode() != ErrorCode.NO_SPACE) {
         throw e;
       }
-      chunks = context.calls().allocate(path, nextBatch, Set.of(), /* small= */ false);
+      chunks = context.calls().allocate(path, nextBatch, Set.of(), /* inline= */ false);
     }
     allocated(chunks);
   }

@@ -24,14 +24,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The commits of one writer: what the file is after the last one, and what the next one must say.
-/// The first one of a file that has no name yet makes it.
+/// Sends a writer's commits and tracks the file state and preconditions between them. If the file
+/// does not exist yet, the first commit creates it.
 final class CommitTracker {
-  /// Keys that were prepared are good no more: new ones have to be got.
+  /// Errors that invalidate all preallocated keys.
   private static final Set<ErrorCode> KEYS_GONE =
       Set.of(ErrorCode.NOT_ALLOCATED, ErrorCode.SESSION_LOST, ErrorCode.KEY_DESTROYED);
 
-  /// Trying to clean up would only wait a second time.
+  /// After these errors, a cleanup request would only time out again.
   private static final Set<ErrorCode> UNREACHABLE =
       Set.of(ErrorCode.UNAVAILABLE, ErrorCode.OUTCOME_UNKNOWN);
 
@@ -43,23 +43,23 @@ final class CommitTracker {
   private final WriteLease hold;
   private final boolean append;
 
-  /// Whether others may change the file between two commits of this writer.
+  /// Whether other clients may modify the file between this writer's commits.
   private final boolean shared;
 
   private Optional<FileStatus> status;
 
-  /// Bytes written before those of the next commit.
+  /// The writer's position at the end of the last commit.
   private long committed;
 
   private boolean replace;
   private long expectedVersion;
 
-  /// Whether the next commit must find the file that the caller has seen.
+  /// Whether the caller's expected file still has to be verified by the first commit.
   private boolean unseen;
 
   private boolean tried;
 
-  /// Size up to which the service keeps the file's bytes itself.
+  /// Maximum file size for inline storage.
   private int inlineBytes;
 
   CommitTracker(
@@ -95,7 +95,7 @@ final class CommitTracker {
     return hold;
   }
 
-  /// The file as of the last commit; empty if it is still to be made.
+  /// Returns the attributes as of the last commit; empty if the file does not exist yet.
   Optional<FileStatus> status() {
     return status;
   }
@@ -104,19 +104,19 @@ final class CommitTracker {
     status = Optional.of(changed);
   }
 
-  /// Whether a commit is due though it brings no bytes.
+  /// Returns whether a commit is needed even without data.
   boolean due() {
     return replace || status.isEmpty();
   }
 
-  /// Whether the content that was there goes with the next commit.
+  /// Returns whether the next commit discards the existing data.
   boolean replaces() {
     return replace;
   }
 
-  /// Removes a file that the writer has made, unless a commit was sent, whatever came of it.
+  /// Removes a file that this writer created, unless a commit was attempted.
   ///
-  /// @param failure why the writer gives up
+  /// @param failure the error that aborted the writer, if any
   void removeIfNew(Optional<SkerryException> failure) {
     boolean unreachable = failure.filter(e -> UNREACHABLE.contains(e.errorCode())).isPresent();
     if (!handle.created() || status.isEmpty() || tried || unreachable) {
@@ -125,20 +125,20 @@ final class CommitTracker {
     try {
       context.calls().removeCreated(path, inode());
     } catch (SkerryException e) {
-      // Best effort: an empty file may stay behind, and the caller is told of the first failure.
+      // Best effort: an empty file may remain, and the caller sees the original failure.
       failure.ifPresent(first -> first.addSuppressed(e));
     }
   }
 
-  /// Bytes that the file has without the next commit, as far as this writer knows.
+  /// Returns the locally known size to which the next commit applies.
   long sizeBefore() {
     return replace ? 0 : status.map(FileStatus::size).orElse(0L);
   }
 
-  /// Whether the service keeps the bytes of the next commit itself.
+  /// Returns whether the next commit's data can be stored inline.
   ///
-  /// @param position where the writer is
-  /// @param end of what it has written since the last commit
+  /// @param position the writer's current position
+  /// @param end end offset of the uncommitted data
   boolean inline(long position, long end) {
     long size = append ? sizeBefore() + position - committed : Math.max(sizeBefore(), end);
     return size <= inlineBytes;
@@ -152,7 +152,7 @@ final class CommitTracker {
       if (e.errorCode() != ErrorCode.FILE_TOO_LARGE || chunks.size() < 2 || due() || append) {
         throw e;
       }
-      // They cover more extents than one change may take.
+      // The chunks overwrite more extents than one command allows, so split the commit.
       int half = chunks.size() / 2;
       commit(chunks.subList(0, half), CommitAttributes.NONE, /* closes= */ false);
       commit(chunks.subList(half, chunks.size()), given, closes);
@@ -169,29 +169,29 @@ final class CommitTracker {
       if (e.errorCode() != ErrorCode.NOT_INLINE) {
         throw e;
       }
-      // The policy has changed, others have made the file larger, or there is no room for it.
+      // The policy changed, another writer extended the file, or inline capacity is exhausted.
       inlineBytes = 0;
       done = send(onNodes(chunks), given, closes);
     }
     if (unseen && done.status().links() == 0) {
-      // Somebody has put another file in its place: nobody would see what was written.
+      // The file was unlinked or replaced, so the written data would be unreachable.
       throw SkerryException.of(ErrorCode.VERSION_CONFLICT, path.toString());
     }
     unseen = false;
     status = Optional.of(done.status());
-    // Whoever changed the content since would be mixed with what follows, unless this is appended.
+    // Unless the file is shared, the next commit must not mix its data with another writer's.
     expectedVersion = shared ? 0 : done.version();
     committed = chunks.isEmpty() ? committed : end(chunks.get(chunks.size() - 1));
     replace = false;
   }
 
-  /// Whether the file is still as small as when the first of the chunks was made.
+  /// Returns whether the file, including these chunks, is still within the inline limit.
   private boolean fits(List<NewChunk> chunks) {
     long end = chunks.stream().mapToLong(CommitTracker::end).max().orElse(0);
     return inline(end, end);
   }
 
-  /// Behind the byte of a chunk that lies last in the file.
+  /// Returns the highest file offset that a chunk covers, exclusive.
   private static long end(NewChunk chunk) {
     long end = 0;
     long shift = chunk.getOffset();
@@ -210,7 +210,7 @@ final class CommitTracker {
     return done;
   }
 
-  /// Stores elsewhere what the service was to keep.
+  /// Uploads any inline chunks to storage nodes instead.
   private List<NewChunk> onNodes(List<NewChunk> chunks)
       throws SkerryException, InterruptedException {
     List<NewChunk> moved = new ArrayList<>(chunks.size());
@@ -226,7 +226,7 @@ final class CommitTracker {
     int taken = again.append(plain, 0, plain.length);
     if (taken != plain.length) {
       again.abandon();
-      throw new IllegalStateException("a small chunk has no room for " + plain.length + " bytes");
+      throw new IllegalStateException("a single-frame chunk cannot hold " + plain.length + " bytes");
     }
     return again.settle();
   }
@@ -237,9 +237,9 @@ final class CommitTracker {
     try {
       return new InlineBlocks(chunk.getSealed())
           .open(handle.key().cipher(id), chunk.getLength(), handle.blockBytes(), 0, blocks)
-          .orElseThrow(() -> new IllegalStateException("a block in memory has changed"));
+          .orElseThrow(() -> new IllegalStateException("a buffered block was corrupted in memory"));
     } catch (UnreadableBlockException e) {
-      throw new IllegalStateException("what was just sealed " + e.getMessage(), e);
+      throw new IllegalStateException("cannot decode a buffered inline chunk: " + e.getMessage(), e);
     }
   }
 
@@ -291,7 +291,7 @@ final class CommitTracker {
     try {
       return hold.openAgain(context.calls());
     } catch (SkerryException e) {
-      refusal.addSuppressed(e); // it names the file by its number
+      refusal.addSuppressed(e); // its message has only an inode ID, not the path
       return false;
     }
   }
@@ -304,7 +304,7 @@ final class CommitTracker {
     return status.orElseThrow().inode();
   }
 
-  /// The chunks by their place in this commit; the service knows where the file ends.
+  /// Makes offsets relative to this commit; the server places them at the end of the file.
   private List<NewChunk> fromCommitted(List<NewChunk> chunks) {
     List<NewChunk> moved = new ArrayList<>(chunks.size());
     for (NewChunk chunk : chunks) {

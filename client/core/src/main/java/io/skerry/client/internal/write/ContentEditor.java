@@ -20,21 +20,21 @@ import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// One file open for reading and writing. What it has written it commits before it reads those
-/// bytes, so that it sees them; between its commits it reads one version.
+/// Combines a writer and a reader on one file. Provides read-your-writes by committing before a
+/// modified range is read. Between commits it reads a single version.
 public final class ContentEditor {
   private final DataContext context;
   private final ContentWriter writer;
   private final boolean append;
   private Optional<ContentReader> reader = Optional.empty();
 
-  /// How many reads are under way.
+  /// Number of reads in progress per reader.
   private final Map<ContentReader, Integer> reads = new ConcurrentHashMap<>();
 
-  /// Readers of earlier versions that were still in use; a stream may never be closed.
+  /// Readers of earlier versions that are still in use. Weak, because a stream may never be closed.
   private final Set<ContentReader> former = Collections.newSetFromMap(new WeakHashMap<>());
 
-  /// Whether the size has to be asked for before it is told.
+  /// Whether the size must be refreshed from the server.
   private boolean outdated;
 
   private ContentEditor(DataContext context, ContentWriter writer, boolean append) {
@@ -46,13 +46,13 @@ public final class ContentEditor {
   public static ContentEditor open(DataContext context, RemotePath path, CreateOptions options)
       throws SkerryException {
     if (options.existing() == CreateOptions.Existing.REFUSED_AT_COMMIT) {
-      throw new IllegalArgumentException("a file that appears at its commit cannot be edited");
+      throw new IllegalArgumentException("creatingOnCommit() is not supported for editing");
     }
     boolean append = options.existing() == CreateOptions.Existing.EXTENDED;
     return new ContentEditor(context, ContentWriter.openShared(context, path, options), append);
   }
 
-  /// Not synchronized while bytes are fetched: readers do not wait for each other.
+  /// Fetches without holding the lock, so that reads run concurrently.
   public int read(long position, byte[] bytes, int offset, int length) throws SkerryException {
     try {
       return readOnce(position, bytes, offset, length);
@@ -64,8 +64,8 @@ public final class ContentEditor {
     }
   }
 
-  /// For when a version can be had no more. Others may commit faster than two calls follow each
-  /// other, so each page of extents comes with an open of its own.
+  /// Reads the latest version after a version conflict. Other clients may commit between any two
+  /// requests, so the file is reopened for each extent page.
   private synchronized int readPresent(long position, byte[] bytes, int offset, int length)
       throws SkerryException {
     sync();
@@ -95,7 +95,7 @@ public final class ContentEditor {
     }
   }
 
-  /// Reads on from there in the content as it is now.
+  /// Returns a stream over the current data from an offset.
   public InputStream stream(long from) throws SkerryException {
     return new EditorStream(this, from);
   }
@@ -104,20 +104,20 @@ public final class ContentEditor {
     return reader().stream(from);
   }
 
-  /// Content in which this stretch is as it would be with everything that was written.
+  /// Returns a reader that reflects all local writes to a range, committing only if necessary.
   private ContentReader readerOf(long position, int length) throws SkerryException {
     writer.usable();
     boolean within = !append && position <= writer.status().size() - length;
     if (within && !writer.changes(position, position + length)) {
       ContentReader committed = committed();
-      if (position <= committed.status().size() - length) { // others may have cut it
+      if (position <= committed.status().size() - length) { // it may have been truncated
         return committed;
       }
     }
     return reader();
   }
 
-  /// The content as it is with everything that was written.
+  /// Commits pending writes and returns a reader that reflects them.
   private ContentReader reader() throws SkerryException {
     writer.usable();
     if (writer.dirty()) {
@@ -137,7 +137,7 @@ public final class ContentEditor {
         context.calls().open(held.path(), held.inode(), held.handle(), held::fresh, wanted);
     reader =
         Optional.of(
-            ContentReader.of(context, held.path(), reply, wanted.from(), /* held= */ false));
+            ContentReader.of(context, held.path(), reply, wanted.from(), /* leased= */ false));
     return reader.get();
   }
 
@@ -149,12 +149,12 @@ public final class ContentEditor {
       long version = writer.status().version();
       writer.write(position, bytes, offset, length);
       if (writer.status().version() != version) {
-        forgetReader(); // it had to commit
+        forgetReader(); // the write triggered a commit
       }
     }
   }
 
-  /// The size with everything that was written; of a file that is appended to, after a commit.
+  /// Returns the size including uncommitted writes. In append mode this commits first.
   public synchronized long size() throws SkerryException {
     writer.usable();
     if (outdated) {
@@ -173,7 +173,7 @@ public final class ContentEditor {
     writer.truncate(size);
   }
 
-  /// The same if the file is longer than that now, whoever has made it so.
+  /// Truncates only if the file, including other clients' commits, is longer than `size`.
   public synchronized void cut(long size) throws SkerryException {
     look();
     if (size < size()) {
@@ -185,7 +185,7 @@ public final class ContentEditor {
     sync(CommitAttributes.NONE);
   }
 
-  /// The same; if something is committed the file gets these attributes with it.
+  /// Commits pending writes, if any, together with these attributes.
   public synchronized void sync(CommitAttributes given) throws SkerryException {
     if (writer.dirty()) {
       forgetReader();
@@ -193,13 +193,13 @@ public final class ContentEditor {
     writer.sync(given);
   }
 
-  /// What others have committed shows from now on.
+  /// Makes other clients' commits visible to subsequent calls.
   public synchronized void look() {
     outdated = true;
     forgetReader();
   }
 
-  /// Reads that are under way go on with the version they began with.
+  /// Detaches the current reader. Reads in progress finish on their version.
   private void forgetReader() {
     reader.ifPresent(former::add);
     reader = Optional.empty();
@@ -212,12 +212,12 @@ public final class ContentEditor {
     }
   }
 
-  /// Leads to the file while it is open here, whatever becomes of its names.
+  /// Returns a path that survives renames and unlinks while the file is open.
   public RemotePath byNumber() {
     return writer.hold().byNumber();
   }
 
-  /// The file as of the last commit.
+  /// Returns the attributes as of the last commit.
   public FileStatus status() {
     return writer.status();
   }

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/// Writes a file's content, in order or from place to place. An error sticks: what was committed
-/// before it stays, nothing is added.
+/// Writes file data sequentially or at arbitrary offsets. Errors are sticky: earlier commits
+/// remain, and nothing further is committed. Thread-safe.
 public final class ContentWriter {
   private final DataContext context;
   private final RemotePath path;
@@ -28,13 +28,14 @@ public final class ContentWriter {
   private final WriteLease hold;
   private final ChunkPipeline chunks;
 
-  /// Bare: noting it must need no memory.
+  /// Not an `Optional`: recording an `OutOfMemoryError` must not allocate.
   private @Nullable Throwable failure;
 
   private long position;
   private boolean closed;
 
-  /// An editor's new file stays whatever happens, as on a disk: others may have it open.
+  /// Set for editors. As on a local disk, their new file survives a failure, because other
+  /// processes may have it open.
   private boolean staysIfNew;
 
   private ContentWriter(
@@ -53,7 +54,7 @@ public final class ContentWriter {
         new ChunkPipeline(context.budget(), () -> commits.inline(position, written.end()));
   }
 
-  /// Makes or opens the file, or prepares to make it with the first commit.
+  /// Creates or opens the file, or prepares to create it with the first commit.
   public static ContentWriter open(DataContext context, RemotePath path, CreateOptions options)
       throws SkerryException {
     WriteHandle handle =
@@ -82,7 +83,7 @@ public final class ContentWriter {
     return seen.inode() == now.inode() && seen.version() == now.version();
   }
 
-  /// Opens the file for an editor, who takes what others write between his commits as it comes.
+  /// Opens the file for an editor, which tolerates concurrent commits by other clients.
   static ContentWriter openShared(DataContext context, RemotePath path, CreateOptions options)
       throws SkerryException {
     WriteHandle handle = context.calls().openForWrite(path, options);
@@ -96,8 +97,7 @@ public final class ContentWriter {
     write(position, bytes, offset, length);
   }
 
-  /// Writes at any place; what lies between keeps its content, or reads as zeros. Not for a writer
-  /// that appends.
+  /// Writes at a file offset; a gap past the end reads as zeros. Not for append mode.
   synchronized void write(long place, byte[] bytes, int offset, int length) throws SkerryException {
     usable();
     if (length == 0) {
@@ -115,7 +115,8 @@ public final class ContentWriter {
         });
   }
 
-  /// A commit brings no byte twice; what is written again waits for the first to be committed.
+  /// Ranges within a commit must not overlap, so overwriting uncommitted data forces a commit
+  /// first.
   private void moveTo(long place, int length) throws SkerryException, InterruptedException {
     if (written.overlap(place, place + length)) {
       commit(chunks.takeAll(), CommitAttributes.NONE);
@@ -143,7 +144,7 @@ public final class ContentWriter {
     try {
       sticking(() -> chunks.storeIdle(chunk));
     } catch (SkerryException | RuntimeException e) {
-      // The writer is told at its next call.
+      // The error is sticky and surfaces in the next call.
     }
   }
 
@@ -152,7 +153,7 @@ public final class ContentWriter {
     sync(CommitAttributes.NONE);
   }
 
-  /// The same; if something is committed the file gets these attributes with it.
+  /// Commits pending writes, if any, together with these attributes.
   synchronized void sync(CommitAttributes given) throws SkerryException {
     usable();
     sticking(
@@ -171,7 +172,7 @@ public final class ContentWriter {
     written.clear();
   }
 
-  /// Commits, then cuts the file or extends it by zeros.
+  /// Commits, then shrinks or zero-extends the file.
   synchronized void truncate(long size) throws SkerryException {
     sync();
     sticking(
@@ -183,29 +184,27 @@ public final class ContentWriter {
                     () -> context.calls().size(hold.byNumber()))));
   }
 
-  /// The size that the file has with what is not yet committed, as far as this writer knows. Not
-  /// for a writer that appends.
+  /// Returns the locally known size, including uncommitted writes. Not for append mode.
   synchronized long size() {
     return Math.max(commits.sizeBefore(), written.end());
   }
 
-  /// Takes note of what others have made of the file.
+  /// Updates the attributes with changes by other clients.
   synchronized void seen(FileStatus now) {
     commits.became(now);
   }
 
-  /// Whether something would change at a commit.
+  /// Returns whether a commit would change the file.
   synchronized boolean dirty() {
     return commits.replaces() || !written.isEmpty();
   }
 
-  /// Whether a commit would change these bytes, if the file has them. Not for a writer that
-  /// appends.
+  /// Returns whether a commit would change existing bytes in this range. Not for append mode.
   synchronized boolean changes(long start, long end) {
     return commits.replaces() || written.overlap(start, end);
   }
 
-  /// Commits what is not yet committed. The second time it does nothing.
+  /// Commits pending writes and closes the file. Idempotent.
   public synchronized void close() throws SkerryException {
     if (closed) {
       return;
@@ -233,7 +232,7 @@ public final class ContentWriter {
     commits.supply().end();
   }
 
-  /// Ends without a commit: the content stays as it was last committed.
+  /// Closes the file and discards uncommitted writes.
   public synchronized void abort() {
     if (!closed) {
       closed = true;
@@ -253,18 +252,19 @@ public final class ContentWriter {
       context.leftovers().addKey(path.namespace(), handle);
     }
     if (!staysIfNew) {
-      // While it is held here, the service can tell whether others hold it, too.
+      // Remove before releasing the lease, so that the server can tell whether other clients have
+      // the file open.
       commits.removeIfNew(Optional.ofNullable(failure).map(this::told));
     }
     hold.endUntold();
   }
 
-  /// @throws IllegalStateException for a file that is still to be made
+  /// @throws IllegalStateException if the file has not been created yet
   public synchronized FileStatus status() {
     return commits
         .status()
         .orElseThrow(
-            () -> new IllegalStateException(path + " is made at the first sync or at close"));
+            () -> new IllegalStateException(path + " does not exist until the first sync or close"));
   }
 
   public synchronized long position() {
@@ -297,7 +297,8 @@ public final class ContentWriter {
     void run() throws SkerryException, InterruptedException;
   }
 
-  /// Whatever ends a step early, a full heap too, leaves bytes out that a later commit would lack.
+  /// Runs a step and makes any failure sticky, including `OutOfMemoryError`, because a later commit
+  /// would be missing data.
   private void sticking(Step step) throws SkerryException {
     try {
       step.run();
@@ -313,6 +314,6 @@ public final class ContentWriter {
 
   private void fail(Throwable cause) {
     failure = cause;
-    abandonChunks(); // nothing is committed any more, and the caller may be long in closing
+    abandonChunks(); // free memory now; the caller may not close for a long time
   }
 }

@@ -60,7 +60,7 @@ public final class EditorHandle implements FileEditor {
 
   private static void requirePosition(long position) {
     if (position < 0) {
-      throw new IllegalArgumentException("position " + position);
+      throw new IllegalArgumentException("negative position: " + position);
     }
   }
 

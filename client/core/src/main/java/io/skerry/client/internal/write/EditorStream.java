@@ -6,8 +6,8 @@ import io.skerry.proto.types.ErrorCode;
 import java.io.IOException;
 import java.io.InputStream;
 
-/// Reads a file that is being edited in order, and goes on with the present version when its own is
-/// gone. For one thread; any may close it.
+/// Reads an edited file sequentially, switching to the latest version if its own becomes
+/// unavailable. Not thread-safe, except for `close`.
 final class EditorStream extends InputStream {
   private final ContentEditor editor;
   private volatile ReadCursor cursor;

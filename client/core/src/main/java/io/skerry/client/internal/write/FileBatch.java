@@ -19,8 +19,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Makes many new files, each by the one command that makes any file with its content (ADR 0101).
-/// The caller's thread gets keys and chunks for the next ones while the last ones are committed.
+/// Creates many files concurrently, each with one ordinary create-with-data command (ADR 0101). The
+/// calling thread allocates keys and chunks while earlier files commit.
 public final class FileBatch {
   private final DataContext context;
   private final Map<String, Supply> namespaces = new HashMap<>();
@@ -29,7 +29,7 @@ public final class FileBatch {
     this.context = context;
   }
 
-  /// Returns when every file is durable or has failed; an interrupt fails those not yet begun.
+  /// Waits until every file is durable or has failed. An interrupt fails the files not yet started.
   public static List<CreateOutcome> create(DataContext context, List<SmallFile> files) {
     FileBatch batch = new FileBatch(context);
     List<CompletableFuture<CreateOutcome>> outcomes = new ArrayList<>(files.size());
@@ -45,7 +45,7 @@ public final class FileBatch {
     return outcomes.stream().map(CompletableFuture::join).toList();
   }
 
-  /// @param left files of the batch, with this one
+  /// @param remaining number of files left in the batch, including this one
   private CompletableFuture<CreateOutcome> start(SmallFile file, int left) throws SkerryException {
     RemotePath path = RemotePath.parse(file.path());
     if (path.isTop() || path.isNamespaceRoot()) {
@@ -80,8 +80,8 @@ public final class FileBatch {
     }
   }
 
-  /// Keys and chunks of one namespace. When none are to be had its other files fail, too: each
-  /// would wait as long for a service that is away.
+  /// Preallocated keys and chunks for one namespace. If an allocation fails, the namespace's
+  /// remaining files fail immediately instead of each waiting for a timeout.
   private final class Supply {
     private final Deque<WriteHandle> ready = new ArrayDeque<>();
     private Optional<SkerryException> failure = Optional.empty();
@@ -105,7 +105,8 @@ public final class FileBatch {
     }
   }
 
-  /// Whatever has become of the keys, the file was not made.
+  /// Maps OUTCOME_UNKNOWN to UNAVAILABLE: whatever happened to the allocation, the file was not
+  /// created.
   private static SkerryException notBegun(RemotePath path, SkerryException cause) {
     ErrorCode code =
         cause.errorCode() == ErrorCode.OUTCOME_UNKNOWN ? ErrorCode.UNAVAILABLE : cause.errorCode();

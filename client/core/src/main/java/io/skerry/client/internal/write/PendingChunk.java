@@ -26,11 +26,12 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 
-/// A run of a file's bytes that becomes one chunk, or several short ones. It is kept, sealed, until
-/// enough nodes have confirmed it, so that it can be sealed again and stored elsewhere under a new
-/// id. A chunk that fits into one frame is sent in one message.
+/// A chunk being written, containing one file range or several short ones. Its ciphertext is
+/// buffered until a write quorum acknowledges it, so that it can be re-encrypted and stored
+/// elsewhere under a new ID. A single-frame chunk is sent in one message.
 public final class PendingChunk {
-  /// One frame on the wire; below half a region of a small heap.
+  /// Size of a network frame; under half a G1 region on a small heap, to avoid humongous
+  /// allocations.
   private static final int FRAME_BYTES = 256 * 1024;
 
   private final DataContext context;
@@ -67,7 +68,7 @@ public final class PendingChunk {
     this.limit = Math.min(chunkLimit(), frameBytes);
   }
 
-  /// What a chunk may hold here: what the policy wants, and no more than half of the memory.
+  /// Returns the maximum chunk length: the namespace's setting, capped at half the memory budget.
   private int chunkLimit() {
     int affordable = (int) Math.min(Integer.MAX_VALUE, context.budget().bytes() / 2);
     int wanted = Math.min(handle.chunkBytes(), affordable);
@@ -82,8 +83,8 @@ public final class PendingChunk {
     return limit < chunkLimit() && jumps.isEmpty();
   }
 
-  /// Lets the next bytes belong to another place of the file, if so many fit into the first frame.
-  /// No more follow then: one byte that is alive keeps a whole chunk (ADR 0138).
+  /// Maps the next `count` bytes to another file offset, if they fit in the first frame. The chunk
+  /// then stops growing, because one live byte prevents collecting all of it (ADR 0138).
   boolean jump(long place, int count) {
     boolean fits = encrypted.isEmpty() && count <= limit - openBytes;
     if (fits) {
@@ -96,17 +97,17 @@ public final class PendingChunk {
     return memory;
   }
 
-  /// Takes room for some more frames if it is free now.
+  /// Reserves memory for more frames without waiting.
   boolean tryGrow() {
     return memory.tryTake(step()) && grown(step());
   }
 
-  /// The same, waiting for writers that are at work. The caller must hold no memory.
+  /// Like [#tryGrow], but waits for active writers. The caller must hold no reservation.
   boolean growWithin(long millis) throws InterruptedException {
     return memory.takeFromWriters(step(), millis) && grown(step());
   }
 
-  /// Waits for room for a whole chunk. The caller must hold no memory.
+  /// Waits for enough memory for a full chunk. The caller must hold no reservation.
   public boolean growFullyWithin(long millis) throws InterruptedException {
     int rest = chunkLimit() - limit;
     return memory.take(rest, millis) && grown(rest);
@@ -122,7 +123,7 @@ public final class PendingChunk {
     return true;
   }
 
-  /// Whether settling has nothing to wait for.
+  /// Returns whether all receipts have arrived, so that [#awaitStored] will not block.
   boolean received() {
     return upload.filter(ChunkUpload::allReceived).isPresent();
   }
@@ -131,7 +132,8 @@ public final class PendingChunk {
     return encrypted.map(EncryptedChunk::length).orElse(0) + openBytes;
   }
 
-  /// Takes bytes, at most up to the limit. Whole frames are sealed from where they lie.
+  /// Appends bytes up to the limit and returns their count. Whole frames are encrypted without
+  /// copying.
   public int append(byte[] bytes, int from, int count)
       throws SkerryException, InterruptedException {
     int wanted = Math.min(count, limit - length());
@@ -177,13 +179,14 @@ public final class PendingChunk {
     openBytes = 0;
   }
 
-  /// Seals a frame. The first one waits for the second: a chunk of one frame is sent otherwise.
+  /// Encrypts and sends a frame. The first is deferred until the second, because single-frame
+  /// chunks use a different RPC.
   private void ship(byte[] plain, int from, int count)
       throws SkerryException, InterruptedException {
     if (encrypted.isEmpty()) {
       LocatedChunk place = inline ? supply.takeInline() : supply.take(Set.of());
       placed = Optional.of(place);
-      // Where the blocks of an inline chunk begin nothing says: one alone may be compressed.
+      // Inline chunks store no block lengths, so only a single-block chunk may be compressed.
       boolean several = inline && count > handle.blockBytes();
       encrypted =
           Optional.of(
@@ -215,7 +218,7 @@ public final class PendingChunk {
     supply.uploads().add(attempt);
   }
 
-  /// A failed attempt stays failed; settling stores everything again.
+  /// Ignores failures: [#awaitStored] uploads the whole chunk again.
   private void sendOn(BlockRun frame) throws InterruptedException {
     ChunkUpload current = upload.orElseThrow();
     if (current.viable()) {
@@ -223,8 +226,8 @@ public final class PendingChunk {
     }
   }
 
-  /// No byte follows, and the metadata service will keep them: nothing is sent before the commit.
-  /// Of a chunk that is partly on its way already the rest is sent after it.
+  /// Finishes the chunk for inline storage, sending nothing before the commit. Falls back to [#end]
+  /// if it already has a full frame or several extents.
   public void endInline() throws SkerryException, InterruptedException {
     if (ended || encrypted.isPresent() || !jumps.isEmpty()) {
       end();
@@ -235,7 +238,7 @@ public final class PendingChunk {
     shipOpen();
   }
 
-  /// No byte follows: sends the rest without waiting for receipts.
+  /// Finishes the chunk and sends the rest without waiting for receipts.
   void end() throws SkerryException, InterruptedException {
     if (ended) {
       return;
@@ -254,7 +257,8 @@ public final class PendingChunk {
     }
   }
 
-  /// Waits until the chunk is stored, here or elsewhere, and gives its memory back.
+  /// Waits until the chunk is durable, retrying on other nodes if necessary, and releases its
+  /// memory.
   public NewChunk settle() throws SkerryException, InterruptedException {
     try {
       return result.isPresent() ? result.get() : store();
@@ -263,14 +267,14 @@ public final class PendingChunk {
     }
   }
 
-  /// Whether the chunk could be stored, so that settling is done at once. If not, its bytes are
-  /// still here.
+  /// Tries to store the chunk, so that [#awaitStored] returns immediately. On failure the data
+  /// stays buffered.
   boolean tryStore() throws InterruptedException {
     try {
       result = Optional.of(store());
       return true;
     } catch (SkerryException e) {
-      return false; // whoever settles it tries again, and is told why if that fails, too
+      return false; // awaitStored retries and reports the error
     } finally {
       memory.endWork();
     }
@@ -284,7 +288,7 @@ public final class PendingChunk {
     }
     ChunkUpload last = upload.orElseThrow();
     if (last.placed().session() != 0 && !context.calls().lives(path, last.placed())) {
-      last.cancel(); // the chunk may have gone with that session; its bytes are still here
+      last.cancel(); // the allocation ended with its session; upload the data again
       last = again(Set.of());
       begun(last);
     }
@@ -300,7 +304,7 @@ public final class PendingChunk {
         throw new SkerryException(
             ErrorCode.NOT_ENOUGH_COPIES,
             path.toString(),
-            path + ": too few storage nodes took the data (" + reason + ')');
+            path + ": too few storage nodes accepted the data (" + reason + ')');
       }
       pause.take(deadline);
       last = again(failed);
@@ -317,7 +321,7 @@ public final class PendingChunk {
     if (chunk.frames().size() == 1) {
       return ChunkUpload.put(place, context.nodes(), handle.terms(place), chunk);
     }
-    // What did not get there by way of others is sent to each.
+    // Retries go directly to each replica, without relays.
     ChunkUpload attempt = ChunkUpload.start(place, context.nodes(), handle.terms(place));
     for (BlockRun frame : chunk.frames()) {
       if (!attempt.send(frame)) {
@@ -350,7 +354,7 @@ public final class PendingChunk {
         .addAllJumps(jumps);
   }
 
-  /// Stops everything and gives the memory back.
+  /// Cancels the upload and releases the memory.
   public void abandon() {
     upload.ifPresent(ChunkUpload::cancel);
     release();

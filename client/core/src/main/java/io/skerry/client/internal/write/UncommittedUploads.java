@@ -9,7 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
-/// Where the chunks lie that one writer has sent since its last commit.
+/// Tracks the replicas of the chunks that a writer has uploaded since its last commit.
 final class UncommittedUploads implements ActiveWriters.Writer {
   private final ActiveWriters writers;
   private final String namespace;
@@ -33,7 +33,7 @@ final class UncommittedUploads implements ActiveWriters.Writer {
     writers.add(namespace, this);
   }
 
-  /// All of them are committed, or never will be.
+  /// Clears the state after the chunks were committed or abandoned.
   synchronized void clear() {
     underWay.clear();
     stored.clear();

@@ -10,14 +10,14 @@ import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.path.StartInode;
 import io.skerry.proto.rpc.HeldFile;
 
-/// A file that a writer has open: it stays, even without a name, until the writer is done.
+/// A writer's open-file lease, which keeps the file alive even if it is unlinked.
 final class WriteLease implements OpenFileLeaseRenewer.Open {
   private final OpenFileLeaseRenewer open;
   private final RemotePath path;
   private final WriteHandle handle;
   private boolean done;
 
-  /// The session that has counted an open of this writer; 0: none.
+  /// The session that counted this writer; 0 if none.
   private long countedIn;
 
   private WriteLease(OpenFileLeaseRenewer open, RemotePath path, WriteHandle handle) {
@@ -27,10 +27,10 @@ final class WriteLease implements OpenFileLeaseRenewer.Open {
     this.countedIn = handle.countedIn();
   }
 
-  /// Held until {@link #end}; of a file that is still to be made nothing is held.
+  /// Starts renewing the lease. Has no effect for a file that does not exist yet.
   static WriteLease begin(OpenFileLeaseRenewer open, RemotePath path, WriteHandle handle) {
     WriteLease hold = new WriteLease(open, path, handle);
-    open.add(hold, handle.holdMillis(), /* heard= */ false);
+    open.add(hold, handle.holdMillis(), /* alreadyLeased= */ false);
     return hold;
   }
 
@@ -39,7 +39,7 @@ final class WriteLease implements OpenFileLeaseRenewer.Open {
     return path;
   }
 
-  /// Leads to the file while it is open here, whatever becomes of its names.
+  /// Returns a path that survives renames and unlinks while the file is open.
   RemotePath byNumber() {
     return path.from(new StartInode(inode(), handle()));
   }
@@ -56,13 +56,13 @@ final class WriteLease implements OpenFileLeaseRenewer.Open {
 
   @Override
   public void told(HeldFile held) {
-    // Whatever others have written: the writer finds out at its commit.
+    // The writer detects concurrent changes when it commits.
   }
 
-  /// An owner's open is not counted, and gives him no right once the file is somebody else's. Opens
-  /// it once more, by the rights that he has now.
+  /// Reopens the file with the caller's current permissions. The server does not count opens by the
+  /// file's owner, so these lose write access when the owner changes.
   ///
-  /// @return whether a commit that was refused is worth another try
+  /// @return whether a rejected commit should be retried
   boolean openAgain(ContentCalls calls) throws SkerryException {
     if (countedIn != 0 || handle().isEmpty()) {
       return false;
@@ -74,14 +74,15 @@ final class WriteLease implements OpenFileLeaseRenewer.Open {
     return again.keyId() == handle.keyId();
   }
 
-  /// The writer is done.
+  /// Stops renewing the lease.
   ///
-  /// @return whether the client has the file open no longer, which its last commit may say
+  /// @return whether this was the client's last handle on the file, so that the final commit can
+  ///   release the lease
   boolean end() {
     return open.remove(this);
   }
 
-  /// The writer is done, and no commit is to come.
+  /// Releases the lease when no further commit will do so.
   void endUntold() {
     if (!done && countedIn != 0) {
       open.takeBack(this, countedIn);
@@ -92,7 +93,7 @@ final class WriteLease implements OpenFileLeaseRenewer.Open {
     }
   }
 
-  /// A handle that opens the file though no path leads to it; empty if a path does, or the caller
+  /// Returns a read handle for an unlinked file; empty if the file is still linked or the caller
   /// may not read it.
   ByteString fresh() throws SkerryException {
     return handle().isEmpty() ? ByteString.EMPTY : open.tell(this).getReadHandle();

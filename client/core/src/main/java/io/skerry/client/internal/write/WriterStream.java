@@ -5,8 +5,8 @@ import io.skerry.client.FileWriter;
 import io.skerry.client.error.SkerryException;
 import java.util.Objects;
 
-/// The caller's handle to a [ContentWriter]. It is a separate object so that a caller who
-/// synchronizes on the stream does not block the background flush of idle chunks.
+/// The caller's handle to a [ContentWriter]. It is a separate object so that synchronizing on the
+/// stream does not block the background flush of idle chunks.
 public final class WriterStream extends FileWriter {
   private final ContentWriter content;
   private final byte[] one = new byte[1];

@@ -3,8 +3,8 @@ package io.skerry.client.internal.write;
 import java.util.Map;
 import java.util.TreeMap;
 
-/// Which bytes of a file were written since the last commit. Neighbours are joined, so a writer who
-/// goes from front to back costs one entry.
+/// The byte ranges written since the last commit. Adjacent ranges are merged, so sequential writes
+/// use one entry.
 final class WrittenRanges {
   private final TreeMap<Long, Long> ends = new TreeMap<>();
 
@@ -13,7 +13,7 @@ final class WrittenRanges {
     return before != null && before.getValue() > start && start < end;
   }
 
-  /// Adds a range that overlaps none.
+  /// Adds a range, which must not overlap an existing one.
   void add(long start, long end) {
     if (start == end) {
       return;
@@ -31,7 +31,7 @@ final class WrittenRanges {
     ends.put(from, to);
   }
 
-  /// End of the last one; 0 if there is none.
+  /// Returns the end of the last range, or 0 if there is none.
   long end() {
     Map.Entry<Long, Long> last = ends.lastEntry();
     return last == null ? 0 : last.getValue();
