@@ -13,52 +13,54 @@ import picocli.CommandLine.ParameterException;
 /// Parses and runs one command line and returns its exit code. Reports any failure as a single line
 /// on standard error.
 public final class CommandLineRunner {
-  private static final int WIDTH = 100;
+  private static final int HELP_WIDTH = 100;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public CommandLineRunner(CommandContext shell) {
-    this.shell = shell;
+  public CommandLineRunner(CommandContext context) {
+    this.context = context;
   }
 
   public int run(String... arguments) {
-    CommandTable table = new CommandTable(shell);
-    CommandLine line = table.commandLine(arguments);
-    line.setOut(new PrintWriter(shell.terminal().out(), true, StandardCharsets.UTF_8));
-    line.setUsageHelpWidth(WIDTH);
-    line.setExpandAtFiles(false); // file names may start with @
-    line.setPosixClusteredShortOptionsAllowed(true);
-    line.setAllowOptionsAsOptionParameters(false);
-    line.setParameterExceptionHandler((failure, words) -> misused(failure));
-    line.setExecutionExceptionHandler((failure, command, result) -> failed(failure));
+    CommandTable table = new CommandTable(context);
+    CommandLine commandLine = table.commandLine(arguments);
+    commandLine.setOut(new PrintWriter(context.terminal().out(), true, StandardCharsets.UTF_8));
+    commandLine.setUsageHelpWidth(HELP_WIDTH);
+    commandLine.setExpandAtFiles(false); // file names may start with @
+    commandLine.setPosixClusteredShortOptionsAllowed(true);
+    commandLine.setAllowOptionsAsOptionParameters(false);
+    commandLine.setParameterExceptionHandler((failure, args) -> handleUsageError(failure));
+    commandLine.setExecutionExceptionHandler((failure, command, result) -> handleFailure(failure));
     try {
-      int exitCode = line.execute(arguments);
-      return exitCode == ExitCode.DONE && shell.terminal().broken() ? ExitCode.FAILED : exitCode;
+      int exitCode = commandLine.execute(arguments);
+      return exitCode == ExitCode.DONE && context.terminal().hasOutputError()
+          ? ExitCode.FAILED
+          : exitCode;
     } catch (CommandLine.PicocliException e) {
-      return failed(e);
+      return handleFailure(e);
     }
   }
 
-  private int misused(ParameterException failure) {
-    if (failure.getCause() instanceof CommandException known) {
-      return failed(known);
+  private int handleUsageError(ParameterException failure) {
+    if (failure.getCause() instanceof CommandException cause) {
+      return handleFailure(cause);
     }
     CommandLine command = failure.getCommandLine();
     String name = command.getCommandSpec().qualifiedName();
-    String what = Optional.ofNullable(failure.getMessage()).orElse("invalid arguments");
+    String message = Optional.ofNullable(failure.getMessage()).orElse("invalid arguments");
     if (failure instanceof CommandLine.UnmatchedArgumentException && command.getParent() == null) {
-      what = "unknown command: " + String.join(" ", command.getUnmatchedArguments());
+      message = "unknown command: " + String.join(" ", command.getUnmatchedArguments());
     }
-    String oneLine = what.replaceAll("\\s*\\n\\s*", " ");
-    String where = name.equals("skerry") ? "" : name.substring("skerry ".length()) + ": ";
-    shell.terminal().error(where + oneLine + " (see: " + name + " --help)");
+    String oneLine = message.replaceAll("\\s*\\n\\s*", " ");
+    String prefix = name.equals("skerry") ? "" : name.substring("skerry ".length()) + ": ";
+    context.terminal().error(prefix + oneLine + " (see: " + name + " --help)");
     return ExitCode.USAGE;
   }
 
-  private int failed(Throwable failure) {
-    shell.terminal().error(FailureReason.line(failure));
-    if (shell.variable("SKERRY_TRACE").isPresent()) {
-      failure.printStackTrace(shell.terminal().out());
+  private int handleFailure(Throwable failure) {
+    context.terminal().error(FailureReason.describe(failure));
+    if (context.variable("SKERRY_TRACE").isPresent()) {
+      failure.printStackTrace(context.terminal().out());
     }
     return FailureReason.exitCode(failure);
   }

@@ -146,16 +146,16 @@ final class CommandTable {
 
   private record Entry(String name, Function<CommandContext, Object> constructor) {}
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  CommandTable(CommandContext shell) {
-    this.shell = shell;
+  CommandTable(CommandContext context) {
+    this.context = context;
   }
 
   /// Returns a parser for the command that the first argument names, or for all commands if it
   /// names none.
   CommandLine commandLine(String... arguments) {
-    CommandSpec spec = CommandSpec.forAnnotatedObject(new SkerryCommand(shell.globals()));
+    CommandSpec spec = CommandSpec.forAnnotatedObject(new SkerryCommand(context.globals()));
     spec.version(VERSION);
     CommandLine root = new CommandLine(spec);
     root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
@@ -167,14 +167,14 @@ final class CommandTable {
     List<Entry> requested = all.stream().filter(entry -> entry.name().equals(name)).toList();
     for (Entry entry : requested.isEmpty() ? all : requested) {
       root.addSubcommand(
-          entry.name(), new CommandLine(entry.constructor().apply(shell), this::instantiate));
+          entry.name(), new CommandLine(entry.constructor().apply(context), this::instantiate));
     }
     return root;
   }
 
   private <T> T instantiate(Class<T> type) throws Exception {
     return type.isAnnotationPresent(Command.class)
-        ? type.getConstructor(CommandContext.class).newInstance(shell)
+        ? type.getConstructor(CommandContext.class).newInstance(context)
         : CommandLine.defaultFactory().create(type);
   }
 
@@ -189,11 +189,12 @@ final class CommandTable {
     return text.toString();
   }
 
-  private static QuickstartCommand quickstart(CommandContext shell) {
-    return new QuickstartCommand(shell, (inner, words) -> new CommandLineRunner(inner).run(words));
+  private static QuickstartCommand quickstart(CommandContext context) {
+    return new QuickstartCommand(context, (inner, args) -> new CommandLineRunner(inner).run(args));
   }
 
-  private static WarmCommand warm(CommandContext shell) {
-    return new WarmCommand(shell, words -> new CommandLineRunner(shell.another()).run(words));
+  private static WarmCommand warm(CommandContext context) {
+    return new WarmCommand(
+        context, args -> new CommandLineRunner(context.withFreshOptions()).run(args));
   }
 }

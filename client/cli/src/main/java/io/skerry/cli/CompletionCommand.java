@@ -17,17 +17,17 @@ import picocli.CommandLine.Command;
       "  skerry completion > /etc/bash_completion.d/skerry"
     })
 final class CompletionCommand implements Callable<Integer> {
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  CompletionCommand(CommandContext shell) {
-    this.shell = shell;
+  CompletionCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
     // An empty command name loads all commands.
-    CommandLine all = new CommandTable(shell).commandLine("");
-    shell.terminal().line(AutoComplete.bash("skerry", all));
+    CommandLine all = new CommandTable(context).commandLine("");
+    context.terminal().line(AutoComplete.bash("skerry", all));
     return ExitCode.DONE;
   }
 }

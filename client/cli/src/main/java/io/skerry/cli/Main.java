@@ -7,9 +7,9 @@ public final class Main {
   private Main() {}
 
   public static void main(String[] arguments) {
-    CommandContext shell = CommandContext.ofProcess();
-    int exitCode = new CommandLineRunner(shell).run(arguments);
-    shell.terminal().flush();
+    CommandContext context = CommandContext.ofProcess();
+    int exitCode = new CommandLineRunner(context).run(arguments);
+    context.terminal().flush();
     if (Boolean.getBoolean("skerry.training")) {
       // The JVM writes the AOT cache only on a normal exit.
       System.exit(exitCode);

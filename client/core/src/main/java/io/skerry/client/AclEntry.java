@@ -5,7 +5,7 @@ package io.skerry.client;
 /// @param tag the kind of principal that the entry applies to
 /// @param name user or group name, or the numeric ID if it has no name; empty for other tags
 /// @param permissions bit mask: read 4, write 2, execute 1
-public record AclEntry(Tag tag, String name, int rights) {
+public record AclEntry(Tag tag, String name, int permissions) {
   /// The kinds of ACL entries, in listing order.
   public enum Tag {
     OWNER,
@@ -16,7 +16,7 @@ public record AclEntry(Tag tag, String name, int rights) {
     OTHER;
 
     /// Returns whether entries with this tag name a specific user or group.
-    public boolean named() {
+    public boolean isNamed() {
       return this == USER || this == GROUP;
     }
   }

@@ -15,14 +15,14 @@ import java.util.Optional;
 /// @param principal the identity that made the change, such as `user/alice`
 /// @param cursor resumes after this event when passed to [FileSystem#watch(String, String)]
 public record ChangeEvent(
-    long number,
+    long sequence,
     Kind kind,
     String path,
     Optional<Origin> from,
     Subject subject,
     Instant time,
-    String who,
-    String place) {
+    String principal,
+    String cursor) {
   /// The kinds of changes.
   public enum Kind {
     /// An entry was created, replacing any entry of that name. Also reported for a move from a
@@ -59,5 +59,5 @@ public record ChangeEvent(
   /// @param hasChildren whether it is a non-empty directory. The entries of a directory that was
   ///   moved in produce no events, so the watcher must list it.
   public record Subject(
-      long inode, long parent, FileType type, long size, long version, boolean filled) {}
+      long inode, long parent, FileType type, long size, long version, boolean hasChildren) {}
 }

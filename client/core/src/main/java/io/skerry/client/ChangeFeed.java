@@ -31,13 +31,13 @@ public interface ChangeFeed extends Closeable {
 
   /// Returns the current position. Pass it to [FileSystem#watch(String, String)] to resume later,
   /// in any process.
-  String place();
+  String cursor();
 
   /// Returns the sequence number of the last event scanned, even if it was filtered out.
-  long number();
+  long sequence();
 
   /// Returns the number of unscanned events in the namespace as of the last response.
-  long behind();
+  long backlog();
 
   /// Closes the feed and aborts a blocked call to [#next].
   @Override

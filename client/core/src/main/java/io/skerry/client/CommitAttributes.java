@@ -20,7 +20,7 @@ public record CommitAttributes(OptionalInt mode, Optional<Instant> atime, Option
   }
 
   /// Returns whether `status` has every attribute that is set here.
-  public boolean in(FileStatus status) {
+  public boolean matches(FileStatus status) {
     return (mode.isEmpty() || mode.getAsInt() == status.mode())
         && atime.filter(time -> !time.equals(status.atime())).isEmpty()
         && mtime.filter(time -> !time.equals(status.mtime())).isEmpty();

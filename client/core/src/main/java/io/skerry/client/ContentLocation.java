@@ -9,7 +9,7 @@ import java.util.List;
 /// @param nodes the nodes assigned a replica, unordered; empty for holes and for inline files,
 ///   which are stored by the metadata service
 /// @param hole whether the range is unallocated and reads as zeros
-public record ContentLocation(long position, long length, List<Holder> nodes, boolean hole) {
+public record ContentLocation(long position, long length, List<StorageNode> nodes, boolean hole) {
   public ContentLocation {
     nodes = List.copyOf(nodes);
   }
@@ -17,5 +17,5 @@ public record ContentLocation(long position, long length, List<Holder> nodes, bo
   /// A storage node.
   ///
   /// @param address host:port
-  public record Holder(String name, String address, String site) {}
+  public record StorageNode(String name, String address, String site) {}
 }

@@ -17,37 +17,37 @@ import java.util.Optional;
 /// @param failIfRemoved see [#failingIfRemoved]
 public record CreateOptions(
     int mode,
-    Existing existing,
+    IfExists ifExists,
     Optional<Instant> mtime,
-    boolean allReceipts,
+    boolean waitForAllReplicas,
     boolean mustExist,
     int umask,
-    Optional<FileStatus> seen,
+    Optional<FileStatus> expected,
     LinkPolicy links,
-    boolean needsName) {
-  private static final int MODE = 0644;
+    boolean failIfRemoved) {
+  private static final int DEFAULT_MODE = 0644;
 
   /// How to treat an existing file, and when a new file becomes visible.
-  public enum Existing {
+  public enum IfExists {
     /// Fail with ALREADY_EXISTS on open.
-    REFUSED,
+    FAIL,
     /// Fail with ALREADY_EXISTS on the first sync or close; until then the new file is invisible.
     /// This halves the metadata work and suits small files and files that must appear complete.
-    REFUSED_AT_COMMIT,
+    FAIL_AT_COMMIT,
     /// Replace the data atomically on sync or close.
-    REPLACED,
+    REPLACE,
     /// Keep the existing data except where it is overwritten.
-    UPDATED,
+    UPDATE,
     /// Append. Each sync or close atomically adds its bytes after those that other writers have
     /// committed.
-    EXTENDED
+    APPEND
   }
 
   /// Returns options that create a file with mode 0644 and fail if it exists.
   public static CreateOptions defaults() {
     return new CreateOptions(
-        MODE,
-        Existing.REFUSED,
+        DEFAULT_MODE,
+        IfExists.FAIL,
         Optional.empty(),
         false,
         false,
@@ -60,18 +60,34 @@ public record CreateOptions(
   /// Returns options with these permission bits for a new file.
   public CreateOptions withMode(int value) {
     return new CreateOptions(
-        value, existing, mtime, allReceipts, mustExist, umask, seen, links, needsName);
+        value,
+        ifExists,
+        mtime,
+        waitForAllReplicas,
+        mustExist,
+        umask,
+        expected,
+        links,
+        failIfRemoved);
   }
 
   /// Returns options with this umask for a new file.
   public CreateOptions withUmask(int value) {
     return new CreateOptions(
-        mode, existing, mtime, allReceipts, mustExist, value, seen, links, needsName);
+        mode,
+        ifExists,
+        mtime,
+        waitForAllReplicas,
+        mustExist,
+        value,
+        expected,
+        links,
+        failIfRemoved);
   }
 
   /// Returns options that atomically replace the data of an existing file or create a new one.
   public CreateOptions overwriting() {
-    return with(Existing.REPLACED);
+    return with(IfExists.REPLACE);
   }
 
   /// Returns options that replace the data only if it is unchanged since `status` was read.
@@ -79,73 +95,90 @@ public record CreateOptions(
   public CreateOptions replacing(FileStatus status) {
     return new CreateOptions(
         mode,
-        Existing.REPLACED,
+        IfExists.REPLACE,
         mtime,
-        allReceipts,
+        waitForAllReplicas,
         true,
         umask,
         Optional.of(status),
         links,
-        needsName);
+        failIfRemoved);
   }
 
   /// Returns options that append to an existing file or create a new one.
   public CreateOptions appending() {
-    return with(Existing.EXTENDED);
+    return with(IfExists.APPEND);
   }
 
   /// Returns options that update an existing file in place or create a new one.
   public CreateOptions updating() {
-    return with(Existing.UPDATED);
+    return with(IfExists.UPDATE);
   }
 
   /// Returns options that fail with NOT_FOUND if the file does not exist.
   public CreateOptions withoutCreating() {
     return new CreateOptions(
-        mode, existing, mtime, allReceipts, true, umask, seen, links, needsName);
+        mode, ifExists, mtime, waitForAllReplicas, true, umask, expected, links, failIfRemoved);
   }
 
   /// Returns options that fail with SYMBOLIC_LINK_LOOP if the path is a symbolic link, like
   /// `O_NOFOLLOW`.
   public CreateOptions withoutFollowing() {
     return new CreateOptions(
-        mode, existing, mtime, allReceipts, mustExist, umask, seen, LinkPolicy.KEEP, needsName);
+        mode,
+        ifExists,
+        mtime,
+        waitForAllReplicas,
+        mustExist,
+        umask,
+        expected,
+        LinkPolicy.NO_FOLLOW,
+        failIfRemoved);
   }
 
   /// Returns options under which a commit fails with STALE if the file or an ancestor was removed.
   /// By default, writes to an unlinked file succeed, as POSIX requires.
   public CreateOptions failingIfRemoved() {
     return new CreateOptions(
-        mode, existing, mtime, allReceipts, mustExist, umask, seen, links, true);
+        mode, ifExists, mtime, waitForAllReplicas, mustExist, umask, expected, links, true);
   }
 
   /// Returns options that make the file visible only with its first commit; see
   /// [IfExists#FAIL_AT_COMMIT].
-  public CreateOptions appearingAtCommit() {
-    return with(Existing.REFUSED_AT_COMMIT);
+  public CreateOptions creatingOnCommit() {
+    return with(IfExists.FAIL_AT_COMMIT);
   }
 
-  private CreateOptions with(Existing value) {
+  private CreateOptions with(IfExists value) {
     return new CreateOptions(
-        mode, value, mtime, allReceipts, mustExist, umask, seen, links, needsName);
+        mode, value, mtime, waitForAllReplicas, mustExist, umask, expected, links, failIfRemoved);
   }
 
   /// Returns whether these options accept an existing file.
   public boolean mayExist() {
-    return switch (existing) {
-      case REPLACED, UPDATED, EXTENDED -> true;
-      case REFUSED, REFUSED_AT_COMMIT -> false;
+    return switch (ifExists) {
+      case REPLACE, UPDATE, APPEND -> true;
+      case FAIL, FAIL_AT_COMMIT -> false;
     };
   }
 
   /// Returns options that set this modification time on commit.
   public CreateOptions withMtime(Instant value) {
     return new CreateOptions(
-        mode, existing, Optional.of(value), allReceipts, mustExist, umask, seen, links, needsName);
+        mode,
+        ifExists,
+        Optional.of(value),
+        waitForAllReplicas,
+        mustExist,
+        umask,
+        expected,
+        links,
+        failIfRemoved);
   }
 
   /// Returns options under which a commit waits for all responsive replicas.
-  public CreateOptions withAllReceipts() {
-    return new CreateOptions(mode, existing, mtime, true, mustExist, umask, seen, links, needsName);
+  public CreateOptions waitingForAllReplicas() {
+    return new CreateOptions(
+        mode, ifExists, mtime, true, mustExist, umask, expected, links, failIfRemoved);
   }
 }

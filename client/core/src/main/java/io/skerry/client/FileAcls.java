@@ -25,53 +25,56 @@ public record FileAcls(FileStatus status, List<AclEntry> access, List<AclEntry> 
   /// @param caller the user to check
   /// @param permissions bit mask: read 4, write 2, execute 1
   /// @return whether all requested permissions are granted
-  public boolean allow(UserAccount caller, int rights) {
+  public boolean allows(UserAccount caller, int permissions) {
     if (caller.role().equals(SUPERUSER)) {
       // Even a superuser needs at least one execute bit to execute a file.
-      return (rights & 1) == 0 || status.isDirectory() || (status.mode() & 0111) != 0;
+      return (permissions & 1) == 0 || status.isDirectory() || (status.mode() & 0111) != 0;
     }
     if (caller.uid() == status.uid()) {
-      return (status.mode() >> 6 & rights) == rights;
+      return (status.mode() >> 6 & permissions) == permissions;
     }
     if (!access.isEmpty()) {
-      return allowedByList(caller, rights);
+      return isAllowedByAcl(caller, permissions);
     }
-    int granted = isIn(caller, status.group()) ? status.mode() >> 3 : status.mode();
-    return (granted & rights) == rights;
+    int granted = isMember(caller, status.group()) ? status.mode() >> 3 : status.mode();
+    return (granted & permissions) == permissions;
   }
 
   /// Returns the permission bits to use when copying the file without its ACL. The group bits are
   /// the owning group's effective permissions, whereas [FileStatus#mode] shows the ACL mask there.
-  public int modeAlone() {
-    int group = rights(Tag.OWNING_GROUP).orElse(7);
+  public int modeWithoutAcl() {
+    int group = permissionsOf(Tag.OWNING_GROUP).orElse(7);
     return status.mode() & (~070 | group << 3);
   }
 
-  private boolean allowedByList(UserAccount caller, int wanted) {
-    int mask = rights(Tag.MASK).orElse(7);
+  private boolean isAllowedByAcl(UserAccount caller, int requested) {
+    int mask = permissionsOf(Tag.MASK).orElse(7);
     boolean inGroup = false;
     for (AclEntry entry : access) {
       if (entry.tag() == Tag.USER && entry.name().equals(caller.name())) {
-        return (entry.rights() & mask & wanted) == wanted;
+        return (entry.permissions() & mask & requested) == requested;
       }
     }
     for (AclEntry entry : access) {
-      boolean own = entry.tag() == Tag.OWNING_GROUP && isIn(caller, status.group());
-      if (own || (entry.tag() == Tag.GROUP && isIn(caller, entry.name()))) {
+      boolean inOwningGroup = entry.tag() == Tag.OWNING_GROUP && isMember(caller, status.group());
+      if (inOwningGroup || (entry.tag() == Tag.GROUP && isMember(caller, entry.name()))) {
         inGroup = true;
-        if ((entry.rights() & mask & wanted) == wanted) {
+        if ((entry.permissions() & mask & requested) == requested) {
           return true;
         }
       }
     }
-    return !inGroup && (rights(Tag.OTHER).orElse(0) & wanted) == wanted;
+    return !inGroup && (permissionsOf(Tag.OTHER).orElse(0) & requested) == requested;
   }
 
-  private static boolean isIn(UserAccount caller, String group) {
+  private static boolean isMember(UserAccount caller, String group) {
     return caller.group().equals(group) || caller.groups().contains(group);
   }
 
-  private Optional<Integer> rights(Tag tag) {
-    return access.stream().filter(entry -> entry.tag() == tag).map(AclEntry::rights).findFirst();
+  private Optional<Integer> permissionsOf(Tag tag) {
+    return access.stream()
+        .filter(entry -> entry.tag() == tag)
+        .map(AclEntry::permissions)
+        .findFirst();
   }
 }

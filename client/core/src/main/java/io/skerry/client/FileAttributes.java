@@ -14,7 +14,7 @@ import java.util.Map;
 /// each.
 public interface FileAttributes {
   /// Precondition for [#set], like the flags of `setxattr(2)`.
-  enum Existing {
+  enum SetMode {
     ANY,
     MUST_NOT_EXIST,
     MUST_EXIST
@@ -30,7 +30,7 @@ public interface FileAttributes {
 
   /// Returns all extended attributes, in byte order of their names. Takes one request per attribute
   /// and omits those that are removed concurrently.
-  default Map<String, byte[]> all(String path) throws SkerryException {
+  default Map<String, byte[]> getAll(String path) throws SkerryException {
     Map<String, byte[]> values = new LinkedHashMap<>();
     for (String name : list(path)) {
       try {
@@ -45,7 +45,7 @@ public interface FileAttributes {
   }
 
   /// Sets an extended attribute. Fails with ALREADY_EXISTS or NO_DATA if `mode` is not satisfied.
-  void set(String path, String name, byte[] value, Existing existing) throws SkerryException;
+  void set(String path, String name, byte[] value, SetMode mode) throws SkerryException;
 
   /// Removes an extended attribute. Fails with NO_DATA if it does not exist.
   void remove(String path, String name) throws SkerryException;
@@ -54,8 +54,8 @@ public interface FileAttributes {
   FileAcls acl(String path) throws SkerryException;
 
   /// Returns [FileAcls#modeWithoutAcl] for a file. Sends a request only if the file has an ACL.
-  default int modeAlone(FileStatus file) throws SkerryException {
-    return file.hasAcl() ? acl(file.path()).modeAlone() : file.mode();
+  default int modeWithoutAcl(FileStatus file) throws SkerryException {
+    return file.hasAcl() ? acl(file.path()).modeWithoutAcl() : file.mode();
   }
 
   /// Replaces the access ACL.

@@ -18,14 +18,14 @@ public interface FileEditor extends Closeable {
   ///
   /// @return the lock, or empty if another owner holds a conflicting one
   /// @throws SkerryException TOO_MANY_LOCKS; LOCK_LOST if an earlier lock on the file was lost
-  Optional<FileLock> tryLock(LockSpec wanted) throws SkerryException;
+  Optional<FileLock> tryLock(LockSpec spec) throws SkerryException;
 
   /// Like [#tryLock], but waits up to `timeout` for conflicting locks to be released.
   ///
   /// @return the lock, or empty on timeout
   /// @throws SkerryException DEADLOCK if waiting would deadlock
   /// @throws InterruptedException if interrupted; the lock is not acquired
-  Optional<FileLock> lock(LockSpec wanted, Duration timeout)
+  Optional<FileLock> lock(LockSpec spec, Duration timeout)
       throws SkerryException, InterruptedException;
 
   /// Reads up to `length` bytes into `bytes`, starting at array index `offset`.
@@ -56,18 +56,18 @@ public interface FileEditor extends Closeable {
 
   /// Like [#truncate], but only if the file, including other clients' commits, is longer than
   /// `size`.
-  void cut(long size) throws SkerryException;
+  void shrink(long size) throws SkerryException;
 
   /// Makes everything written so far durable and visible, like fsync.
   void sync() throws SkerryException;
 
   /// Like [#sync()], and sets attributes in the same commit. They apply only if there are
   /// uncommitted writes and the caller owns the file; check [#status].
-  void sync(CommitAttributes given) throws SkerryException;
+  void sync(CommitAttributes attributes) throws SkerryException;
 
   /// Returns an inode-based path that stays valid while the file is open, even after a rename or
   /// unlink.
-  String byNumber();
+  String inodePath();
 
   /// Returns the attributes as of the most recent open, commit or refresh.
   FileStatus status();

@@ -14,7 +14,7 @@ public interface FileLock extends Closeable {
 
   /// Returns a token greater than that of every earlier lock on this file. External systems can
   /// fence off former holders by rejecting smaller tokens.
-  long fence();
+  long fencingToken();
 
   /// Returns whether the lock is still held. Contacts the server if it has not responded for half
   /// the session lease.

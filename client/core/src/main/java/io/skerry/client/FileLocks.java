@@ -13,36 +13,36 @@ import java.util.OptionalLong;
 /// would complete a wait cycle fails with DEADLOCK.
 public interface FileLocks {
   /// Returns a lock that conflicts with `spec`, if any, like `F_GETLK`.
-  Optional<LockHolder> find(String path, LockSpec wanted) throws SkerryException;
+  Optional<LockHolder> findConflict(String path, LockSpec spec) throws SkerryException;
 
   /// Acquires a lock without waiting, replacing the owner's existing locks in the range.
   ///
   /// @return the fencing token, or empty if another owner holds a conflicting lock
   /// @throws SkerryException TOO_MANY_LOCKS; LOCK_LOST if an earlier lock on the file was lost
-  OptionalLong tryTake(String path, LockSpec wanted) throws SkerryException;
+  OptionalLong tryAcquire(String path, LockSpec spec) throws SkerryException;
 
   /// Like [#tryAcquire], but waits up to `timeout`. As with `flock(2)`, converting a whole-file
   /// lock releases the existing lock before waiting.
   ///
   /// @return the fencing token, or empty on timeout
   /// @throws InterruptedException if interrupted; the lock is not acquired
-  OptionalLong take(String path, LockSpec wanted, Duration timeout)
+  OptionalLong acquire(String path, LockSpec spec, Duration timeout)
       throws SkerryException, InterruptedException;
 
   /// Releases the owner's locks in a range. If the server is unreachable, the release is retried in
   /// the background.
-  void release(String path, LockSpec given) throws SkerryException;
+  void release(String path, LockSpec spec) throws SkerryException;
 
   /// Returns whether the owner may hold locks of this kind on a file. Uses only local state.
   ///
   /// @param path an inode-based path; see [FileReader#inodePath]
-  boolean has(String path, LockSpec.Kind kind, long owner) throws SkerryException;
+  boolean mayHold(String path, LockSpec.Kind kind, long owner) throws SkerryException;
 
   /// Verifies that this client still holds all its locks on a file.
   ///
   /// @param path an inode-based path; see [FileReader#inodePath]
   /// @throws SkerryException LOCK_LOST if a lock was lost or cannot be confirmed
-  void require(String path) throws SkerryException;
+  void checkHeld(String path) throws SkerryException;
 
   /// Returns an owner ID that is unique within this client.
   long newOwner();

@@ -19,14 +19,14 @@ public interface FileReader extends Closeable {
   ///
   /// @return the lock, or empty if another owner holds a conflicting one
   /// @throws SkerryException TOO_MANY_LOCKS; LOCK_LOST if an earlier lock on the file was lost
-  Optional<FileLock> tryLock(LockSpec wanted) throws SkerryException;
+  Optional<FileLock> tryLock(LockSpec spec) throws SkerryException;
 
   /// Like [#tryLock], but waits up to `timeout` for conflicting locks to be released.
   ///
   /// @return the lock, or empty on timeout
   /// @throws SkerryException DEADLOCK if waiting would deadlock
   /// @throws InterruptedException if interrupted; the lock is not acquired
-  Optional<FileLock> lock(LockSpec wanted, Duration timeout)
+  Optional<FileLock> lock(LockSpec spec, Duration timeout)
       throws SkerryException, InterruptedException;
 
   /// Returns the attributes at the time of opening.
@@ -34,7 +34,7 @@ public interface FileReader extends Closeable {
 
   /// Returns an inode-based path that stays valid while the file is open, even after a rename or
   /// unlink.
-  String byNumber();
+  String inodePath();
 
   /// Returns the size of the open version in bytes.
   long size();

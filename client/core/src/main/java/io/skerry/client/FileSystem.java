@@ -28,11 +28,11 @@ import java.util.Optional;
 public interface FileSystem {
   /// Returns a view whose operations run with the permissions of a local user. The server rejects
   /// them unless an administrator has allowed the client's user to impersonate that user.
-  FileSystem actingFor(PosixUser user);
+  FileSystem impersonate(PosixUser user);
 
   /// Returns the attributes of a path without following a final symbolic link, like `lstat(2)`.
   default FileStatus stat(String path) throws SkerryException {
-    return stat(path, LinkPolicy.KEEP);
+    return stat(path, LinkPolicy.NO_FOLLOW);
   }
 
   /// Returns the attributes of a path, following a final symbolic link if `links` says so.
@@ -43,7 +43,7 @@ public interface FileSystem {
   ///
   /// @param permissions bit mask: read 4, write 2, execute 1
   /// @throws SkerryException PERMISSION_DENIED if any requested permission is missing
-  FileStatus access(String path, int rights) throws SkerryException;
+  FileStatus access(String path, int permissions) throws SkerryException;
 
   /// Returns the API for extended attributes and ACLs.
   FileAttributes attributes();
@@ -55,7 +55,7 @@ public interface FileSystem {
   ///
   /// @param cursor a value of [ChangeFeed#cursor] or [ChangeEvent#cursor]
   /// @throws SkerryException CURSOR_EXPIRED if the events after the cursor are no longer retained
-  ChangeFeed watch(String path, String place) throws SkerryException;
+  ChangeFeed watch(String path, String cursor) throws SkerryException;
 
   /// Returns the API for advisory locks with explicit owners.
   FileLocks locks();
@@ -63,8 +63,8 @@ public interface FileSystem {
   /// Returns whether a path exists. A dangling symbolic link counts as existing.
   default boolean exists(String path) throws SkerryException {
     try {
-      FileStatus found = stat(path);
-      return found.path().startsWith("/");
+      FileStatus status = stat(path);
+      return status.path().startsWith("/");
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.NOT_FOUND || e.errorCode() == ErrorCode.NOT_A_DIRECTORY) {
         return false;
@@ -82,7 +82,7 @@ public interface FileSystem {
   ///
   /// @param levels depth to prefetch; 1 fetches only this directory
   /// @param withLocations whether to populate [TreeEntry#locations]
-  Iterator<TreeEntry> walk(String path, int levels, boolean located) throws SkerryException;
+  Iterator<TreeEntry> walk(String path, int levels, boolean withLocations) throws SkerryException;
 
   /// Lists only names, inode IDs and file types; all other attributes are empty. Unlike [#list],
   /// this requires read permission but not search permission.
@@ -92,25 +92,25 @@ public interface FileSystem {
   ///
   /// @param mode permission bits, within 07777
   /// @throws SkerryException ALREADY_EXISTS if the path exists
-  FileStatus makeDirectory(String path, int mode) throws SkerryException;
+  FileStatus createDirectory(String path, int mode) throws SkerryException;
 
   /// Like [#createDirectory(String, int)], with a umask.
   ///
   /// @param umask bits to clear from `mode`, unless the parent has a default ACL
-  FileStatus makeDirectory(String path, int mode, int umask) throws SkerryException;
+  FileStatus createDirectory(String path, int mode, int umask) throws SkerryException;
 
   /// Creates a directory and any missing ancestors. Existing directories are unchanged. Not atomic.
   ///
   /// @param mode permission bits of each new directory
   /// @throws SkerryException NOT_A_DIRECTORY if a component exists and is not a directory
-  default void makeDirectories(String path, int mode) throws SkerryException {
-    makeDirectories(path, mode, 0);
+  default void createDirectories(String path, int mode) throws SkerryException {
+    createDirectories(path, mode, 0);
   }
 
   /// Like [#createDirectories(String, int)], with a umask.
   ///
   /// @param umask bits to clear from `mode`, unless the parent has a default ACL
-  void makeDirectories(String path, int mode, int umask) throws SkerryException;
+  void createDirectories(String path, int mode, int umask) throws SkerryException;
 
   /// Opens a file for sequential writing. A new file is visible immediately and empty until the
   /// first commit, except with [CreateOptions#creatingOnCommit]. An overwritten file keeps its data
@@ -141,8 +141,8 @@ public interface FileSystem {
 
   /// Like [#open], but acquires the open-file lease immediately, so the file stays readable even if
   /// it is unlinked right away. [#open] registers the lease only after a few seconds.
-  default FileReader openHeld(String path) throws SkerryException {
-    return openHeld(path, 0, 0);
+  default FileReader openWithLease(String path) throws SkerryException {
+    return openWithLease(path, 0, 0);
   }
 
   /// Like [#openWithLease(String)], and protects the first range to be read from an immediately
@@ -150,7 +150,7 @@ public interface FileSystem {
   ///
   /// @param position byte offset of the first read
   /// @param length length of the first read in bytes
-  FileReader openHeld(String path, long position, int length) throws SkerryException;
+  FileReader openWithLease(String path, long position, int length) throws SkerryException;
 
   /// Atomically renames a file or directory within its namespace.
   ///
@@ -161,7 +161,7 @@ public interface FileSystem {
   void rename(String source, String target, boolean replace) throws SkerryException;
 
   /// Atomically swaps two existing entries, like `RENAME_EXCHANGE`.
-  void exchange(String one, String other) throws SkerryException;
+  void exchange(String first, String second) throws SkerryException;
 
   /// Unlinks a file, symbolic link or special file.
   ///
@@ -180,7 +180,7 @@ public interface FileSystem {
   void deleteTree(String path) throws SkerryException;
 
   /// Like [#deleteTree], but bypasses the trash.
-  void deleteTreeForGood(String path) throws SkerryException;
+  void deleteTreePermanently(String path) throws SkerryException;
 
   /// Returns the API for listing and restoring deleted files.
   Trash trash();
@@ -235,7 +235,7 @@ public interface FileSystem {
   /// Sets the owner, the group or both without following a final symbolic link.
   default FileStatus setOwner(String path, Optional<String> owner, Optional<String> group)
       throws SkerryException {
-    return setOwner(path, owner, group, LinkPolicy.KEEP);
+    return setOwner(path, owner, group, LinkPolicy.NO_FOLLOW);
   }
 
   /// Sets the access time, the modification time or both. Empty values are left unchanged. Reads
@@ -249,7 +249,7 @@ public interface FileSystem {
   /// Sets timestamps without following a final symbolic link.
   default FileStatus setTimes(String path, Optional<Instant> atime, Optional<Instant> mtime)
       throws SkerryException {
-    return setTimes(path, atime, mtime, LinkPolicy.KEEP);
+    return setTimes(path, atime, mtime, LinkPolicy.NO_FOLLOW);
   }
 
   /// Sets the access and modification times of an existing file to the server's current time.
@@ -283,7 +283,7 @@ public interface FileSystem {
   /// @param preserveTimes whether to preserve modification times
   /// @throws SkerryException ALREADY_EXISTS if the target exists; FILE_TOO_LARGE if the tree has
   ///   more than 2,000 files, directories and extents, in which case clone its entries separately
-  TreeClone cloneTree(String source, String target, boolean keepTimes) throws SkerryException;
+  TreeClone cloneTree(String source, String target, boolean preserveTimes) throws SkerryException;
 
   /// Overwrites a range of `target` with a copy-on-write clone of a range of `source`. The two must
   /// be in the same namespace and may be the same file.

@@ -6,5 +6,5 @@ public enum LinkPolicy {
   /// Operate on the link's target.
   FOLLOW,
   /// Operate on the link itself.
-  KEEP
+  NO_FOLLOW
 }

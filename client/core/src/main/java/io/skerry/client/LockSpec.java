@@ -13,7 +13,7 @@ import java.util.OptionalLong;
 ///   lock is acquired. Locks of the same owner replace each other instead of conflicting.
 /// @param pid process ID reported to other clients; 0 if unknown
 public record LockSpec(
-    Kind kind, long start, long end, boolean exclusive, OptionalLong owner, int process) {
+    Kind kind, long start, long end, boolean exclusive, OptionalLong owner, int pid) {
   /// The kinds of locks.
   public enum Kind {
     /// A byte range, as with `fcntl(2)`.
@@ -44,7 +44,8 @@ public record LockSpec(
 
   private static LockSpec range(long start, long length, boolean exclusive) {
     if (length <= 0) {
-      throw new IllegalArgumentException("lock length must be positive, but is " + length + " bytes");
+      throw new IllegalArgumentException(
+          "lock length must be positive, but is " + length + " bytes");
     }
     long end = length > Long.MAX_VALUE - start ? Long.MAX_VALUE : start + length - 1;
     return new LockSpec(Kind.RANGE, start, end, exclusive, OptionalLong.empty(), 0);
@@ -56,12 +57,12 @@ public record LockSpec(
   }
 
   /// Returns this lock with an explicit owner; see [FileLocks#newOwner].
-  public LockSpec ownedBy(long number) {
-    return new LockSpec(kind, start, end, exclusive, OptionalLong.of(number), process);
+  public LockSpec withOwner(long id) {
+    return new LockSpec(kind, start, end, exclusive, OptionalLong.of(id), pid);
   }
 
   /// Returns this lock with a process ID.
-  public LockSpec by(int number) {
-    return new LockSpec(kind, start, end, exclusive, owner, number);
+  public LockSpec withPid(int id) {
+    return new LockSpec(kind, start, end, exclusive, owner, id);
   }
 }

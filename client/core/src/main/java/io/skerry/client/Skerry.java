@@ -37,7 +37,7 @@ public interface Skerry extends AutoCloseable {
   ClusterAdmin cluster();
 
   /// Returns when the client's access token expires or, if it uses none, its current certificate.
-  Instant accessEnds();
+  Instant credentialsExpireAt();
 
   /// Returns the file data transferred so far, per storage node.
   TransferStatistics statistics();

@@ -22,13 +22,13 @@ public record SpaceStatus(
 
   /// Returns the usable capacity in bytes after replication, capped by the quota.
   public long contentCapacityBytes() {
-    long whole = capacityBytes / Math.max(1, replicas);
-    return quotaBytes == 0 ? whole : Math.min(whole, quotaBytes);
+    long usable = capacityBytes / Math.max(1, replicas);
+    return quotaBytes == 0 ? usable : Math.min(usable, quotaBytes);
   }
 
   /// Returns the usable free space in bytes after replication, capped by the remaining quota.
   public long contentFreeBytes() {
-    long room = freeBytes / Math.max(1, replicas);
-    return quotaBytes == 0 ? room : Math.max(0, Math.min(room, quotaBytes - contentBytes));
+    long usable = freeBytes / Math.max(1, replicas);
+    return quotaBytes == 0 ? usable : Math.max(0, Math.min(usable, quotaBytes - contentBytes));
   }
 }

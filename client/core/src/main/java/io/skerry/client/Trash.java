@@ -29,5 +29,5 @@ public interface Trash {
   /// caller may not delete.
   ///
   /// @return the number of entries deleted
-  long empty(String namespace, List<TrashedFile> files) throws SkerryException;
+  long purge(String namespace, List<TrashedFile> files) throws SkerryException;
 }

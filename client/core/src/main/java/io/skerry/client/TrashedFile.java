@@ -15,10 +15,10 @@ import java.time.Instant;
 ///   `path`
 public record TrashedFile(
     String namespace,
-    long number,
+    long id,
     String path,
     FileStatus status,
-    Instant removed,
+    Instant removedAt,
     String removedBy,
     long parent,
-    boolean inPlace) {}
+    boolean parentExists) {}

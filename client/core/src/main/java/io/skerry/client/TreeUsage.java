@@ -7,4 +7,4 @@ package io.skerry.client;
 /// @param bytes total file size; a symbolic link counts the length of its target
 /// @param inaccessible number of directories that the caller may not list, whose entries are not
 ///   counted
-public record TreeUsage(long files, long directories, long bytes, long closed) {}
+public record TreeUsage(long files, long directories, long bytes, long inaccessible) {}

@@ -55,7 +55,7 @@ final class FileAclsTest {
   }
 
   private static boolean allowed(UserAccount caller, int mode, List<AclEntry> acl, int wanted) {
-    return new FileAcls(file(mode), acl, List.of()).allow(caller, wanted);
+    return new FileAcls(file(mode), acl, List.of()).allows(caller, wanted);
   }
 
   /// The bits of a file with a list show its mask, which is not for the group.
@@ -68,8 +68,8 @@ final class FileAclsTest {
             new AclEntry(Tag.OWNING_GROUP, "", 0),
             new AclEntry(Tag.MASK, "", 6),
             new AclEntry(Tag.OTHER, "", 4));
-    assertEquals(0604, new FileAcls(file(0664), acl, List.of()).modeAlone());
-    assertEquals(02664, new FileAcls(file(02664), List.of(), List.of()).modeAlone());
+    assertEquals(0604, new FileAcls(file(0664), acl, List.of()).modeWithoutAcl());
+    assertEquals(02664, new FileAcls(file(02664), List.of(), List.of()).modeWithoutAcl());
   }
 
   @Test

@@ -14,7 +14,7 @@ public final class Hello {
     var config = ClientConfig.ofIdentity(Path.of(args[0]), List.of(args[1]));
     try (var skerry = Skerry.connect(config)) {
       var files = skerry.files();
-      files.makeDirectories("/demo/hello", 0755);
+      files.createDirectories("/demo/hello", 0755);
       var options = CreateOptions.defaults().overwriting();
       try (var out = files.create("/demo/hello/world.txt", options)) {
         out.write("Hello, world\n".getBytes(StandardCharsets.UTF_8));

@@ -22,16 +22,16 @@ import java.util.function.Consumer;
 /// A FUSE mount of a cluster directory, served by this process. Thread-safe.
 ///
 /// Requests run as the connection's identity. With `allow_other` they run as the calling user,
-/// which requires the identity to have impersonation permission (ADR 0031).
+/// which requires the identity to have impersonation permission (ADR 0007).
 public final class Mount implements AutoCloseable {
-  private static final Duration POLL = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
   /// How long files that are still open continue to be served after a lazy unmount.
-  private static final Duration GRACE = Duration.ofSeconds(10);
+  private static final Duration UNMOUNT_GRACE_PERIOD = Duration.ofSeconds(10);
 
   private final Skerry skerry;
-  private final MountPoint point;
-  private final RequestDispatcher files;
+  private final MountPoint mountPoint;
+  private final RequestDispatcher dispatcher;
   private final WriteBack writeBack;
   private final FuseServer server;
   private final Consumer<String> log;
@@ -39,14 +39,14 @@ public final class Mount implements AutoCloseable {
 
   private Mount(
       Skerry skerry,
-      MountPoint point,
-      RequestDispatcher files,
+      MountPoint mountPoint,
+      RequestDispatcher dispatcher,
       FuseServer server,
       Consumer<String> log) {
     this.skerry = skerry;
-    this.point = point;
-    this.files = files;
-    this.writeBack = new WriteBack(files.opened());
+    this.mountPoint = mountPoint;
+    this.dispatcher = dispatcher;
+    this.writeBack = new WriteBack(dispatcher.openFiles());
     this.server = server;
     this.log = log;
   }
@@ -70,43 +70,45 @@ public final class Mount implements AutoCloseable {
           root.path(),
           root.path() + ": the list of namespaces cannot be mounted; mount one of them");
     }
-    MountPoint point = new MountPoint(dir);
-    if (point.abandoned()) {
+    MountPoint mountPoint = new MountPoint(dir);
+    if (mountPoint.isStale()) {
       log.accept(dir + ": removing a stale mount left by a dead process");
-      point.unmount(/* lazily= */ true);
+      mountPoint.unmount(/* lazily= */ true);
     }
-    if (point.mounted()) {
+    if (mountPoint.isMounted()) {
       throw new IOException(dir + ": already mounted");
     }
     CallerFileSystems callers =
         options.flags().contains(MountFlag.ALLOW_OTHER)
-            ? CallerFileSystems.each(skerry, MountPoint.userId())
-            : CallerFileSystems.allAsOne(skerry.files());
-    RequestDispatcher files =
+            ? CallerFileSystems.multiUser(skerry, MountPoint.userId())
+            : CallerFileSystems.singleUser(skerry.files());
+    RequestDispatcher dispatcher =
         new RequestDispatcher(skerry, callers, root, options.lookahead(), log);
-    FuseDevice device = point.mount(options.source(), options.flags());
-    FuseServer server = new FuseServer(device, options.staleness(), files, log);
+    FuseDevice device = mountPoint.mount(options.source(), options.flags());
+    FuseServer server = new FuseServer(device, options.staleness(), dispatcher, log);
     CachedFiles.of(skerry.files())
-        .keeper(new KernelCacheInvalidator(files.nodes(), files.lent(), server.memory()));
+        .setInvalidationListener(
+            new KernelCacheInvalidator(
+                dispatcher.nodes(), dispatcher.dentryLeases(), server.kernelCache()));
     try {
       server.start(options.threads());
     } catch (IOException e) {
-      point.unmount(/* lazily= */ true);
+      mountPoint.unmount(/* lazily= */ true);
       device.close();
       throw e;
     }
-    point.widenReadAhead();
-    point.watch(log);
-    Mount mount = new Mount(skerry, point, files, server, log);
-    mount.writeBack.start(options.commit());
+    mountPoint.increaseReadAhead();
+    mountPoint.startWatchdog(log);
+    Mount mount = new Mount(skerry, mountPoint, dispatcher, server, log);
+    mount.writeBack.start(options.commitInterval());
     return mount;
   }
 
   /// Blocks until the file system is unmounted.
-  public void awaitEnd() throws InterruptedException {
-    CredentialExpiryWarner reminder = new CredentialExpiryWarner();
-    while (!server.awaitEnd(POLL)) {
-      reminder.line(Instant.now(), skerry.accessEnds()).ifPresent(log);
+  public void awaitUnmount() throws InterruptedException {
+    CredentialExpiryWarner warner = new CredentialExpiryWarner();
+    while (!server.awaitTermination(POLL_INTERVAL)) {
+      warner.warningIfDue(Instant.now(), skerry.credentialsExpireAt()).ifPresent(log);
     }
   }
 
@@ -118,20 +120,20 @@ public final class Mount implements AutoCloseable {
     }
     closed = true;
     writeBack.stop();
-    files.commitAll();
+    dispatcher.commitAll();
     try {
-      if (!server.awaitEnd(Duration.ZERO)) {
-        point.unmount(/* lazily= */ true);
+      if (!server.awaitTermination(Duration.ZERO)) {
+        mountPoint.unmount(/* lazily= */ true);
       }
-      if (!server.awaitEnd(GRACE)) {
-        log.accept(point.dir() + ": files are still open; further I/O on them will fail");
+      if (!server.awaitTermination(UNMOUNT_GRACE_PERIOD)) {
+        log.accept(mountPoint.dir() + ": files are still open; further I/O on them will fail");
       }
     } catch (IOException e) {
       log.accept("cannot unmount: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    files.close();
+    dispatcher.close();
     server.close();
     log.accept("unmounted: " + server.statistics());
   }

@@ -30,15 +30,15 @@ public record MountOptions(
     long metadataCacheBytes,
     long contentCacheBytes,
     boolean lookahead,
-    Duration commit) {
+    Duration commitInterval) {
   /// Default thread count. Each thread uses two 1 MiB buffers and blocks during leader elections.
-  public static final int THREADS = 16;
+  public static final int DEFAULT_THREADS = 16;
 
   /// Default metadata cache size, enough for about 50,000 files.
-  public static final long METADATA_CACHE_BYTES = 64L << 20;
+  public static final long DEFAULT_METADATA_CACHE_BYTES = 64L << 20;
 
   /// Matches the default dirty page expiry of Linux.
-  private static final Duration COMMIT = Duration.ofSeconds(30);
+  private static final Duration DEFAULT_COMMIT_INTERVAL = Duration.ofSeconds(30);
 
   private static final int MAX_THREADS = 256;
   private static final Duration MAX_STALENESS = Duration.ofHours(1);
@@ -54,7 +54,8 @@ public record MountOptions(
     }
     if (flags.contains(MountFlag.ALLOW_OTHER) && !staleness.isZero()) {
       throw new IllegalArgumentException(
-          "allow_other cannot be combined with staleness: the kernel would serve one user's cached entries to another");
+          "allow_other cannot be combined with staleness: the kernel would serve one user's cached"
+              + " entries to another");
     }
   }
 
@@ -65,26 +66,26 @@ public record MountOptions(
         "skerry:" + path,
         Set.of(),
         Duration.ZERO,
-        THREADS,
-        METADATA_CACHE_BYTES,
+        DEFAULT_THREADS,
+        DEFAULT_METADATA_CACHE_BYTES,
         0,
         true,
-        COMMIT);
+        DEFAULT_COMMIT_INTERVAL);
   }
 
   public MountOptions with(MountFlag flag) {
-    EnumSet<MountFlag> more = EnumSet.of(flag);
-    more.addAll(flags);
+    EnumSet<MountFlag> newFlags = EnumSet.of(flag);
+    newFlags.addAll(flags);
     return new MountOptions(
         path,
         source,
-        more,
+        newFlags,
         staleness,
         threads,
         metadataCacheBytes,
         contentCacheBytes,
         lookahead,
-        commit);
+        commitInterval);
   }
 
   public MountOptions withStaleness(Duration value) {
@@ -97,7 +98,7 @@ public record MountOptions(
         metadataCacheBytes,
         contentCacheBytes,
         lookahead,
-        commit);
+        commitInterval);
   }
 
   public MountOptions withThreads(int value) {
@@ -110,17 +111,33 @@ public record MountOptions(
         metadataCacheBytes,
         contentCacheBytes,
         lookahead,
-        commit);
+        commitInterval);
   }
 
   public MountOptions withMetadataCacheBytes(long value) {
     return new MountOptions(
-        path, source, flags, staleness, threads, value, contentCacheBytes, lookahead, commit);
+        path,
+        source,
+        flags,
+        staleness,
+        threads,
+        value,
+        contentCacheBytes,
+        lookahead,
+        commitInterval);
   }
 
   public MountOptions withContentCacheBytes(long value) {
     return new MountOptions(
-        path, source, flags, staleness, threads, metadataCacheBytes, value, lookahead, commit);
+        path,
+        source,
+        flags,
+        staleness,
+        threads,
+        metadataCacheBytes,
+        value,
+        lookahead,
+        commitInterval);
   }
 
   public MountOptions withoutLookahead() {
@@ -133,10 +150,10 @@ public record MountOptions(
         metadataCacheBytes,
         contentCacheBytes,
         false,
-        commit);
+        commitInterval);
   }
 
-  public MountOptions withCommit(Duration value) {
+  public MountOptions withCommitInterval(Duration value) {
     return new MountOptions(
         path,
         source,

@@ -18,7 +18,9 @@ class CredentialExpiryWarnerTest {
         IntStream.range(0, 100 * 24)
             .filter(
                 hour ->
-                    reminder.line(at(hour), at((hour < joinedAgain ? 90 : 168) * 24)).isPresent())
+                    reminder
+                        .warningIfDue(at(hour), at((hour < joinedAgain ? 90 : 168) * 24))
+                        .isPresent())
             .boxed()
             .toList();
 

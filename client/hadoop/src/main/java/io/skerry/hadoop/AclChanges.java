@@ -21,41 +21,43 @@ final class AclChanges {
 
   /// Adds entries or updates the permissions of existing ones.
   void modify(String path, List<org.apache.hadoop.fs.permission.AclEntry> spec) throws IOException {
-    change(path, spec, AclChanges::merged);
+    change(path, spec, AclChanges::merge);
   }
 
   void remove(String path, List<org.apache.hadoop.fs.permission.AclEntry> spec) throws IOException {
     // Ignore absent entries, so that an unaffected ACL keeps its mask.
-    FileAcls lists = attributes.acl(path);
-    change(path, spec.stream().filter(entry -> has(lists, entry)).toList(), AclChanges::without);
+    FileAcls acls = attributes.acl(path);
+    change(
+        path, spec.stream().filter(entry -> contains(acls, entry)).toList(), AclChanges::without);
   }
 
-  private static boolean has(FileAcls lists, org.apache.hadoop.fs.permission.AclEntry entry) {
-    List<AclEntry> there =
-        entry.getScope() == AclEntryScope.ACCESS ? lists.access() : lists.defaults();
-    return without(there, AclMapper.entries(List.of(entry), entry.getScope())).size()
-        < there.size();
+  private static boolean contains(FileAcls acls, org.apache.hadoop.fs.permission.AclEntry entry) {
+    List<AclEntry> existing =
+        entry.getScope() == AclEntryScope.ACCESS ? acls.access() : acls.defaults();
+    return without(existing, AclMapper.entries(List.of(entry), entry.getScope())).size()
+        < existing.size();
   }
 
   /// Computes a new ACL from the existing one and the caller's entries.
   private interface Change {
-    List<AclEntry> apply(List<AclEntry> there, List<AclEntry> given);
+    List<AclEntry> apply(List<AclEntry> existing, List<AclEntry> specified);
   }
 
   private void change(
       String path, List<org.apache.hadoop.fs.permission.AclEntry> spec, Change change)
       throws IOException {
-    FileAcls lists = attributes.acl(path);
+    FileAcls acls = attributes.acl(path);
     List<AclEntry> access = AclMapper.entries(spec, AclEntryScope.ACCESS);
     List<AclEntry> defaults = AclMapper.entries(spec, AclEntryScope.DEFAULT);
-    List<AclEntry> now = lists.access();
+    List<AclEntry> accessAcl = acls.access();
     if (!access.isEmpty()) {
-      now = masked(change.apply(now, access), access);
-      attributes.setAcl(path, now);
+      accessAcl = withMask(change.apply(accessAcl, access), access);
+      attributes.setAcl(path, accessAcl);
     }
     if (!defaults.isEmpty()) {
-      List<AclEntry> there = lists.defaults().isEmpty() ? classes(now) : lists.defaults();
-      attributes.setDefaultAcl(path, masked(change.apply(there, defaults), defaults));
+      List<AclEntry> existing =
+          acls.defaults().isEmpty() ? baseEntries(accessAcl) : acls.defaults();
+      attributes.setDefaultAcl(path, withMask(change.apply(existing, defaults), defaults));
     }
   }
 
@@ -63,13 +65,13 @@ final class AclChanges {
   void set(String path, List<org.apache.hadoop.fs.permission.AclEntry> spec) throws IOException {
     List<AclEntry> access = AclMapper.entries(spec, AclEntryScope.ACCESS);
     List<AclEntry> defaults = AclMapper.entries(spec, AclEntryScope.DEFAULT);
-    List<AclEntry> now = attributes.acl(path).access();
+    List<AclEntry> accessAcl = attributes.acl(path).access();
     if (!access.isEmpty()) {
-      now = masked(merged(classes(now), access), access);
-      attributes.setAcl(path, now);
+      accessAcl = withMask(merge(baseEntries(accessAcl), access), access);
+      attributes.setAcl(path, accessAcl);
     }
     if (!defaults.isEmpty()) {
-      attributes.setDefaultAcl(path, masked(merged(classes(now), defaults), defaults));
+      attributes.setDefaultAcl(path, withMask(merge(baseEntries(accessAcl), defaults), defaults));
     }
   }
 
@@ -79,23 +81,23 @@ final class AclChanges {
 
   /// Removes all but the base entries for owner, owning group and others.
   void removeAll(String path) throws IOException {
-    FileAcls lists = attributes.acl(path);
-    if (!lists.defaults().isEmpty()) {
+    FileAcls acls = attributes.acl(path);
+    if (!acls.defaults().isEmpty()) {
       attributes.setDefaultAcl(path, List.of());
     }
-    attributes.setAcl(path, classes(lists.access()));
+    attributes.setAcl(path, baseEntries(acls.access()));
   }
 
-  private static List<AclEntry> merged(List<AclEntry> there, List<AclEntry> given) {
-    List<AclEntry> all = without(there, given);
-    all.addAll(given);
-    return all;
+  private static List<AclEntry> merge(List<AclEntry> existing, List<AclEntry> specified) {
+    List<AclEntry> result = without(existing, specified);
+    result.addAll(specified);
+    return result;
   }
 
-  private static List<AclEntry> without(List<AclEntry> there, List<AclEntry> given) {
-    List<AclEntry> left = new ArrayList<>(there);
-    left.removeIf(entry -> given.stream().anyMatch(one -> sameSubject(one, entry)));
-    return left;
+  private static List<AclEntry> without(List<AclEntry> existing, List<AclEntry> specified) {
+    List<AclEntry> remaining = new ArrayList<>(existing);
+    remaining.removeIf(entry -> specified.stream().anyMatch(one -> sameSubject(one, entry)));
+    return remaining;
   }
 
   private static boolean sameSubject(AclEntry one, AclEntry other) {
@@ -103,29 +105,29 @@ final class AclChanges {
   }
 
   /// Returns the owner, owning group and other entries.
-  private static List<AclEntry> classes(List<AclEntry> access) {
+  private static List<AclEntry> baseEntries(List<AclEntry> access) {
     return access.stream()
-        .filter(entry -> !entry.tag().named() && entry.tag() != Tag.MASK)
+        .filter(entry -> !entry.tag().isNamed() && entry.tag() != Tag.MASK)
         .toList();
   }
 
   /// Returns the entries in canonical order. Unless the caller specified a mask, it is recalculated
   /// as the union of the group class, or omitted if there are no named entries.
-  private static List<AclEntry> masked(List<AclEntry> entries, List<AclEntry> given) {
-    List<AclEntry> all = new ArrayList<>(entries);
-    boolean named = all.stream().anyMatch(entry -> entry.tag().named());
-    if (given.stream().noneMatch(entry -> entry.tag() == Tag.MASK)) {
-      all.removeIf(entry -> entry.tag() == Tag.MASK);
-      int rights =
-          all.stream()
-              .filter(entry -> entry.tag().named() || entry.tag() == Tag.OWNING_GROUP)
-              .mapToInt(AclEntry::rights)
+  private static List<AclEntry> withMask(List<AclEntry> entries, List<AclEntry> specified) {
+    List<AclEntry> result = new ArrayList<>(entries);
+    boolean named = result.stream().anyMatch(entry -> entry.tag().isNamed());
+    if (specified.stream().noneMatch(entry -> entry.tag() == Tag.MASK)) {
+      result.removeIf(entry -> entry.tag() == Tag.MASK);
+      int permissions =
+          result.stream()
+              .filter(entry -> entry.tag().isNamed() || entry.tag() == Tag.OWNING_GROUP)
+              .mapToInt(AclEntry::permissions)
               .reduce(0, (one, other) -> one | other);
       if (named) {
-        all.add(new AclEntry(Tag.MASK, "", rights));
+        result.add(new AclEntry(Tag.MASK, "", permissions));
       }
     }
-    all.sort(Comparator.comparing(AclEntry::tag).thenComparing(AclEntry::name));
-    return all;
+    result.sort(Comparator.comparing(AclEntry::tag).thenComparing(AclEntry::name));
+    return result;
   }
 }

@@ -18,33 +18,33 @@ final class AclMapper {
 
   /// Builds the status as HDFS does, omitting access entries that the permission bits already
   /// express.
-  static AclStatus status(FileAcls lists) {
+  static AclStatus status(FileAcls acls) {
     List<AclEntry> entries = new ArrayList<>();
-    boolean extended = lists.access().stream().anyMatch(entry -> entry.tag().named());
-    for (io.skerry.client.AclEntry entry : lists.access()) {
-      if (extended && (entry.tag().named() || entry.tag() == Tag.OWNING_GROUP)) {
+    boolean extended = acls.access().stream().anyMatch(entry -> entry.tag().isNamed());
+    for (io.skerry.client.AclEntry entry : acls.access()) {
+      if (extended && (entry.tag().isNamed() || entry.tag() == Tag.OWNING_GROUP)) {
         entries.add(entry(entry, AclEntryScope.ACCESS));
       }
     }
-    for (io.skerry.client.AclEntry entry : lists.defaults()) {
+    for (io.skerry.client.AclEntry entry : acls.defaults()) {
       entries.add(entry(entry, AclEntryScope.DEFAULT));
     }
     return new AclStatus.Builder()
-        .owner(lists.status().owner())
-        .group(lists.status().group())
-        .setPermission(SkerryFileStatus.permission(lists.status()))
-        .stickyBit((lists.status().mode() & 01000) != 0)
+        .owner(acls.status().owner())
+        .group(acls.status().group())
+        .setPermission(SkerryFileStatus.permission(acls.status()))
+        .stickyBit((acls.status().mode() & 01000) != 0)
         .addEntries(entries)
         .build();
   }
 
   private static AclEntry entry(io.skerry.client.AclEntry entry, AclEntryScope scope) {
-    AclEntry.Builder made =
+    AclEntry.Builder builder =
         new AclEntry.Builder()
             .setScope(scope)
             .setType(type(entry.tag()))
-            .setPermission(new FsPermission((short) (entry.rights() << 6)).getUserAction());
-    return (entry.tag().named() ? made.setName(entry.name()) : made).build();
+            .setPermission(new FsPermission((short) (entry.permissions() << 6)).getUserAction());
+    return (entry.tag().isNamed() ? builder.setName(entry.name()) : builder).build();
   }
 
   private static AclEntryType type(Tag tag) {
@@ -62,15 +62,16 @@ final class AclMapper {
     for (AclEntry entry : spec) {
       if (entry.getScope() == scope) {
         String name = Optional.ofNullable(entry.getName()).orElse("");
-        int rights = Optional.ofNullable(entry.getPermission()).map(AclMapper::rights).orElse(0);
-        entries.add(new io.skerry.client.AclEntry(tag(entry.getType(), name), name, rights));
+        int permissions =
+            Optional.ofNullable(entry.getPermission()).map(AclMapper::toBits).orElse(0);
+        entries.add(new io.skerry.client.AclEntry(tag(entry.getType(), name), name, permissions));
       }
     }
     return entries;
   }
 
   /// Converts an action to rwx bits.
-  static int rights(FsAction action) {
+  static int toBits(FsAction action) {
     return (action.implies(FsAction.READ) ? 4 : 0)
         | (action.implies(FsAction.WRITE) ? 2 : 0)
         | (action.implies(FsAction.EXECUTE) ? 1 : 0);

@@ -1,7 +1,7 @@
 package io.skerry.hadoop;
 
 import io.skerry.client.ContentLocation;
-import io.skerry.client.ContentLocation.Holder;
+import io.skerry.client.ContentLocation.StorageNode;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import java.io.FileNotFoundException;
@@ -24,42 +24,42 @@ final class BlockLocations {
   /// Returns the locations of a byte range; empty if the caller may not read the file or it has
   /// been deleted.
   BlockLocation[] of(String path, long start, long length) throws IOException {
-    try (FileReader reader = HadoopExceptions.finding(() -> files.open(path))) {
-      return of(HadoopExceptions.finding(() -> reader.locations(start, length)));
+    try (FileReader reader = HadoopExceptions.call(() -> files.open(path))) {
+      return of(HadoopExceptions.call(() -> reader.locations(start, length)));
     } catch (AccessControlException | FileNotFoundException e) {
       return new BlockLocation[0];
     }
   }
 
-  static BlockLocation[] of(List<ContentLocation> pieces) {
+  static BlockLocation[] of(List<ContentLocation> extents) {
     List<BlockLocation> blocks = new ArrayList<>();
-    Optional<ContentLocation> open = Optional.empty();
-    for (ContentLocation piece : pieces) {
-      if (open.isPresent() && open.get().nodes().equals(piece.nodes())) {
-        ContentLocation before = open.get();
-        open =
+    Optional<ContentLocation> pending = Optional.empty();
+    for (ContentLocation extent : extents) {
+      if (pending.isPresent() && pending.get().nodes().equals(extent.nodes())) {
+        ContentLocation previous = pending.get();
+        pending =
             Optional.of(
                 new ContentLocation(
-                    before.position(),
-                    before.length() + piece.length(),
-                    before.nodes(),
-                    before.hole() && piece.hole()));
+                    previous.position(),
+                    previous.length() + extent.length(),
+                    previous.nodes(),
+                    previous.hole() && extent.hole()));
       } else {
-        open.map(BlockLocations::block).ifPresent(blocks::add);
-        open = Optional.of(piece);
+        pending.map(BlockLocations::block).ifPresent(blocks::add);
+        pending = Optional.of(extent);
       }
     }
-    open.map(BlockLocations::block).ifPresent(blocks::add);
+    pending.map(BlockLocations::block).ifPresent(blocks::add);
     return blocks.toArray(new BlockLocation[0]);
   }
 
-  private static BlockLocation block(ContentLocation piece) {
-    List<Holder> nodes = piece.nodes();
-    String[] names = nodes.stream().map(Holder::address).toArray(String[]::new);
+  private static BlockLocation block(ContentLocation extent) {
+    List<StorageNode> nodes = extent.nodes();
+    String[] names = nodes.stream().map(StorageNode::address).toArray(String[]::new);
     String[] hosts = nodes.stream().map(node -> host(node.address())).toArray(String[]::new);
     String[] topology =
         nodes.stream().map(node -> '/' + node.site() + '/' + node.address()).toArray(String[]::new);
-    return new BlockLocation(names, hosts, topology, piece.position(), piece.length());
+    return new BlockLocation(names, hosts, topology, extent.position(), extent.length());
   }
 
   private static String host(String address) {

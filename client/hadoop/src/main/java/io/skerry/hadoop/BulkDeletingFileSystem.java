@@ -6,13 +6,13 @@ import org.apache.hadoop.fs.Path;
 
 /// Adds bulk delete for Hadoop 3.4.1 and later. Older versions lack the `BulkDelete` type, which
 /// breaks all reflection on this class, including PySpark's. On those versions it reports a dummy
-/// scheme, leaving `skerry` to its superclass, which is registered first (ADR 0134).
+/// scheme, leaving `skerry` to its superclass, which is registered first (ADR 0031).
 public final class BulkDeletingFileSystem extends SkerryFileSystem {
-  static final boolean USABLE = FileSystem.class.getResource("BulkDelete.class") != null;
+  static final boolean SUPPORTED = FileSystem.class.getResource("BulkDelete.class") != null;
 
   @Override
   public String getScheme() {
-    return USABLE ? super.getScheme() : "skerry-unused";
+    return SUPPORTED ? super.getScheme() : "skerry-unused";
   }
 
   @Override

@@ -9,9 +9,9 @@ record ClusterContext(
     Connection connection,
     ClusterPaths paths,
     FileStatusMapper statuses,
-    DirectoryOperations names,
+    DirectoryOperations directories,
     Renames renames,
-    StreamFactory content,
+    StreamFactory streams,
     BlockLocations locations,
     TrashRoots trash,
     long blockBytes) {

@@ -26,80 +26,80 @@ final class ClusterPaths {
   }
 
   /// @param path an absolute path in this file system
-  String inCluster(Path path) {
-    String own = path.toUri().getPath();
-    return own.equals("/") || own.isEmpty() ? orTop(root) : root + own;
+  String toClusterPath(Path path) {
+    String hadoopPath = path.toUri().getPath();
+    return hadoopPath.equals("/") || hadoopPath.isEmpty() ? slashIfEmpty(root) : root + hadoopPath;
   }
 
   /// Returns whether a cluster path is the root of this file system.
-  boolean isRoot(String inCluster) {
-    return inCluster.equals(orTop(root));
+  boolean isRoot(String clusterPath) {
+    return clusterPath.equals(slashIfEmpty(root));
   }
 
   /// Returns whether this file system's root is the cluster root, whose entries are namespaces.
-  boolean holdsNamespaces() {
+  boolean isClusterRooted() {
     return root.isEmpty();
   }
 
   /// Returns the namespace of a cluster path; empty for "/".
-  static String namespace(String inCluster) {
-    int end = inCluster.indexOf('/', 1);
-    return inCluster.substring(1, end < 0 ? inCluster.length() : end);
+  static String namespace(String clusterPath) {
+    int end = clusterPath.indexOf('/', 1);
+    return clusterPath.substring(1, end < 0 ? clusterPath.length() : end);
   }
 
   /// Returns whether a cluster path is the root of a namespace.
-  static boolean isNamespace(String inCluster) {
-    return inCluster.length() > 1 && inCluster.indexOf('/', 1) < 0;
+  static boolean isNamespace(String clusterPath) {
+    return clusterPath.length() > 1 && clusterPath.indexOf('/', 1) < 0;
   }
 
   /// Converts a cluster path to a Hadoop path. Built from components, because names may contain URI
   /// syntax.
   ///
   /// @throws PathIOException if the path is outside the root
-  Path inHadoop(String inCluster) throws IOException {
-    if (inCluster.equals(root)) {
+  Path toHadoopPath(String clusterPath) throws IOException {
+    if (clusterPath.equals(root)) {
       return new Path(uri.getScheme(), uri.getAuthority(), "/");
     }
-    if (!inCluster.startsWith(root + '/')) {
-      throw new PathIOException(inCluster, "is outside of " + uri + ", whose root is " + root);
+    if (!clusterPath.startsWith(root + '/')) {
+      throw new PathIOException(clusterPath, "is outside of " + uri + ", whose root is " + root);
     }
-    return new Path(uri.getScheme(), uri.getAuthority(), inCluster.substring(root.length()));
+    return new Path(uri.getScheme(), uri.getAuthority(), clusterPath.substring(root.length()));
   }
 
   /// Like {@link #toHadoopPath} for a normalized path returned by the cluster. Skips Hadoop's
   /// normalization, which would dominate the cost of a listing.
-  Path given(String inCluster) throws IOException {
-    if (!inCluster.startsWith(root) || !inCluster.startsWith("/", root.length())) {
-      return inHadoop(inCluster);
+  Path fromNormalized(String clusterPath) throws IOException {
+    if (!clusterPath.startsWith(root) || !clusterPath.startsWith("/", root.length())) {
+      return toHadoopPath(clusterPath);
     }
     try {
-      String own = inCluster.substring(root.length());
-      return new Path(uri.resolve(new URI(null, null, own, null, null)));
+      String hadoopPath = clusterPath.substring(root.length());
+      return new Path(uri.resolve(new URI(null, null, hadoopPath, null, null)));
     } catch (URISyntaxException e) {
-      throw new PathIOException(inCluster, e);
+      throw new PathIOException(clusterPath, e);
     }
   }
 
   /// Like {@link #fromNormalized} for a sibling of an already converted path, parsing only the
   /// final name.
-  Path sibling(Path other, String inCluster, String name) throws IOException {
+  Path sibling(Path other, String clusterPath, String name) throws IOException {
     for (int i = 0; i < name.length(); i++) {
       char c = name.charAt(i);
       if (c > 'z' || !(Character.isLetterOrDigit(c) || "-._=".indexOf(c) >= 0)) {
-        return given(inCluster); // the name may need escaping
+        return fromNormalized(clusterPath); // the name may need escaping
       }
     }
     return new Path(other.toUri().resolve(name));
   }
 
   /// Fast equivalent of `makeQualified` for normalized absolute paths; returns empty for others.
-  Optional<Path> qualified(Path path) {
-    URI own = path.toUri();
+  Optional<Path> tryQualify(Path path) {
+    URI pathUri = path.toUri();
     boolean plain =
-        own.toString().equals(own.getRawPath())
+        pathUri.toString().equals(pathUri.getRawPath())
             && path.isUriPathAbsolute()
-            && !own.getRawPath().endsWith("/");
-    return plain ? Optional.of(new Path(uri.resolve(own))) : Optional.empty();
+            && !pathUri.getRawPath().endsWith("/");
+    return plain ? Optional.of(new Path(uri.resolve(pathUri))) : Optional.empty();
   }
 
   /// Converts a symbolic link target to the text stored in the link. Relative targets stay
@@ -107,17 +107,18 @@ final class ClusterPaths {
   ///
   /// @throws PathIOException if the target is in another file system
   String linkText(Path target) throws IOException {
-    URI named = target.toUri();
-    boolean elsewhere =
-        (named.getScheme() != null && !named.getScheme().equals(uri.getScheme()))
-            || (named.getAuthority() != null && !named.getAuthority().equals(uri.getAuthority()));
-    if (elsewhere) {
+    URI targetUri = target.toUri();
+    boolean foreign =
+        (targetUri.getScheme() != null && !targetUri.getScheme().equals(uri.getScheme()))
+            || (targetUri.getAuthority() != null
+                && !targetUri.getAuthority().equals(uri.getAuthority()));
+    if (foreign) {
       throw new PathIOException(target.toString(), "a symbolic link cannot point outside " + uri);
     }
-    return target.isUriPathAbsolute() ? inCluster(target) : named.getPath();
+    return target.isUriPathAbsolute() ? toClusterPath(target) : targetUri.getPath();
   }
 
-  private static String orTop(String path) {
+  private static String slashIfEmpty(String path) {
     return path.isEmpty() ? "/" : path;
   }
 }

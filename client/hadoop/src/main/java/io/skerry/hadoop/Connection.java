@@ -25,20 +25,21 @@ final class Connection implements AutoCloseable {
   private static final Cleaner CLEANER = Cleaner.create();
 
   /// Delays the cleanup, because the owner can be collected while its last call is still running.
-  private static final Executor LATER = CompletableFuture.delayedExecutor(2, TimeUnit.MINUTES);
+  private static final Executor DELAYED_EXECUTOR =
+      CompletableFuture.delayedExecutor(2, TimeUnit.MINUTES);
 
   private static final int THREADS = 8;
-  private static final int QUEUE = 1_024;
+  private static final int QUEUE_CAPACITY = 1_024;
   private static final long IDLE_SECONDS = 10;
-  private static final long POLICY_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long POLICY_TTL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final Skerry skerry;
   private final String user;
   private final Optional<TokenLogin> login;
   private final ThreadPoolExecutor workers;
   private final Map<String, NamespaceStatus> namespaces = new ConcurrentHashMap<>();
-  private final Closing closing;
-  private volatile long askedNanos = System.nanoTime();
+  private final Cleanup cleanup;
+  private volatile long lastRefreshNanos = System.nanoTime();
 
   /// @param owner the object whose garbage collection closes this connection
   Connection(Object owner, ClientConfig config) {
@@ -51,25 +52,25 @@ final class Connection implements AutoCloseable {
             THREADS,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(QUEUE),
-            Connection::thread,
+            new LinkedBlockingQueue<>(QUEUE_CAPACITY),
+            Connection::newThread,
             // Unlike CallerRunsPolicy, also run the task after shutdown, so its future fails
             // instead of hanging.
-            (work, full) -> work.run());
+            (work, pool) -> work.run());
     workers.allowCoreThreadTimeOut(true);
-    Closing atEnd = new Closing(skerry, workers, new AtomicBoolean());
-    closing = atEnd;
-    CLEANER.register(owner, () -> LATER.execute(atEnd));
+    Cleanup action = new Cleanup(skerry, workers, new AtomicBoolean());
+    cleanup = action;
+    CLEANER.register(owner, () -> DELAYED_EXECUTOR.execute(action));
   }
 
-  private static Thread thread(Runnable work) {
+  private static Thread newThread(Runnable work) {
     Thread thread = new Thread(work, "skerry-hadoop");
     thread.setDaemon(true);
     return thread;
   }
 
   /// Must not reference the owner, or the owner would never be collected.
-  private record Closing(Skerry skerry, ThreadPoolExecutor workers, AtomicBoolean done)
+  private record Cleanup(Skerry skerry, ThreadPoolExecutor workers, AtomicBoolean done)
       implements Runnable {
     @Override
     public void run() {
@@ -106,22 +107,22 @@ final class Connection implements AutoCloseable {
   /// refreshed in the background after a minute.
   int replicas(String namespace) throws SkerryException {
     if (!namespace.isEmpty() && !namespaces.containsKey(namespace)) {
-      askForPolicies();
-    } else if (System.nanoTime() - askedNanos > POLICY_NANOS) {
-      askedNanos = System.nanoTime();
-      workers.execute(this::askAgain);
+      loadPolicies();
+    } else if (System.nanoTime() - lastRefreshNanos > POLICY_TTL_NANOS) {
+      lastRefreshNanos = System.nanoTime();
+      workers.execute(this::refreshPolicies);
     }
     NamespaceStatus found = namespaces.get(namespace);
     return found == null ? 1 : found.replicas();
   }
 
-  private void askForPolicies() throws SkerryException {
-    skerry.cluster().namespaces().forEach(known -> namespaces.put(known.name(), known));
+  private void loadPolicies() throws SkerryException {
+    skerry.cluster().namespaces().forEach(status -> namespaces.put(status.name(), status));
   }
 
-  private void askAgain() {
+  private void refreshPolicies() {
     try {
-      askForPolicies();
+      loadPolicies();
     } catch (SkerryException | IllegalStateException e) {
       // Retry in a minute. IllegalStateException means that the connection is closed.
     }
@@ -129,6 +130,6 @@ final class Connection implements AutoCloseable {
 
   @Override
   public void close() {
-    closing.run();
+    cleanup.run();
   }
 }

@@ -16,7 +16,7 @@ import org.apache.hadoop.security.UserGroupInformation;
 import org.apache.hadoop.security.token.Token;
 import org.apache.hadoop.security.token.TokenIdentifier;
 
-/// Wraps Skerry access tokens as Hadoop delegation tokens (ADR 0040).
+/// Wraps Skerry access tokens as Hadoop delegation tokens (ADR 0008).
 final class DelegationTokens {
   private DelegationTokens() {}
 
@@ -25,7 +25,7 @@ final class DelegationTokens {
   ///
   /// @param uri the file system URI, used as the service name by which tasks find the token
   static Token<SkerryTokenIdentifier> issue(
-      Connection connection, URI uri, String renewer, Duration life) throws IOException {
+      Connection connection, URI uri, String renewer, Duration ttl) throws IOException {
     UserGroupInformation principal = UserGroupInformation.getCurrentUser();
     if (principal.getRealUser() != null
         && !principal.getShortUserName().equals(connection.user())) {
@@ -35,28 +35,30 @@ final class DelegationTokens {
           "%s: proxy user %s cannot obtain a token for %s; give the job a token for its own user"
               .formatted(uri, principal.getShortUserName(), connection.user()));
     }
-    Optional<TokenLogin> own = connection.login();
-    if (own.isPresent()) {
-      TokenLogin login = own.get();
-      SkerryTokenIdentifier identifier = identifier(login.user(), renewer, login.ends());
-      identifier.handOn();
+    Optional<TokenLogin> existingLogin = connection.login();
+    if (existingLogin.isPresent()) {
+      TokenLogin login = existingLogin.get();
+      SkerryTokenIdentifier identifier = identifier(login.user(), renewer, login.expiresAt());
+      identifier.markForwarded();
       return token(identifier, login.text(), uri);
     }
-    NewAccessToken made =
-        HadoopExceptions.finding(
+    NewAccessToken created =
+        HadoopExceptions.call(
             () ->
                 connection
                     .skerry()
                     .cluster()
-                    .createAccessToken("", "Hadoop, renewer " + renewer, life));
+                    .createAccessToken("", "Hadoop, renewer " + renewer, ttl));
     return token(
-        identifier(made.status().user(), renewer, made.status().expires()), made.text(), uri);
+        identifier(created.status().user(), renewer, created.status().expires()),
+        created.text(),
+        uri);
   }
 
-  private static SkerryTokenIdentifier identifier(String user, String renewer, Instant ends) {
+  private static SkerryTokenIdentifier identifier(String user, String renewer, Instant expiresAt) {
     SkerryTokenIdentifier identifier = new SkerryTokenIdentifier(user, renewer);
     identifier.setIssueDate(System.currentTimeMillis());
-    identifier.setMaxDate(ends.toEpochMilli());
+    identifier.setMaxDate(expiresAt.toEpochMilli());
     return identifier;
   }
 
@@ -81,10 +83,10 @@ final class DelegationTokens {
 
   /// Returns whether the token was forwarded rather than issued for this job, which must then not
   /// cancel it.
-  static boolean handedOn(Token<?> token) throws IOException {
+  static boolean isForwarded(Token<?> token) throws IOException {
     SkerryTokenIdentifier identifier = new SkerryTokenIdentifier();
     identifier.readFields(new DataInputStream(new ByteArrayInputStream(token.getIdentifier())));
-    return identifier.handedOn();
+    return identifier.isForwarded();
   }
 
   static String text(Token<?> token) {

@@ -49,19 +49,19 @@ final class DirectoryOperations {
   }
 
   FileStatus status(String path) throws IOException {
-    return HadoopExceptions.finding(() -> files.stat(path, LinkPolicy.FOLLOW));
+    return HadoopExceptions.call(() -> files.stat(path, LinkPolicy.FOLLOW));
   }
 
   /// Creates a directory and any missing parents. Fails if a path component is a file.
   void makeDirectories(String path, int mode, int umask) throws IOException {
     try {
-      files.makeDirectories(path, mode, umask);
+      files.createDirectories(path, mode, umask);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.NOT_FOUND
           && e.path().equals('/' + ClusterPaths.namespace(path))) {
         throw namespaceMissing(path, e);
       }
-      throw HadoopExceptions.ofMaking(e);
+      throw HadoopExceptions.ofCreate(e);
     }
   }
 
@@ -71,20 +71,23 @@ final class DirectoryOperations {
         new SkerryException(
             ErrorCode.NOT_FOUND,
             path,
-            path + ": namespace \"" + namespace + "\" does not exist; an administrator can create it with: skerry namespace create",
+            path
+                + ": namespace \""
+                + namespace
+                + "\" does not exist; an administrator can create it with: skerry namespace create",
             e));
   }
 
   /// @return false if the path does not exist or is the file system root, which is never deleted
   boolean delete(String path, boolean recursive) throws IOException {
     if (paths.isRoot(path)) {
-      return refuseRoot(path, recursive);
+      return rejectRootDelete(path, recursive);
     }
     try {
       remove(path, recursive);
       return true;
     } catch (SkerryException e) {
-      if (HadoopExceptions.missing(e)) {
+      if (HadoopExceptions.isNotFound(e)) {
         return false;
       }
       throw HadoopExceptions.of(e);
@@ -106,8 +109,8 @@ final class DirectoryOperations {
     }
   }
 
-  private boolean refuseRoot(String path, boolean recursive) throws IOException {
-    if (!recursive && HadoopExceptions.finding(() -> files.list(path)).iterator().hasNext()) {
+  private boolean rejectRootDelete(String path, boolean recursive) throws IOException {
+    if (!recursive && HadoopExceptions.call(() -> files.list(path)).iterator().hasNext()) {
       throw new PathIsNotEmptyDirectoryException(path);
     }
     return false;
@@ -116,11 +119,11 @@ final class DirectoryOperations {
   /// Sets the mode, preserving a directory's setgid bit. Hadoop cannot express that bit but expects
   /// new entries to inherit the directory's group.
   void setPermission(String path, int mode) throws IOException {
-    FileStatus now = HadoopExceptions.finding(() -> files.stat(path, LinkPolicy.FOLLOW));
-    int kept = now.isDirectory() ? now.mode() & SET_GROUP_ID : 0;
+    FileStatus current = HadoopExceptions.call(() -> files.stat(path, LinkPolicy.FOLLOW));
+    int setgidBit = current.isDirectory() ? current.mode() & SET_GROUP_ID : 0;
     // Skip a no-op chmod, which would clear setgid if the owner is not in the group.
-    if (kept == 0 || now.mode() != (mode | kept)) {
-      HadoopExceptions.finding(() -> files.setMode(path, mode | kept));
+    if (setgidBit == 0 || current.mode() != (mode | setgidBit)) {
+      HadoopExceptions.call(() -> files.setMode(path, mode | setgidBit));
     }
   }
 }

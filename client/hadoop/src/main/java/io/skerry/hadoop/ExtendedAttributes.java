@@ -1,7 +1,7 @@
 package io.skerry.hadoop;
 
 import io.skerry.client.FileAttributes;
-import io.skerry.client.FileAttributes.Existing;
+import io.skerry.client.FileAttributes.SetMode;
 import java.io.IOException;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
@@ -24,22 +24,22 @@ final class ExtendedAttributes {
     if (!create && !replace) {
       throw new PathIOException(path, "the CREATE or REPLACE flag is required");
     }
-    Existing existing =
-        create && replace ? Existing.ANY : create ? Existing.MUST_NOT_EXIST : Existing.MUST_EXIST;
+    SetMode existing =
+        create && replace ? SetMode.ANY : create ? SetMode.MUST_NOT_EXIST : SetMode.MUST_EXIST;
     byte[] bytes = value == null ? new byte[0] : value; // like `setfattr` without a value
-    HadoopExceptions.doing(() -> attributes.set(path, name, bytes, existing));
+    HadoopExceptions.run(() -> attributes.set(path, name, bytes, existing));
   }
 
   byte[] get(String path, String name) throws IOException {
-    return HadoopExceptions.finding(() -> attributes.get(path, name));
+    return HadoopExceptions.call(() -> attributes.get(path, name));
   }
 
   List<String> list(String path) throws IOException {
-    return HadoopExceptions.finding(() -> attributes.list(path));
+    return HadoopExceptions.call(() -> attributes.list(path));
   }
 
-  Map<String, byte[]> all(String path) throws IOException {
-    return HadoopExceptions.finding(() -> attributes.all(path));
+  Map<String, byte[]> getAll(String path) throws IOException {
+    return HadoopExceptions.call(() -> attributes.getAll(path));
   }
 
   Map<String, byte[]> get(String path, List<String> names) throws IOException {
@@ -51,6 +51,6 @@ final class ExtendedAttributes {
   }
 
   void remove(String path, String name) throws IOException {
-    HadoopExceptions.doing(() -> attributes.remove(path, name));
+    HadoopExceptions.run(() -> attributes.remove(path, name));
   }
 }

@@ -21,26 +21,26 @@ final class FileStatusMapper {
   /// Converts a status, reporting it under the path that the caller requested.
   SkerryFileStatus of(FileStatus status, Path path) throws IOException {
     int replicas =
-        HadoopExceptions.finding(() -> connection.replicas(ClusterPaths.namespace(status.path())));
+        HadoopExceptions.call(() -> connection.replicas(ClusterPaths.namespace(status.path())));
     return new SkerryFileStatus(
         status, path, target(status), new SkerryFileStatus.Storage(replicas, blockBytes));
   }
 
   SkerryFileStatus of(FileStatus status) throws IOException {
-    return of(status, paths.given(status.path()));
+    return of(status, paths.fromNormalized(status.path()));
   }
 
   /// Converts the entries of a single directory.
   org.apache.hadoop.fs.FileStatus[] ofAll(List<FileStatus> entries) throws IOException {
-    var shown = new org.apache.hadoop.fs.FileStatus[entries.size()];
-    for (int i = 0; i < shown.length; i++) {
+    var statuses = new org.apache.hadoop.fs.FileStatus[entries.size()];
+    for (int i = 0; i < statuses.length; i++) {
       FileStatus entry = entries.get(i);
-      shown[i] =
+      statuses[i] =
           i == 0
               ? of(entry)
-              : of(entry, paths.sibling(shown[0].getPath(), entry.path(), entry.name()));
+              : of(entry, paths.sibling(statuses[0].getPath(), entry.path(), entry.name()));
     }
-    return shown;
+    return statuses;
   }
 
   /// Returns a symbolic link's target as a Hadoop path. Relative targets stay relative.
@@ -50,7 +50,7 @@ final class FileStatusMapper {
     }
     String target = status.linkTarget().get();
     try {
-      return Optional.of(target.startsWith("/") ? paths.inHadoop(target) : relative(target));
+      return Optional.of(target.startsWith("/") ? paths.toHadoopPath(target) : relative(target));
     } catch (IOException e) {
       // The target is outside this file system's root, but the metadata service still follows it.
       return Optional.of(new Path(target));

@@ -29,7 +29,7 @@ final class HadoopExceptions {
   }
 
   /// Runs a call on a path that is expected to exist, translating any error.
-  static <T> T finding(Call<T> call) throws IOException {
+  static <T> T call(Call<T> call) throws IOException {
     try {
       return call.run();
     } catch (SkerryException e) {
@@ -37,7 +37,7 @@ final class HadoopExceptions {
     }
   }
 
-  static void doing(Action action) throws IOException {
+  static void run(Action action) throws IOException {
     try {
       action.run();
     } catch (SkerryException e) {
@@ -46,21 +46,22 @@ final class HadoopExceptions {
   }
 
   /// Runs a call that creates a path, translating any error.
-  static <T> T making(Call<T> call) throws IOException {
+  static <T> T callCreate(Call<T> call) throws IOException {
     try {
       return call.run();
     } catch (SkerryException e) {
-      throw ofMaking(e);
+      throw ofCreate(e);
     }
   }
 
   static IOException of(SkerryException failure) {
-    String line = String.valueOf(failure.getMessage());
-    return caused(
+    String message = String.valueOf(failure.getMessage());
+    return withCause(
         failure,
         switch (failure.errorCode()) {
-          case NOT_FOUND, STALE, NOT_A_DIRECTORY, IS_A_DIRECTORY -> new FileNotFoundException(line);
-          case ALREADY_EXISTS -> new FileAlreadyExistsException(line);
+          case NOT_FOUND, STALE, NOT_A_DIRECTORY, IS_A_DIRECTORY ->
+              new FileNotFoundException(message);
+          case ALREADY_EXISTS -> new FileAlreadyExistsException(message);
           case DIRECTORY_NOT_EMPTY -> new PathIsNotEmptyDirectoryException(failure.path());
           case PERMISSION_DENIED,
               NOT_PERMITTED,
@@ -68,50 +69,50 @@ final class HadoopExceptions {
               ROLE_REFUSED,
               TOKEN_REFUSED,
               CAPABILITY_REFUSED ->
-              new AccessControlException(line);
-          case QUOTA_EXCEEDED -> new ClusterStorageCapacityExceededException(line);
+              new AccessControlException(message);
+          case QUOTA_EXCEEDED -> new ClusterStorageCapacityExceededException(message);
           // Execution engines use the exception type to distinguish cancelled tasks from failed
           // ones.
           case UNAVAILABLE, OUTCOME_UNKNOWN ->
               Thread.currentThread().isInterrupted()
-                  ? new InterruptedIOException(line)
-                  : other(failure);
-          case NOT_SUPPORTED -> throw new UnsupportedOperationException(line, failure);
-          default -> other(failure);
+                  ? new InterruptedIOException(message)
+                  : generic(failure);
+          case NOT_SUPPORTED -> throw new UnsupportedOperationException(message, failure);
+          default -> generic(failure);
         });
   }
 
   /// Passes only the error code, because `PathIOException` appends the cause's message.
-  private static IOException other(SkerryException failure) {
+  private static IOException generic(SkerryException failure) {
     return new PathIOException(failure.path(), failure.errorCode().name());
   }
 
   /// Translates an error from creating a path, where a file type mismatch is a conflict rather than
   /// a missing file.
-  static IOException ofMaking(SkerryException failure) {
-    String line = String.valueOf(failure.getMessage());
+  static IOException ofCreate(SkerryException failure) {
+    String message = String.valueOf(failure.getMessage());
     return switch (failure.errorCode()) {
-      case NOT_A_DIRECTORY -> caused(failure, new ParentNotDirectoryException(line));
-      case IS_A_DIRECTORY -> caused(failure, new FileAlreadyExistsException(line));
+      case NOT_A_DIRECTORY -> withCause(failure, new ParentNotDirectoryException(message));
+      case IS_A_DIRECTORY -> withCause(failure, new FileAlreadyExistsException(message));
       default -> of(failure);
     };
   }
 
   /// Unwraps and translates an error thrown by a client library iterator.
-  static IOException unwrapped(UncheckedIOException wrapped) {
+  static IOException unwrap(UncheckedIOException wrapped) {
     IOException cause = wrapped.getCause();
     return cause instanceof SkerryException failure ? of(failure) : new IOException(wrapped);
   }
 
-  static boolean missing(SkerryException failure) {
+  static boolean isNotFound(SkerryException failure) {
     ErrorCode code = failure.errorCode();
     return code == ErrorCode.NOT_FOUND || code == ErrorCode.NOT_A_DIRECTORY;
   }
 
-  private static IOException caused(SkerryException failure, IOException made) {
-    if (made.getCause() == null) {
-      made.initCause(failure);
+  private static IOException withCause(SkerryException failure, IOException exception) {
+    if (exception.getCause() == null) {
+      exception.initCause(failure);
     }
-    return made;
+    return exception;
   }
 }

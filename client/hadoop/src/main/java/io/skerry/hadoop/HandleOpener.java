@@ -18,31 +18,31 @@ final class HandleOpener {
   }
 
   /// Converts a Hadoop path to a cluster path for reading.
-  interface Located {
-    String of(Path path) throws IOException;
+  interface PathResolver {
+    String resolve(Path path) throws IOException;
   }
 
-  FSDataInputStream open(SkerryPathHandle meant, Located located) throws IOException {
-    String path = located.of(meant.path());
-    Optional<FSDataInputStream> found = tryOpen(path, meant);
-    if (found.isEmpty() && meant.number().isPresent()) {
-      long number = meant.number().getAsLong();
-      found = tryOpen(HadoopExceptions.finding(() -> InodePath.of(path, number)), meant);
+  FSDataInputStream open(SkerryPathHandle handle, PathResolver resolver) throws IOException {
+    String path = resolver.resolve(handle.path());
+    Optional<FSDataInputStream> found = tryOpen(path, handle);
+    if (found.isEmpty() && handle.inode().isPresent()) {
+      long inode = handle.inode().getAsLong();
+      found = tryOpen(HadoopExceptions.call(() -> InodePath.of(path, inode)), handle);
     }
     return found.orElseThrow(
-        () -> new InvalidPathHandleException(meant + " no longer exists or has changed"));
+        () -> new InvalidPathHandleException(handle + " no longer exists or has changed"));
   }
 
-  private Optional<FSDataInputStream> tryOpen(String path, SkerryPathHandle meant)
+  private Optional<FSDataInputStream> tryOpen(String path, SkerryPathHandle handle)
       throws IOException {
     FSDataInputStream opened;
     try {
-      opened = cluster.content().open(path, ReadPolicy.ADAPTIVE);
+      opened = cluster.streams().open(path, ReadPolicy.ADAPTIVE);
     } catch (FileNotFoundException e) {
       return Optional.empty();
     }
     if (opened.getWrappedStream() instanceof SkerryInputStream stream
-        && meant.fits(stream.etag())) {
+        && handle.matches(stream.etag())) {
       return Optional.of(opened);
     }
     opened.close();

@@ -12,16 +12,16 @@ import org.apache.hadoop.fs.RemoteIterator;
 /// @param <T> the type returned to the caller
 final class Listing<E, T> implements RemoteIterator<T> {
   private final Iterator<E> entries;
-  private final Showing<E, T> showing;
+  private final Mapper<E, T> mapper;
 
-  Listing(Iterator<E> entries, Showing<E, T> showing) {
+  Listing(Iterator<E> entries, Mapper<E, T> mapper) {
     this.entries = entries;
-    this.showing = showing;
+    this.mapper = mapper;
   }
 
   /// Converts one entry.
-  interface Showing<E, T> {
-    T show(E entry) throws IOException;
+  interface Mapper<E, T> {
+    T map(E entry) throws IOException;
   }
 
   @Override
@@ -29,7 +29,7 @@ final class Listing<E, T> implements RemoteIterator<T> {
     try {
       return entries.hasNext();
     } catch (UncheckedIOException e) {
-      throw HadoopExceptions.unwrapped(e);
+      throw HadoopExceptions.unwrap(e);
     }
   }
 
@@ -38,6 +38,6 @@ final class Listing<E, T> implements RemoteIterator<T> {
     if (!hasNext()) {
       throw new NoSuchElementException();
     }
-    return showing.show(entries.next());
+    return mapper.map(entries.next());
   }
 }

@@ -19,43 +19,43 @@ import org.apache.hadoop.fs.RemoteIterator;
 /// to plan input splits.
 final class LocatedListing implements RemoteIterator<LocatedFileStatus> {
   private final ClusterContext cluster;
-  private final boolean tree;
-  private final Deque<RemoteIterator<TreeEntry>> open = new ArrayDeque<>();
+  private final boolean recursive;
+  private final Deque<RemoteIterator<TreeEntry>> stack = new ArrayDeque<>();
   private Optional<LocatedFileStatus> next = Optional.empty();
 
   /// @param path a directory, or a file, which is then the only entry
-  LocatedListing(ClusterContext cluster, String path, boolean tree) throws IOException {
+  LocatedListing(ClusterContext cluster, String path, boolean recursive) throws IOException {
     this.cluster = cluster;
-    this.tree = tree;
-    begin(path);
+    this.recursive = recursive;
+    startWalk(path);
   }
 
-  private void begin(String path) throws IOException {
+  private void startWalk(String path) throws IOException {
     try {
       push(
           cluster
               .connection()
               .files()
-              .walk(path, tree ? Integer.MAX_VALUE : 1, /* located= */ true));
+              .walk(path, recursive ? Integer.MAX_VALUE : 1, /* located= */ true));
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_A_DIRECTORY) {
         throw HadoopExceptions.of(e);
       }
-      show(cluster.names().status(path), Optional.empty());
+      emit(cluster.directories().status(path), Optional.empty());
     }
   }
 
   private void push(Iterator<TreeEntry> entries) {
-    open.push(new Listing<>(entries, entry -> entry));
+    stack.push(new Listing<>(entries, entry -> entry));
   }
 
   @Override
   public boolean hasNext() throws IOException {
-    while (next.isEmpty() && !open.isEmpty()) {
-      if (open.getFirst().hasNext()) {
-        visit(open.getFirst().next());
+    while (next.isEmpty() && !stack.isEmpty()) {
+      if (stack.getFirst().hasNext()) {
+        visit(stack.getFirst().next());
       } else {
-        open.pop();
+        stack.pop();
       }
     }
     return next.isPresent();
@@ -63,27 +63,28 @@ final class LocatedListing implements RemoteIterator<LocatedFileStatus> {
 
   private void visit(TreeEntry entry) throws IOException {
     FileStatus status = entry.status();
-    if (!tree || !(status.isDirectory() || status.isSymbolicLink())) {
-      show(status, entry.locations().map(BlockLocations::of));
+    if (!recursive || !(status.isDirectory() || status.isSymbolicLink())) {
+      emit(status, entry.locations().map(BlockLocations::of));
       return;
     }
     try {
       if (status.isDirectory()) {
-        push(HadoopExceptions.finding(entry::entries));
+        push(HadoopExceptions.call(entry::entries));
       } else {
-        begin(status.path());
+        startWalk(status.path());
       }
     } catch (FileNotFoundException e) {
       // Like Hadoop's listFiles, follow links and skip entries that were deleted concurrently.
     }
   }
 
-  private void show(FileStatus status, Optional<BlockLocation[]> listed) throws IOException {
-    BlockLocation[] places =
-        listed.isPresent() || !status.isRegular() || status.size() == 0
-            ? listed.orElseGet(() -> new BlockLocation[0])
+  private void emit(FileStatus status, Optional<BlockLocation[]> listedLocations)
+      throws IOException {
+    BlockLocation[] locations =
+        listedLocations.isPresent() || !status.isRegular() || status.size() == 0
+            ? listedLocations.orElseGet(() -> new BlockLocation[0])
             : cluster.locations().of(status.path(), 0, status.size());
-    next = Optional.of(new SkerryLocatedFileStatus(cluster.statuses().of(status), places));
+    next = Optional.of(new SkerryLocatedFileStatus(cluster.statuses().of(status), locations));
   }
 
   @Override

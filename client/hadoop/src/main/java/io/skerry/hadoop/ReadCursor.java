@@ -12,18 +12,18 @@ final class ReadCursor {
   private static final int WINDOW_BYTES = 64 * 1024;
 
   /// Skipping up to this many bytes is cheaper than restarting read-ahead.
-  private static final int MAX_SKIPPED = 256 * 1024;
+  private static final int MAX_SKIP_BYTES = 256 * 1024;
 
   private final FileReader reader;
   private final ReadPolicy policy;
-  private Optional<InputStream> ahead = Optional.empty();
-  private long aheadAt;
+  private Optional<InputStream> readAhead = Optional.empty();
+  private long readAheadPosition;
   private byte[] window = new byte[0];
   private int windowLength;
-  private long windowAt;
+  private long windowOffset;
 
   /// End offset of the previous read.
-  private long reached;
+  private long lastReadEnd;
 
   ReadCursor(FileReader reader, ReadPolicy policy) {
     this.reader = reader;
@@ -36,65 +36,68 @@ final class ReadCursor {
   int read(long position, byte[] bytes, int offset, int length) throws IOException {
     int count;
     if (inWindow(position)) {
-      count = fromWindow(position, bytes, offset, length);
-    } else if (aheadReaches(position) || goesOn(position)) {
-      count = fromAhead(position, bytes, offset, length);
+      count = readFromWindow(position, bytes, offset, length);
+    } else if (canSkipTo(position) || shouldReadAhead(position)) {
+      count = readFromStream(position, bytes, offset, length);
     } else {
-      drop();
-      count = fromFile(position, bytes, offset, length);
+      closeReadAhead();
+      count = readFromFile(position, bytes, offset, length);
     }
-    reached = position + count;
+    lastReadEnd = position + count;
     return count;
   }
 
   private boolean inWindow(long position) {
-    return position >= windowAt && position < windowAt + windowLength;
+    return position >= windowOffset && position < windowOffset + windowLength;
   }
 
-  private int fromWindow(long position, byte[] bytes, int offset, int length) {
-    int from = (int) (position - windowAt);
+  private int readFromWindow(long position, byte[] bytes, int offset, int length) {
+    int from = (int) (position - windowOffset);
     int count = Math.min(length, windowLength - from);
     System.arraycopy(window, from, bytes, offset, count);
     return count;
   }
 
-  private boolean aheadReaches(long position) {
-    return ahead.isPresent() && position >= aheadAt && position - aheadAt <= MAX_SKIPPED;
+  private boolean canSkipTo(long position) {
+    return readAhead.isPresent()
+        && position >= readAheadPosition
+        && position - readAheadPosition <= MAX_SKIP_BYTES;
   }
 
   /// Returns whether the policy calls for starting read-ahead at this offset.
-  private boolean goesOn(long position) {
+  private boolean shouldReadAhead(long position) {
     return switch (policy) {
       case SEQUENTIAL -> true;
       case RANDOM -> false;
-      case ADAPTIVE -> position == reached;
+      case ADAPTIVE -> position == lastReadEnd;
     };
   }
 
-  private int fromAhead(long position, byte[] bytes, int offset, int length) throws IOException {
-    if (!aheadReaches(position)) {
-      drop();
-      ahead = Optional.of(reader.stream(position));
-      aheadAt = position;
+  private int readFromStream(long position, byte[] bytes, int offset, int length)
+      throws IOException {
+    if (!canSkipTo(position)) {
+      closeReadAhead();
+      readAhead = Optional.of(reader.stream(position));
+      readAheadPosition = position;
     }
-    InputStream stream = ahead.orElseThrow();
+    InputStream stream = readAhead.orElseThrow();
     int count = 0;
     try {
-      stream.skipNBytes(position - aheadAt);
+      stream.skipNBytes(position - readAheadPosition);
       count = stream.read(bytes, offset, length);
     } finally {
       if (count < 1) {
-        drop(); // the stream position is now unknown
+        closeReadAhead(); // the stream position is now unknown
       }
     }
     if (count < 1) {
       throw new IOException("unexpected end of file at offset " + position);
     }
-    aheadAt = position + count;
+    readAheadPosition = position + count;
     return count;
   }
 
-  private int fromFile(long position, byte[] bytes, int offset, int length) throws IOException {
+  private int readFromFile(long position, byte[] bytes, int offset, int length) throws IOException {
     if (length >= WINDOW_BYTES) {
       return reader.read(position, bytes, offset, length);
     }
@@ -103,20 +106,20 @@ final class ReadCursor {
     }
     windowLength = 0;
     windowLength = reader.read(position, window, 0, WINDOW_BYTES);
-    windowAt = position;
-    return fromWindow(position, bytes, offset, length);
+    windowOffset = position;
+    return readFromWindow(position, bytes, offset, length);
   }
 
-  private void drop() throws IOException {
-    if (ahead.isPresent()) {
-      ahead.get().close();
-      ahead = Optional.empty();
+  private void closeReadAhead() throws IOException {
+    if (readAhead.isPresent()) {
+      readAhead.get().close();
+      readAhead = Optional.empty();
     }
   }
 
   /// Frees all buffers. The cursor remains usable.
   void release() throws IOException {
-    drop();
+    closeReadAhead();
     window = new byte[0];
     windowLength = 0;
   }

@@ -18,15 +18,15 @@ enum ReadPolicy {
   /// Returns the first recognized policy in the `openFile` options, or ADAPTIVE.
   static ReadPolicy of(Configuration options) {
     for (String name : options.getTrimmedStrings(FS_OPTION_OPENFILE_READ_POLICY)) {
-      Optional<ReadPolicy> known = named(name.toLowerCase(Locale.ROOT));
-      if (known.isPresent()) {
-        return known.get();
+      Optional<ReadPolicy> policy = fromName(name.toLowerCase(Locale.ROOT));
+      if (policy.isPresent()) {
+        return policy.get();
       }
     }
     return ADAPTIVE;
   }
 
-  private static Optional<ReadPolicy> named(String name) {
+  private static Optional<ReadPolicy> fromName(String name) {
     return switch (name) {
       case "sequential", "whole-file", "avro", "csv", "json" -> Optional.of(SEQUENTIAL);
       case "random", "vector", "columnar", "parquet", "orc", "hbase" -> Optional.of(RANDOM);

@@ -22,17 +22,19 @@ final class Renames {
   /// false.
   boolean rename(String source, String target) throws IOException {
     if (source.equals(target)) {
-      return found(source).filter(status -> !status.isDirectory()).isPresent();
+      return statIfExists(source).filter(status -> !status.isDirectory()).isPresent();
     }
-    if (!ClusterPaths.isNamespace(target) && tried(source, target)) {
+    if (!ClusterPaths.isNamespace(target) && tryRename(source, target)) {
       return true;
     }
-    String inside = target + source.substring(source.lastIndexOf('/'));
-    return found(target).filter(FileStatus::isDirectory).isPresent()
-        && (inside.equals(source) ? found(source).isPresent() : tried(source, inside));
+    String childPath = target + source.substring(source.lastIndexOf('/'));
+    return statIfExists(target).filter(FileStatus::isDirectory).isPresent()
+        && (childPath.equals(source)
+            ? statIfExists(source).isPresent()
+            : tryRename(source, childPath));
   }
 
-  private boolean tried(String source, String target) throws IOException {
+  private boolean tryRename(String source, String target) throws IOException {
     if (target.startsWith(source + '/')) {
       return false;
     }
@@ -40,18 +42,18 @@ final class Renames {
       files.rename(source, target, /* replace= */ false);
       return true;
     } catch (SkerryException e) {
-      if (HadoopExceptions.missing(e) || e.errorCode() == ErrorCode.ALREADY_EXISTS) {
+      if (HadoopExceptions.isNotFound(e) || e.errorCode() == ErrorCode.ALREADY_EXISTS) {
         return false;
       }
       throw HadoopExceptions.of(e);
     }
   }
 
-  private Optional<FileStatus> found(String path) throws IOException {
+  private Optional<FileStatus> statIfExists(String path) throws IOException {
     try {
       return Optional.of(files.stat(path, LinkPolicy.FOLLOW));
     } catch (SkerryException e) {
-      if (HadoopExceptions.missing(e)) {
+      if (HadoopExceptions.isNotFound(e)) {
         return Optional.empty();
       }
       throw HadoopExceptions.of(e);
@@ -64,13 +66,13 @@ final class Renames {
   ///   directory
   void renameOrFail(String source, String target, boolean overwrite) throws IOException {
     if (source.equals(target)) {
-      FileStatus status = HadoopExceptions.finding(() -> files.stat(source));
+      FileStatus status = HadoopExceptions.call(() -> files.stat(source));
       throw new FileAlreadyExistsException(status.path() + ": source and target are the same");
     }
     try {
       files.rename(source, target, overwrite);
     } catch (SkerryException e) {
-      throw HadoopExceptions.ofMaking(e);
+      throw HadoopExceptions.ofCreate(e);
     }
   }
 }

@@ -57,11 +57,11 @@ final class Settings {
   static final String BLOCK_SIZE = "block.size";
 
   /// Lifetime of delegation tokens, such as "7d".
-  static final String TOKEN_LIFE = "token.ttl";
+  static final String TOKEN_TTL = "token.ttl";
 
-  private static final long TOKEN_DAYS = 7;
+  private static final long DEFAULT_TOKEN_TTL_DAYS = 7;
   private static final String PREFIX = "fs." + SCHEME + '.';
-  private static final long BLOCK_BYTES = 128L << 20;
+  private static final long DEFAULT_BLOCK_BYTES = 128L << 20;
   private static final long MIN_MEMORY = 4L << 20;
 
   /// The client library's default. Half of this is too little for four streams to use large
@@ -90,8 +90,8 @@ final class Settings {
 
   /// Returns the cluster-specific key if it is set, otherwise the global key.
   private String key(String name) {
-    String own = PREFIX + "cluster." + cluster + '.' + name;
-    return configuration.get(own) == null ? PREFIX + name : own;
+    String clusterKey = PREFIX + "cluster." + cluster + '.' + name;
+    return configuration.get(clusterKey) == null ? PREFIX + name : clusterKey;
   }
 
   /// Returns all settings that affect the file system's behavior.
@@ -117,16 +117,17 @@ final class Settings {
   }
 
   long blockBytes() {
-    long bytes = configuration.getLongBytes(key(BLOCK_SIZE), BLOCK_BYTES);
+    long bytes = configuration.getLongBytes(key(BLOCK_SIZE), DEFAULT_BLOCK_BYTES);
     if (bytes <= 0) {
       throw new IllegalArgumentException(key(BLOCK_SIZE) + ": " + bytes + " is not positive");
     }
     return bytes;
   }
 
-  Duration tokenLife() {
+  Duration tokenTtl() {
     long seconds =
-        configuration.getTimeDuration(key(TOKEN_LIFE), TOKEN_DAYS, TimeUnit.DAYS, TimeUnit.SECONDS);
+        configuration.getTimeDuration(
+            key(TOKEN_TTL), DEFAULT_TOKEN_TTL_DAYS, TimeUnit.DAYS, TimeUnit.SECONDS);
     return Duration.ofSeconds(seconds);
   }
 
@@ -137,16 +138,16 @@ final class Settings {
         text(CONFIG).map(file -> process.with("SKERRY_CONFIG", file)).orElse(process);
     UserGroupInformation user = UserGroupInformation.getCurrentUser();
     URI service = uri();
-    Optional<String> delegated = DelegationTokens.find(user, service);
+    Optional<String> delegationToken = DelegationTokens.find(user, service);
     try {
       ClientConfig config =
-          delegated.isPresent()
+          delegationToken.isPresent()
               ? TokenAccess.config(
-                  "delegation token", delegated.get(), Optional.empty(), environment)
-              : ownConfig(environment);
-      if (delegated.isPresent()) {
+                  "delegation token", delegationToken.get(), Optional.empty(), environment)
+              : processConfig(environment);
+      if (delegationToken.isPresent()) {
         // Long-running jobs receive replacement tokens through the same credentials.
-        config.login().orElseThrow().follow(() -> DelegationTokens.find(user, service));
+        config.login().orElseThrow().setTokenSource(() -> DelegationTokens.find(user, service));
       }
       Optional<String> site = text(SITE);
       if (site.isPresent()) {
@@ -156,15 +157,15 @@ final class Settings {
       long millis =
           configuration.getTimeDuration(
               key(TIMEOUT), timeout.toSeconds(), TimeUnit.SECONDS, TimeUnit.MILLISECONDS);
-      long contents = configuration.getLongBytes(key(CONTENT_CACHE), 0);
-      if (contents != 0 || text(CONTENT_DIRECTORY).isPresent()) {
-        Path usual = new Profiles(environment).contentCache();
-        Path directory = text(CONTENT_DIRECTORY).map(Path::of).orElse(usual);
-        config = config.withContentCache(new ContentCache(directory, contents));
+      long diskCacheBytes = configuration.getLongBytes(key(CONTENT_CACHE), 0);
+      if (diskCacheBytes != 0 || text(CONTENT_DIRECTORY).isPresent()) {
+        Path defaultDirectory = new Profiles(environment).contentCache();
+        Path directory = text(CONTENT_DIRECTORY).map(Path::of).orElse(defaultDirectory);
+        config = config.withContentCache(new ContentCache(directory, diskCacheBytes));
       }
-      long blocks = configuration.getLongBytes(key(BLOCK_CACHE), config.blockCacheBytes());
+      long blockCacheBytes = configuration.getLongBytes(key(BLOCK_CACHE), config.blockCacheBytes());
       return config
-          .withBlockCacheBytes(blocks)
+          .withBlockCacheBytes(blockCacheBytes)
           .withCallTimeout(Duration.ofMillis(millis))
           .withMemoryBytes(memory())
           .withMetadataCacheBytes(metadataCache(config));
@@ -175,13 +176,13 @@ final class Settings {
 
   /// Returns the configuration for the process's own credentials, resolved as in the other front
   /// ends.
-  private ClientConfig ownConfig(ProcessEnvironment environment) {
+  private ClientConfig processConfig(ProcessEnvironment environment) {
     Optional<String> identity = text(IDENTITY);
     return TokenAccess.of(environment, identity, Optional.of(cluster))
         .orElseGet(
             () ->
                 new Profiles(environment)
-                    .named(cluster)
+                    .resolve(cluster)
                     .clientConfig(identity.or(() -> environment.variable("SKERRY_AS"))));
   }
 
@@ -189,9 +190,9 @@ final class Settings {
   /// it coherent.
   private long metadataCache(ClientConfig profile) {
     long heapShare = Runtime.getRuntime().maxMemory() / 16;
-    long usual = Math.max(MIN_MEMORY, Math.min(MAX_METADATA, heapShare));
+    long defaultBytes = Math.max(MIN_MEMORY, Math.min(MAX_METADATA, heapShare));
     return configuration.getLongBytes(
-        key(METADATA_CACHE), Math.max(profile.metadataCacheBytes(), usual));
+        key(METADATA_CACHE), Math.max(profile.metadataCacheBytes(), defaultBytes));
   }
 
   private long memory() {

@@ -23,19 +23,19 @@ final class SharedFileSystems {
     Settings settings = new Settings(uri, configuration);
     Key key = new Key(UserGroupInformation.getCurrentUser(), settings.uri(), settings.all());
     synchronized (IN_USE) {
-      IN_USE.values().removeIf(known -> known.refersTo(null));
-      WeakReference<SkerryFileSystem> known = IN_USE.get(key);
-      SkerryFileSystem shared = known == null ? null : known.get();
+      IN_USE.values().removeIf(reference -> reference.refersTo(null));
+      WeakReference<SkerryFileSystem> reference = IN_USE.get(key);
+      SkerryFileSystem shared = reference == null ? null : reference.get();
       if (shared != null) {
         return shared;
       }
     }
-    SkerryFileSystem made =
-        BulkDeletingFileSystem.USABLE ? new BulkDeletingFileSystem() : new SkerryFileSystem();
-    made.initialize(uri, configuration); // outside the lock: may block on the cluster
+    SkerryFileSystem created =
+        BulkDeletingFileSystem.SUPPORTED ? new BulkDeletingFileSystem() : new SkerryFileSystem();
+    created.initialize(uri, configuration); // outside the lock: may block on the cluster
     synchronized (IN_USE) {
-      IN_USE.put(key, new WeakReference<>(made));
+      IN_USE.put(key, new WeakReference<>(created));
     }
-    return made;
+    return created;
   }
 }

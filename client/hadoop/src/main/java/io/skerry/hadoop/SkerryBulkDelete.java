@@ -50,15 +50,15 @@ final class SkerryBulkDelete implements BulkDelete {
     }
     List<Map.Entry<Path, String>> failed = new ArrayList<>();
     for (List<Path> level : byDepth.descendingMap().values()) {
-      failed.addAll(deleteTogether(level));
+      failed.addAll(deleteInParallel(level));
     }
     return failed;
   }
 
-  private List<Map.Entry<Path, String>> deleteTogether(List<Path> paths) {
+  private List<Map.Entry<Path, String>> deleteInParallel(List<Path> paths) {
     List<CompletableFuture<Optional<String>>> outcomes = new ArrayList<>(paths.size());
     for (Path path : paths) {
-      outcomes.add(CompletableFuture.supplyAsync(() -> failure(path), files.workers()));
+      outcomes.add(CompletableFuture.supplyAsync(() -> tryDelete(path), files.workers()));
     }
     List<Map.Entry<Path, String>> failed = new ArrayList<>();
     for (int i = 0; i < paths.size(); i++) {
@@ -68,7 +68,7 @@ final class SkerryBulkDelete implements BulkDelete {
     return failed;
   }
 
-  private Optional<String> failure(Path path) {
+  private Optional<String> tryDelete(Path path) {
     try {
       boolean unused = files.delete(path, false);
       return Optional.empty();

@@ -12,7 +12,7 @@ final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements 
   private static final long serialVersionUID = 2L;
 
   /// Mode bits that Hadoop supports: rwx for owner, group and others, and the sticky bit.
-  private static final int MODE = 01777;
+  private static final int MODE_MASK = 01777;
 
   private final long inode;
   private final long version;
@@ -21,7 +21,7 @@ final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements 
   record Storage(int replicas, long blockBytes) {}
 
   /// @param linkTarget the target, if the file is a symbolic link
-  SkerryFileStatus(FileStatus status, Path path, Optional<Path> link, Storage storage) {
+  SkerryFileStatus(FileStatus status, Path path, Optional<Path> linkTarget, Storage storage) {
     super(
         status.isDirectory() ? 0 : status.size(),
         status.isDirectory(),
@@ -32,7 +32,7 @@ final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements 
         permission(status),
         status.owner(),
         status.group(),
-        orNull(link),
+        orNull(linkTarget),
         path,
         attributes(status.hasAcl(), /* crypt= */ false, /* ec= */ false, /* sn= */ false));
     inode = status.inode();
@@ -49,11 +49,11 @@ final class SkerryFileStatus extends org.apache.hadoop.fs.FileStatus implements 
   }
 
   static FsPermission permission(FileStatus status) {
-    return new FsPermission((short) (status.mode() & MODE));
+    return new FsPermission((short) (status.mode() & MODE_MASK));
   }
 
-  private static @Nullable Path orNull(Optional<Path> link) {
-    return link.orElse(null);
+  private static @Nullable Path orNull(Optional<Path> linkTarget) {
+    return linkTarget.orElse(null);
   }
 
   /// The etag changes whenever the data changes, and is preserved by rename.

@@ -80,9 +80,9 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   private static final long UNCHANGED = -1;
 
-  private final AtomicBoolean toldOfReplicas = new AtomicBoolean();
+  private final AtomicBoolean replicationNoticeLogged = new AtomicBoolean();
   private final OperationCounters operations = new OperationCounters();
-  private final Set<Closeable> writing = ConcurrentHashMap.newKeySet();
+  private final Set<Closeable> streamsToCommit = ConcurrentHashMap.newKeySet();
   private URI uri = URI.create(Settings.SCHEME + ":///");
   private @Nullable ClusterContext cluster;
   private @Nullable Path workingDirectory;
@@ -124,15 +124,15 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
         cluster().connection(),
         uri,
         renewer == null ? "" : renewer,
-        new Settings(uri, getConf()).tokenLife());
+        new Settings(uri, getConf()).tokenTtl());
   }
 
   final ClusterContext cluster() {
-    ClusterContext found = cluster;
-    if (found == null) {
+    ClusterContext context = cluster;
+    if (context == null) {
       throw new IllegalStateException("this file system was not initialized");
     }
-    return found;
+    return context;
   }
 
   /// Streams also call this, since they could otherwise continue to serve buffered data.
@@ -143,7 +143,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   }
 
   /// Returns the statistics that streams update.
-  final Statistics bytesMoved() {
+  final Statistics streamStatistics() {
     return statistics;
   }
 
@@ -156,24 +156,24 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   }
 
   /// Converts a Hadoop path to a cluster path.
-  final String located(Path path) {
+  final String toClusterPath(Path path) {
     Path absolute = fixRelativePart(path);
     checkPath(absolute);
-    return cluster().paths().inCluster(absolute);
+    return cluster().paths().toClusterPath(absolute);
   }
 
-  final String reads(String operation, Path path) throws IOException {
+  final String beginRead(String operation, Path path) throws IOException {
     requireOpen();
     statistics.incrementReadOps(1);
     operations.count(operation);
-    return located(path);
+    return toClusterPath(path);
   }
 
-  final String writes(String operation, Path path) throws IOException {
+  final String beginWrite(String operation, Path path) throws IOException {
     requireOpen();
     statistics.incrementWriteOps(1);
     operations.count(operation);
-    return located(path);
+    return toClusterPath(path);
   }
 
   @Override
@@ -184,10 +184,10 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   /// Returns the home directory of the Skerry identity, which may differ from the process user.
   @Override
   public Path getHomeDirectory() {
-    return makeQualifiedHere(new Path("/user/" + cluster().connection().user()));
+    return qualifyAbsolute(new Path("/user/" + cluster().connection().user()));
   }
 
-  private Path makeQualifiedHere(Path absolute) {
+  private Path qualifyAbsolute(Path absolute) {
     return absolute.makeQualified(uri, absolute);
   }
 
@@ -201,19 +201,19 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   public void setWorkingDirectory(Path directory) {
     Path absolute = fixRelativePart(directory);
     checkPath(absolute);
-    workingDirectory = makeQualifiedHere(absolute);
+    workingDirectory = qualifyAbsolute(absolute);
   }
 
   @Override
   public Path getTrashRoot(Path path) {
     TrashRoots trash = cluster().trash();
-    return trash.oneForEachNamespace() ? trash.of(located(path)) : super.getTrashRoot(path);
+    return trash.isPerNamespace() ? trash.of(toClusterPath(path)) : super.getTrashRoot(path);
   }
 
   @Override
   public Collection<FileStatus> getTrashRoots(boolean allUsers) {
     TrashRoots trash = cluster().trash();
-    if (!trash.oneForEachNamespace()) {
+    if (!trash.isPerNamespace()) {
       return super.getTrashRoots(allUsers);
     }
     try {
@@ -225,7 +225,8 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   @Override
   public FsStatus getStatus(@Nullable Path path) throws IOException {
-    return SpaceUsage.of(cluster().connection(), located(path == null ? new Path("/") : path));
+    return SpaceUsage.of(
+        cluster().connection(), toClusterPath(path == null ? new Path("/") : path));
   }
 
   @Override
@@ -236,7 +237,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   @Override
   public boolean hasPathCapability(Path path, String capability) throws IOException {
-    located(path);
+    toClusterPath(path);
     return supports(capability) || super.hasPathCapability(path, capability);
   }
 
@@ -248,13 +249,13 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   @Override
   public FSDataInputStream open(Path path, int bufferSize) throws IOException {
-    return cluster().content().open(reads(OperationCounters.OPEN, path), ReadPolicy.ADAPTIVE);
+    return cluster().streams().open(beginRead(OperationCounters.OPEN, path), ReadPolicy.ADAPTIVE);
   }
 
   @Override
   public FSDataInputStream open(PathHandle handle, int bufferSize) throws IOException {
     return new HandleOpener(cluster())
-        .open(SkerryPathHandle.of(handle.bytes()), path -> reads(OperationCounters.OPEN, path));
+        .open(SkerryPathHandle.of(handle.bytes()), path -> beginRead(OperationCounters.OPEN, path));
   }
 
   @Override
@@ -265,7 +266,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     ReadPolicy policy = ReadPolicy.of(parameters.getOptions());
     return LambdaUtils.eval(
         new CompletableFuture<>(),
-        () -> cluster().content().open(reads(OperationCounters.OPEN_FILE, path), policy));
+        () -> cluster().streams().open(beginRead(OperationCounters.OPEN_FILE, path), policy));
   }
 
   @Override
@@ -302,10 +303,11 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   private FSDataOutputStream create(
       Path path, @Nullable FsPermission permission, boolean overwrite, boolean parents)
       throws IOException {
-    String file = writes(OperationCounters.CREATE, path);
+    String file = beginWrite(OperationCounters.CREATE, path);
     int mode = Objects.requireNonNullElseGet(permission, FsPermission::getFileDefault).toShort();
-    StreamFactory.Creation how = new StreamFactory.Creation(mode, umask(), overwrite, parents);
-    return cluster().content().create(file, how);
+    StreamFactory.CreateParameters parameters =
+        new StreamFactory.CreateParameters(mode, umask(), overwrite, parents);
+    return cluster().streams().create(file, parameters);
   }
 
   /// Called by `FileContext`, which has already applied its own umask.
@@ -327,10 +329,10 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
       return append(path, bufferSize, progress);
     }
     boolean overwrite = flags.contains(CreateFlag.OVERWRITE);
-    StreamFactory.Creation how =
-        new StreamFactory.Creation(
-            permission.toShort(), umaskSparing(permission), overwrite, /* parents= */ true);
-    return cluster().content().create(writes(OperationCounters.CREATE, path), how);
+    StreamFactory.CreateParameters parameters =
+        new StreamFactory.CreateParameters(
+            permission.toShort(), umaskPreserving(permission), overwrite, /* parents= */ true);
+    return cluster().streams().create(beginWrite(OperationCounters.CREATE, path), parameters);
   }
 
   /// Called by `FileContext`, which has already applied its own umask.
@@ -341,12 +343,14 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     if (!parents && !path.isRoot() && !getFileStatus(path.getParent()).isDirectory()) {
       throw new ParentNotDirectoryException(path.getParent().toString());
     }
-    String directory = writes(OperationCounters.MKDIRS, path);
-    cluster().names().makeDirectories(directory, permission.toShort(), umaskSparing(permission));
+    String directory = beginWrite(OperationCounters.MKDIRS, path);
+    cluster()
+        .directories()
+        .makeDirectories(directory, permission.toShort(), umaskPreserving(permission));
   }
 
   /// Returns a umask that leaves `permission` intact but still applies to newly created parents.
-  private int umaskSparing(FsPermission permission) {
+  private int umaskPreserving(FsPermission permission) {
     return umask() & ~permission.toShort();
   }
 
@@ -357,31 +361,33 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   @Override
   public FSDataOutputStream append(Path path, int bufferSize, @Nullable Progressable progress)
       throws IOException {
-    return cluster().content().append(writes(OperationCounters.APPEND, path));
+    return cluster().streams().append(beginWrite(OperationCounters.APPEND, path));
   }
 
   @Override
   public boolean truncate(Path path, long newLength) throws IOException {
-    String file = writes(OperationCounters.TRUNCATE, path);
-    long size = cluster().names().status(file).size();
+    String file = beginWrite(OperationCounters.TRUNCATE, path);
+    long size = cluster().directories().status(file).size();
     if (newLength < 0 || newLength > size) {
       throw new PathIOException(
           path.toString(), "cannot truncate to " + newLength + " bytes: the file size is " + size);
     }
-    HadoopExceptions.finding(() -> cluster().files().truncate(file, newLength));
+    HadoopExceptions.call(() -> cluster().files().truncate(file, newLength));
     return true;
   }
 
   @Override
   public void concat(Path target, Path[] sources) throws IOException {
-    String file = writes(OperationCounters.CONCAT, target);
-    List<String> parts = Arrays.stream(sources).map(this::located).toList();
-    HadoopExceptions.finding(() -> cluster().files().concatenate(file, parts));
+    String file = beginWrite(OperationCounters.CONCAT, target);
+    List<String> parts = Arrays.stream(sources).map(this::toClusterPath).toList();
+    HadoopExceptions.call(() -> cluster().files().concatenate(file, parts));
   }
 
   @Override
   public boolean rename(Path source, Path target) throws IOException {
-    return cluster().renames().rename(writes(OperationCounters.RENAME, source), located(target));
+    return cluster()
+        .renames()
+        .rename(beginWrite(OperationCounters.RENAME, source), toClusterPath(target));
   }
 
   @Override
@@ -392,46 +398,46 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   }
 
   void renameOrFail(Path source, Path target, boolean overwrite) throws IOException {
-    String from = writes(OperationCounters.RENAME, source);
-    cluster().renames().renameOrFail(from, located(target), overwrite);
+    String from = beginWrite(OperationCounters.RENAME, source);
+    cluster().renames().renameOrFail(from, toClusterPath(target), overwrite);
   }
 
   @Override
   public boolean delete(Path path, boolean recursive) throws IOException {
-    return cluster().names().delete(writes(OperationCounters.DELETE, path), recursive);
+    return cluster().directories().delete(beginWrite(OperationCounters.DELETE, path), recursive);
   }
 
   @Override
   public boolean mkdirs(Path path, @Nullable FsPermission permission) throws IOException {
-    String directory = writes(OperationCounters.MKDIRS, path);
+    String directory = beginWrite(OperationCounters.MKDIRS, path);
     int mode = Objects.requireNonNullElseGet(permission, FsPermission::getDirDefault).toShort();
-    cluster().names().makeDirectories(directory, mode, umask());
+    cluster().directories().makeDirectories(directory, mode, umask());
     return true;
   }
 
   @Override
   public FileStatus getFileStatus(Path path) throws IOException {
-    String file = reads(OperationCounters.GET_FILE_STATUS, path);
-    Path qualified = cluster().paths().qualified(path).orElseGet(() -> makeQualified(path));
-    return cluster().statuses().of(cluster().names().status(file), qualified);
+    String file = beginRead(OperationCounters.GET_FILE_STATUS, path);
+    Path qualified = cluster().paths().tryQualify(path).orElseGet(() -> makeQualified(path));
+    return cluster().statuses().of(cluster().directories().status(file), qualified);
   }
 
   @Override
   public FileStatus[] listStatus(Path path) throws IOException {
-    String directory = reads(OperationCounters.LIST_STATUS, path);
-    return cluster().statuses().ofAll(cluster().names().listAll(directory));
+    String directory = beginRead(OperationCounters.LIST_STATUS, path);
+    return cluster().statuses().ofAll(cluster().directories().listAll(directory));
   }
 
   @Override
   public RemoteIterator<FileStatus> listStatusIterator(Path path) throws IOException {
-    String directory = reads(OperationCounters.LIST_STATUS, path);
-    return new Listing<>(cluster().names().list(directory), cluster().statuses()::of);
+    String directory = beginRead(OperationCounters.LIST_STATUS, path);
+    return new Listing<>(cluster().directories().list(directory), cluster().statuses()::of);
   }
 
   @Override
   protected RemoteIterator<LocatedFileStatus> listLocatedStatus(Path path, PathFilter filter)
       throws IOException {
-    String directory = reads(OperationCounters.LIST_LOCATED_STATUS, path);
+    String directory = beginRead(OperationCounters.LIST_LOCATED_STATUS, path);
     return RemoteIterators.filteringRemoteIterator(
         new LocatedListing(cluster(), directory, /* tree= */ false),
         status -> filter.accept(status.getPath()));
@@ -440,7 +446,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   @Override
   public RemoteIterator<LocatedFileStatus> listFiles(Path path, boolean recursive)
       throws IOException {
-    String directory = reads(OperationCounters.LIST_LOCATED_STATUS, path);
+    String directory = beginRead(OperationCounters.LIST_LOCATED_STATUS, path);
     return RemoteIterators.filteringRemoteIterator(
         new LocatedListing(cluster(), directory, recursive), FileStatus::isFile);
   }
@@ -454,23 +460,21 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
     if (!file.isFile() || file.getLen() <= start || length == 0) {
       return new BlockLocation[0];
     }
-    return cluster().locations().of(located(file.getPath()), start, length);
+    return cluster().locations().of(toClusterPath(file.getPath()), start, length);
   }
 
   @Override
   public ContentSummary getContentSummary(Path path) throws IOException {
     return new TreeSummary(cluster().connection())
-        .of(reads(OperationCounters.GET_CONTENT_SUMMARY, path));
+        .of(beginRead(OperationCounters.GET_CONTENT_SUMMARY, path));
   }
 
   /// Uses stored counters for a namespace or a directory with a quota; otherwise scans the tree.
   @Override
   public QuotaUsage getQuotaUsage(Path path) throws IOException {
-    String directory = reads(OperationCounters.GET_CONTENT_SUMMARY, path);
-    Optional<QuotaUsage> counted = SpaceUsage.usage(cluster().connection(), directory);
-    return counted.isPresent()
-        ? counted.get()
-        : new TreeSummary(cluster().connection()).of(directory);
+    String directory = beginRead(OperationCounters.GET_CONTENT_SUMMARY, path);
+    Optional<QuotaUsage> usage = SpaceUsage.usage(cluster().connection(), directory);
+    return usage.isPresent() ? usage.get() : new TreeSummary(cluster().connection()).of(directory);
   }
 
   /// Replication is set per namespace, so this returns true only if the file already has the
@@ -485,7 +489,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
       return false;
     }
     boolean same = status.getReplication() == replication;
-    if (status.isFile() && !same && !toldOfReplicas.getAndSet(true)) {
+    if (status.isFile() && !same && !replicationNoticeLogged.getAndSet(true)) {
       System.getLogger(SkerryFileSystem.class.getName())
           .log(
               System.Logger.Level.INFO,
@@ -496,39 +500,39 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   /// Requires administrator privileges.
   @Override
-  public void setQuota(Path path, long names, long space) throws IOException {
-    SpaceUsage.setQuota(cluster().connection(), located(path), names, space);
+  public void setQuota(Path path, long inodeQuota, long spaceQuota) throws IOException {
+    SpaceUsage.setQuota(cluster().connection(), toClusterPath(path), inodeQuota, spaceQuota);
   }
 
   /// If `dfs.checksum.combine.mode` is `COMPOSITE_CRC`, reads the file and returns an
   /// HDFS-compatible checksum. Otherwise returns null.
   @Override
   public @Nullable FileChecksum getFileChecksum(Path path, long length) throws IOException {
-    return CompositeChecksum.asked(getConf())
-        ? CompositeChecksum.of(cluster().content(), reads(OperationCounters.OPEN, path), length)
+    return CompositeChecksum.isEnabled(getConf())
+        ? CompositeChecksum.of(cluster().streams(), beginRead(OperationCounters.OPEN, path), length)
         : null;
   }
 
   @Override
   public void setPermission(Path path, FsPermission permission) throws IOException {
-    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
-    cluster().names().setPermission(file, permission.toShort());
+    String file = beginWrite(OperationCounters.SET_ATTRIBUTES, path);
+    cluster().directories().setPermission(file, permission.toShort());
   }
 
   @Override
   public void setOwner(Path path, @Nullable String user, @Nullable String group)
       throws IOException {
-    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
+    String file = beginWrite(OperationCounters.SET_ATTRIBUTES, path);
     Optional<String> owner = Optional.ofNullable(user).filter(name -> !name.isEmpty());
-    Optional<String> owning = Optional.ofNullable(group).filter(name -> !name.isEmpty());
-    HadoopExceptions.finding(
-        () -> cluster().files().setOwner(file, owner, owning, LinkPolicy.FOLLOW));
+    Optional<String> owningGroup = Optional.ofNullable(group).filter(name -> !name.isEmpty());
+    HadoopExceptions.call(
+        () -> cluster().files().setOwner(file, owner, owningGroup, LinkPolicy.FOLLOW));
   }
 
   @Override
   public void setTimes(Path path, long modified, long accessed) throws IOException {
-    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
-    HadoopExceptions.finding(
+    String file = beginWrite(OperationCounters.SET_ATTRIBUTES, path);
+    HadoopExceptions.call(
         () -> cluster().files().setTimes(file, time(accessed), time(modified), LinkPolicy.FOLLOW));
   }
 
@@ -538,90 +542,91 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   /// Checks access for the Skerry identity, which may differ from the process user.
   @Override
-  public void access(Path path, FsAction wanted) throws IOException {
-    String file = reads(OperationCounters.GET_ATTRIBUTES, path);
-    io.skerry.client.FileStatus status = cluster().names().status(file);
+  public void access(Path path, FsAction action) throws IOException {
+    String file = beginRead(OperationCounters.GET_ATTRIBUTES, path);
+    io.skerry.client.FileStatus status = cluster().directories().status(file);
     boolean allowed =
-        HadoopExceptions.finding(
+        HadoopExceptions.call(
             () -> {
-              FileAcls lists =
+              FileAcls acls =
                   status.hasAcl()
                       ? cluster().files().attributes().acl(file)
                       : new FileAcls(status, List.of(), List.of());
               UserAccount caller = cluster().connection().skerry().cluster().whoAmI();
-              return lists.allow(caller, AclMapper.rights(wanted));
+              return acls.allows(caller, AclMapper.toBits(action));
             });
     if (!allowed) {
-      throw new AccessControlException(path + ": permission denied for " + wanted);
+      throw new AccessControlException(path + ": permission denied for " + action);
     }
   }
 
   @Override
   public void modifyAclEntries(Path path, List<AclEntry> entries) throws IOException {
-    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
-    HadoopExceptions.doing(() -> cluster().acls().modify(file, entries));
+    String file = beginWrite(OperationCounters.SET_ATTRIBUTES, path);
+    HadoopExceptions.run(() -> cluster().acls().modify(file, entries));
   }
 
   @Override
   public void removeAclEntries(Path path, List<AclEntry> entries) throws IOException {
-    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
-    HadoopExceptions.doing(() -> cluster().acls().remove(file, entries));
+    String file = beginWrite(OperationCounters.SET_ATTRIBUTES, path);
+    HadoopExceptions.run(() -> cluster().acls().remove(file, entries));
   }
 
   @Override
   public void removeDefaultAcl(Path path) throws IOException {
-    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
-    HadoopExceptions.doing(() -> cluster().acls().removeDefault(file));
+    String file = beginWrite(OperationCounters.SET_ATTRIBUTES, path);
+    HadoopExceptions.run(() -> cluster().acls().removeDefault(file));
   }
 
   @Override
   public void removeAcl(Path path) throws IOException {
-    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
-    HadoopExceptions.doing(() -> cluster().acls().removeAll(file));
+    String file = beginWrite(OperationCounters.SET_ATTRIBUTES, path);
+    HadoopExceptions.run(() -> cluster().acls().removeAll(file));
   }
 
   @Override
   public void setAcl(Path path, List<AclEntry> entries) throws IOException {
-    String file = writes(OperationCounters.SET_ATTRIBUTES, path);
-    HadoopExceptions.doing(() -> cluster().acls().set(file, entries));
+    String file = beginWrite(OperationCounters.SET_ATTRIBUTES, path);
+    HadoopExceptions.run(() -> cluster().acls().set(file, entries));
   }
 
   @Override
   public AclStatus getAclStatus(Path path) throws IOException {
-    String file = reads(OperationCounters.GET_ATTRIBUTES, path);
-    return AclMapper.status(
-        HadoopExceptions.finding(() -> cluster().files().attributes().acl(file)));
+    String file = beginRead(OperationCounters.GET_ATTRIBUTES, path);
+    return AclMapper.status(HadoopExceptions.call(() -> cluster().files().attributes().acl(file)));
   }
 
   @Override
   public void setXAttr(Path path, String name, byte[] value, EnumSet<XAttrSetFlag> flags)
       throws IOException {
-    cluster().attributes().set(writes(OperationCounters.SET_ATTRIBUTES, path), name, value, flags);
+    cluster()
+        .attributes()
+        .set(beginWrite(OperationCounters.SET_ATTRIBUTES, path), name, value, flags);
   }
 
   @Override
   public byte[] getXAttr(Path path, String name) throws IOException {
-    return cluster().attributes().get(reads(OperationCounters.GET_ATTRIBUTES, path), name);
+    return cluster().attributes().get(beginRead(OperationCounters.GET_ATTRIBUTES, path), name);
   }
 
   @Override
   public Map<String, byte[]> getXAttrs(Path path) throws IOException {
-    return cluster().attributes().all(reads(OperationCounters.GET_ATTRIBUTES, path));
+    return cluster().attributes().getAll(beginRead(OperationCounters.GET_ATTRIBUTES, path));
   }
 
   @Override
   public Map<String, byte[]> getXAttrs(Path path, List<String> names) throws IOException {
-    return cluster().attributes().get(reads(OperationCounters.GET_ATTRIBUTES, path), names);
+    return cluster().attributes().get(beginRead(OperationCounters.GET_ATTRIBUTES, path), names);
   }
 
   @Override
   public List<String> listXAttrs(Path path) throws IOException {
-    return cluster().attributes().list(reads(OperationCounters.GET_ATTRIBUTES, path));
+    return cluster().attributes().list(beginRead(OperationCounters.GET_ATTRIBUTES, path));
   }
 
   @Override
   public void removeXAttr(Path path, String name) throws IOException {
-    cluster().attributes().remove(writes(OperationCounters.SET_ATTRIBUTES, path), name);
+    cluster().attributes().remove(beginWrite(OperationCounters.SET_ATTRIBUTES, path), name);
   }
 
   @Override
@@ -631,36 +636,36 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
 
   @Override
   public void createSymlink(Path target, Path link, boolean createParent) throws IOException {
-    String file = writes(OperationCounters.CREATE, link);
+    String file = beginWrite(OperationCounters.CREATE, link);
     String text = cluster().paths().linkText(target);
     if (createParent) {
       mkdirs(link.getParent());
     }
-    HadoopExceptions.making(() -> cluster().files().createSymbolicLink(file, text));
+    HadoopExceptions.callCreate(() -> cluster().files().createSymbolicLink(file, text));
   }
 
   /// Returns the status without following a final symbolic link.
   @Override
   public FileStatus getFileLinkStatus(Path path) throws IOException {
-    String file = reads(OperationCounters.GET_FILE_STATUS, path);
+    String file = beginRead(OperationCounters.GET_FILE_STATUS, path);
     return cluster()
         .statuses()
-        .of(HadoopExceptions.finding(() -> cluster().files().stat(file)), makeQualified(path));
+        .of(HadoopExceptions.call(() -> cluster().files().stat(file)), makeQualified(path));
   }
 
   @Override
   public Path getLinkTarget(Path path) throws IOException {
-    String file = reads(OperationCounters.GET_FILE_STATUS, path);
+    String file = beginRead(OperationCounters.GET_FILE_STATUS, path);
     return cluster()
         .statuses()
-        .target(HadoopExceptions.finding(() -> cluster().files().stat(file)))
+        .target(HadoopExceptions.call(() -> cluster().files().stat(file)))
         .orElseThrow(() -> new FileNotFoundException(path + ": not a symbolic link"));
   }
 
   /// Returns the streams that {@link #close} commits. Excludes uncommitted overwrites, which would
   /// replace a complete file with a partial one.
-  Set<Closeable> writing() {
-    return writing;
+  Set<Closeable> streamsToCommit() {
+    return streamsToCommit;
   }
 
   /// Commits open output streams, as HDFS does, and closes the connection.
@@ -668,7 +673,7 @@ public sealed class SkerryFileSystem extends FileSystem implements IOStatisticsS
   public void close() throws IOException {
     try {
       List<IOException> failures = new ArrayList<>();
-      for (Closeable stream : List.copyOf(writing)) {
+      for (Closeable stream : List.copyOf(streamsToCommit)) {
         try {
           stream.close();
         } catch (IOException e) {

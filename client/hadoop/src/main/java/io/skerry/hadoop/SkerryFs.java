@@ -48,8 +48,8 @@ public final class SkerryFs extends DelegateToFileSystem {
   }
 
   @Override
-  public void access(Path path, FsAction wanted) throws IOException {
-    fsImpl.access(path, wanted);
+  public void access(Path path, FsAction action) throws IOException {
+    fsImpl.access(path, action);
   }
 
   @Override

@@ -31,7 +31,7 @@ final class SkerryInputStream extends FSInputStream
         CanUnbuffer,
         StreamCapabilities,
         IOStatisticsSource {
-  private static final int PIECE_BYTES = 1 << 20;
+  private static final int COPY_BUFFER_BYTES = 1 << 20;
 
   private final SkerryFileSystem owner;
   private final FileReader reader;
@@ -75,8 +75,8 @@ final class SkerryInputStream extends FSInputStream
 
   @Override
   public synchronized int read() throws IOException {
-    byte[] one = new byte[1];
-    return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    byte[] singleByte = new byte[1];
+    return read(singleByte, 0, 1) < 0 ? -1 : singleByte[0] & 0xff;
   }
 
   @Override
@@ -89,13 +89,13 @@ final class SkerryInputStream extends FSInputStream
     if (position >= reader.size()) {
       return -1;
     }
-    int count = HadoopExceptions.finding(() -> cursor.read(position, bytes, offset, length));
+    int count = HadoopExceptions.call(() -> cursor.read(position, bytes, offset, length));
     position += count;
-    counted(count);
+    countRead(count);
     return count;
   }
 
-  private void counted(long bytes) {
+  private void countRead(long bytes) {
     counters.incrementCounter(StreamStatisticNames.STREAM_READ_OPERATIONS);
     countBytes(bytes);
   }
@@ -112,8 +112,8 @@ final class SkerryInputStream extends FSInputStream
     if (length == 0) {
       return 0;
     }
-    int count = HadoopExceptions.finding(() -> reader.read(from, bytes, offset, length));
-    counted(Math.max(0, count));
+    int count = HadoopExceptions.call(() -> reader.read(from, bytes, offset, length));
+    countRead(Math.max(0, count));
     return count;
   }
 
@@ -129,20 +129,20 @@ final class SkerryInputStream extends FSInputStream
       target.position(target.position() + Math.max(0, count));
       return count;
     }
-    byte[] piece = piece(position, target);
-    int count = read(piece, 0, piece.length);
-    target.put(piece, 0, Math.max(0, count));
+    byte[] buffer = newCopyBuffer(position, target);
+    int count = read(buffer, 0, buffer.length);
+    target.put(buffer, 0, Math.max(0, count));
     return count;
   }
 
-  private long left(long from) {
+  private long remaining(long from) {
     return Math.max(0, reader.size() - from);
   }
 
   /// Allocates a bounded array for copying into a direct buffer, which may be larger than the heap.
-  private byte[] piece(long from, ByteBuffer target) {
-    long left = Math.max(1, Math.min(PIECE_BYTES, left(from)));
-    return new byte[(int) Math.min(target.remaining(), left)];
+  private byte[] newCopyBuffer(long from, ByteBuffer target) {
+    long limit = Math.max(1, Math.min(COPY_BUFFER_BYTES, remaining(from)));
+    return new byte[(int) Math.min(target.remaining(), limit)];
   }
 
   @Override
@@ -157,14 +157,14 @@ final class SkerryInputStream extends FSInputStream
       target.position(target.position() + Math.max(0, count));
       return count;
     }
-    byte[] piece = piece(from, target);
+    byte[] buffer = newCopyBuffer(from, target);
     int total = 0;
     while (target.hasRemaining()) {
-      int count = read(from + total, piece, 0, Math.min(piece.length, target.remaining()));
+      int count = read(from + total, buffer, 0, Math.min(buffer.length, target.remaining()));
       if (count < 0) {
         return total == 0 ? -1 : total;
       }
-      target.put(piece, 0, count);
+      target.put(buffer, 0, count);
       total += count;
     }
     return total;
@@ -172,13 +172,13 @@ final class SkerryInputStream extends FSInputStream
 
   @Override
   public void readFully(long from, ByteBuffer target) throws IOException {
-    long at = from;
+    long offset = from;
     while (target.hasRemaining()) {
-      int count = read(at, target);
+      int count = read(offset, target);
       if (count < 0) {
         throw new EOFException(FSExceptionMessages.EOF_IN_READ_FULLY);
       }
-      at += count;
+      offset += count;
     }
   }
 
@@ -192,22 +192,22 @@ final class SkerryInputStream extends FSInputStream
   }
 
   @Override
-  public synchronized void seek(long wanted) throws IOException {
+  public synchronized void seek(long targetPosition) throws IOException {
     requireOpen();
-    if (wanted < 0) {
-      throw new EOFException(FSExceptionMessages.NEGATIVE_SEEK + ": " + wanted);
+    if (targetPosition < 0) {
+      throw new EOFException(FSExceptionMessages.NEGATIVE_SEEK + ": " + targetPosition);
     }
-    if (wanted > reader.size()) {
-      throw new EOFException(FSExceptionMessages.CANNOT_SEEK_PAST_EOF + ": " + wanted);
+    if (targetPosition > reader.size()) {
+      throw new EOFException(FSExceptionMessages.CANNOT_SEEK_PAST_EOF + ": " + targetPosition);
     }
     counters.incrementCounter(StreamStatisticNames.STREAM_READ_SEEK_OPERATIONS);
-    position = wanted;
+    position = targetPosition;
   }
 
   @Override
   public synchronized long skip(long count) throws IOException {
     requireOpen();
-    long skipped = Math.max(0, Math.min(count, left(position)));
+    long skipped = Math.max(0, Math.min(count, remaining(position)));
     position += skipped;
     return skipped;
   }
@@ -219,14 +219,14 @@ final class SkerryInputStream extends FSInputStream
 
   /// Always returns false: reads fail over to another replica automatically.
   @Override
-  public boolean seekToNewSource(long wanted) {
+  public boolean seekToNewSource(long targetPosition) {
     return false;
   }
 
   @Override
   public synchronized int available() throws IOException {
     requireOpen();
-    return (int) Math.min(Integer.MAX_VALUE, left(position));
+    return (int) Math.min(Integer.MAX_VALUE, remaining(position));
   }
 
   @Override

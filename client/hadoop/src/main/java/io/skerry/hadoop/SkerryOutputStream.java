@@ -45,14 +45,14 @@ final class SkerryOutputStream extends OutputStream
   @Override
   public void write(int b) throws IOException {
     requireOpen();
-    HadoopExceptions.doing(() -> writer.write(b));
+    HadoopExceptions.run(() -> writer.write(b));
     counters.incrementCounter(StreamStatisticNames.STREAM_WRITE_BYTES);
   }
 
   @Override
   public void write(byte[] bytes, int offset, int length) throws IOException {
     requireOpen();
-    HadoopExceptions.doing(() -> writer.write(bytes, offset, length));
+    HadoopExceptions.run(() -> writer.write(bytes, offset, length));
     counters.incrementCounter(StreamStatisticNames.STREAM_WRITE_BYTES, length);
   }
 
@@ -71,16 +71,16 @@ final class SkerryOutputStream extends OutputStream
   }
 
   private void commit() throws IOException {
-    HadoopExceptions.doing(writer::sync);
-    owner.writing().add(this);
+    HadoopExceptions.run(writer::sync);
+    owner.streamsToCommit().add(this);
   }
 
   @Override
   public void close() throws IOException {
     if (!closed) {
       closed = true;
-      owner.writing().remove(this);
-      HadoopExceptions.doing(writer::close);
+      owner.streamsToCommit().remove(this);
+      HadoopExceptions.run(writer::close);
     }
   }
 

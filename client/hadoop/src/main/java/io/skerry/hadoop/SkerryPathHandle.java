@@ -17,7 +17,7 @@ final class SkerryPathHandle implements PathHandle {
   private static final long serialVersionUID = 1L;
 
   /// Magic number at the start of the serialized form.
-  private static final int FORMAT = 0x534b5032;
+  private static final int MAGIC = 0x534b5032;
 
   private static final int HEXADECIMAL = 16;
 
@@ -33,10 +33,10 @@ final class SkerryPathHandle implements PathHandle {
 
   /// @throws IllegalArgumentException if the status does not describe a Skerry file
   static SkerryPathHandle of(FileStatus status, HandleOpt... options) {
-    if (!(status instanceof SkerryFileStatus own) || !own.isFile()) {
+    if (!(status instanceof SkerryFileStatus skerryStatus) || !skerryStatus.isFile()) {
       throw new IllegalArgumentException(status + ": not the status of a Skerry file");
     }
-    boolean changed =
+    boolean allowChange =
         HandleOpt.getOpt(HandleOpt.Data.class, options)
             .orElse(HandleOpt.changed(false))
             .allowChange();
@@ -44,16 +44,18 @@ final class SkerryPathHandle implements PathHandle {
         HandleOpt.getOpt(HandleOpt.Location.class, options)
             .orElse(HandleOpt.moved(false))
             .allowChange();
-    String etag = own.getEtag();
+    String etag = skerryStatus.getEtag();
     return new SkerryPathHandle(
-        own.getPath().toString(), changed ? etag.substring(0, etag.indexOf('-') + 1) : etag, moved);
+        skerryStatus.getPath().toString(),
+        allowChange ? etag.substring(0, etag.indexOf('-') + 1) : etag,
+        moved);
   }
 
   /// Deserializes the output of {@link #bytes}, which may come from another process.
   static SkerryPathHandle of(ByteBuffer bytes) throws InvalidPathHandleException {
     try {
       ByteBuffer in = bytes.duplicate();
-      if (in.getInt() == FORMAT) {
+      if (in.getInt() == MAGIC) {
         boolean moved = in.get() != 0;
         byte[] etag = new byte[in.get()];
         in.get(etag);
@@ -71,15 +73,15 @@ final class SkerryPathHandle implements PathHandle {
   }
 
   /// Returns the inode ID if the handle allows the file to have moved.
-  OptionalLong number() {
+  OptionalLong inode() {
     return moved
         ? OptionalLong.of(Long.parseLong(etag.substring(0, etag.indexOf('-')), HEXADECIMAL))
         : OptionalLong.empty();
   }
 
   /// Returns whether a file with this etag satisfies the handle.
-  boolean fits(String found) {
-    return etag.endsWith("-") ? found.startsWith(etag) : found.equals(etag);
+  boolean matches(String actualEtag) {
+    return etag.endsWith("-") ? actualEtag.startsWith(etag) : actualEtag.equals(etag);
   }
 
   @Override
@@ -88,7 +90,7 @@ final class SkerryPathHandle implements PathHandle {
     byte[] tag = etag.getBytes(StandardCharsets.US_ASCII);
     ByteBuffer bytes = ByteBuffer.allocate(Integer.BYTES + 2 + tag.length + name.length);
     return bytes
-        .putInt(FORMAT)
+        .putInt(MAGIC)
         .put((byte) (moved ? 1 : 0))
         .put((byte) tag.length)
         .put(tag)

@@ -10,7 +10,7 @@ public final class SkerryTokenIdentifier extends AbstractDelegationTokenIdentifi
   public static final Text KIND = new Text("SKERRY_DELEGATION_TOKEN");
 
   /// Marker stored in Hadoop's sequence number field, which Skerry does not otherwise use.
-  private static final int HANDED_ON = 1;
+  private static final int FORWARDED = 1;
 
   /// Creates an empty identifier for deserialization.
   public SkerryTokenIdentifier() {}
@@ -20,12 +20,12 @@ public final class SkerryTokenIdentifier extends AbstractDelegationTokenIdentifi
   }
 
   /// Marks an existing token that is passed to a job and must outlive that job.
-  void handOn() {
-    setSequenceNumber(HANDED_ON);
+  void markForwarded() {
+    setSequenceNumber(FORWARDED);
   }
 
-  boolean handedOn() {
-    return getSequenceNumber() == HANDED_ON;
+  boolean isForwarded() {
+    return getSequenceNumber() == FORWARDED;
   }
 
   @Override

@@ -34,14 +34,14 @@ public final class SkerryTokenRenewer extends TokenRenewer {
   /// @return the expiry time in milliseconds since the epoch
   @Override
   public long renew(Token<?> token, Configuration configuration) throws IOException {
-    return login(token).ends().toEpochMilli();
+    return login(token).expiresAt().toEpochMilli();
   }
 
   /// Revokes the token. Does nothing if it is already invalid, or if it was forwarded and is
   /// therefore shared.
   @Override
   public void cancel(Token<?> token, Configuration configuration) throws IOException {
-    if (DelegationTokens.handedOn(token)) {
+    if (DelegationTokens.isForwarded(token)) {
       return;
     }
     TokenLogin login;
@@ -61,7 +61,7 @@ public final class SkerryTokenRenewer extends TokenRenewer {
 
   private static TokenLogin login(Token<?> token) throws IOException {
     try {
-      return TokenLogin.begin(DelegationTokens.text(token), TIMEOUT);
+      return TokenLogin.login(DelegationTokens.text(token), TIMEOUT);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.TOKEN_REFUSED) {
         throw (InvalidToken) new InvalidToken(String.valueOf(e.getMessage())).initCause(e);

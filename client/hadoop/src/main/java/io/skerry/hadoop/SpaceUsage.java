@@ -20,11 +20,11 @@ final class SpaceUsage {
   static FsStatus of(Connection connection, String path) throws IOException {
     String namespace = ClusterPaths.namespace(path);
     if (!namespace.isEmpty()) {
-      SpaceStatus space = HadoopExceptions.finding(() -> connection.files().space(namespace));
+      SpaceStatus space = HadoopExceptions.call(() -> connection.files().space(namespace));
       return status(space.capacityBytes(), space.freeBytes());
     }
     ClusterDescription cluster =
-        HadoopExceptions.finding(() -> connection.skerry().cluster().describe());
+        HadoopExceptions.call(() -> connection.skerry().cluster().describe());
     long capacity = 0;
     long free = 0;
     for (ClusterDescription.Node node : cluster.nodes()) {
@@ -43,51 +43,54 @@ final class SpaceUsage {
     if (namespace.isEmpty()) {
       return Optional.empty();
     }
-    int replicas = HadoopExceptions.finding(() -> connection.replicas(namespace));
-    return HadoopExceptions.finding(() -> counted(connection.files(), path))
+    int replicas = HadoopExceptions.call(() -> connection.replicas(namespace));
+    return HadoopExceptions.call(() -> findQuota(connection.files(), path))
         .map(
             it ->
                 new QuotaUsage.Builder()
                     .fileAndDirectoryCount(it.inodes())
                     .spaceConsumed(it.contentBytes() * replicas)
-                    .quota(limit(it.quotaInodes()))
-                    .spaceQuota(limit(it.quotaBytes() * replicas))
+                    .quota(toHadoopQuota(it.quotaInodes()))
+                    .spaceQuota(toHadoopQuota(it.quotaBytes() * replicas))
                     .build());
   }
 
-  private static Optional<DirectoryQuotaStatus> counted(FileSystem files, String path)
+  private static Optional<DirectoryQuotaStatus> findQuota(FileSystem files, String path)
       throws IOException {
     long inode = files.stat(path, LinkPolicy.FOLLOW).inode();
     if (!ClusterPaths.isNamespace(path)) {
-      return files.quotas().find(path).filter(nearest -> nearest.inode() == inode);
+      return files.quotas().lookup(path).filter(nearest -> nearest.inode() == inode);
     }
-    SpaceStatus all = files.space(ClusterPaths.namespace(path));
+    SpaceStatus namespaceSpace = files.space(ClusterPaths.namespace(path));
     return Optional.of(
         new DirectoryQuotaStatus(
             path,
             inode,
-            all.contentBytes(),
-            all.inodes(),
-            all.quotaBytes(),
-            all.quotaInodes(),
+            namespaceSpace.contentBytes(),
+            namespaceSpace.inodes(),
+            namespaceSpace.quotaBytes(),
+            namespaceSpace.quotaInodes(),
             /* counting= */ false));
   }
 
   /// Sets the quotas of a namespace or directory. As in HDFS, -1 clears a quota and
   /// `Long.MAX_VALUE` leaves it unchanged.
-  static void setQuota(Connection connection, String path, long names, long space)
+  static void setQuota(Connection connection, String path, long inodeQuota, long spaceQuota)
       throws IOException {
     String namespace = ClusterPaths.namespace(path);
     if (namespace.isEmpty()) {
       throw new IOException("/: quotas can be set only on namespaces and their directories");
     }
-    HadoopExceptions.doing(
+    HadoopExceptions.run(
         () -> {
-          Optional<DirectoryQuotaStatus> now = counted(connection.files(), path);
-          long inodes = wanted(names, 1, now.map(DirectoryQuotaStatus::quotaInodes));
+          Optional<DirectoryQuotaStatus> current = findQuota(connection.files(), path);
+          long inodes =
+              fromHadoopQuota(inodeQuota, 1, current.map(DirectoryQuotaStatus::quotaInodes));
           long bytes =
-              wanted(
-                  space, connection.replicas(namespace), now.map(DirectoryQuotaStatus::quotaBytes));
+              fromHadoopQuota(
+                  spaceQuota,
+                  connection.replicas(namespace),
+                  current.map(DirectoryQuotaStatus::quotaBytes));
           if (ClusterPaths.isNamespace(path)) {
             connection
                 .skerry()
@@ -101,9 +104,9 @@ final class SpaceUsage {
         });
   }
 
-  private static long wanted(long quota, int replicas, Optional<Long> present) {
+  private static long fromHadoopQuota(long quota, int replicas, Optional<Long> current) {
     if (quota == Long.MAX_VALUE) {
-      return present.orElse(0L);
+      return current.orElse(0L);
     }
     if (quota != -1 && quota < replicas) {
       throw new IllegalArgumentException(
@@ -113,7 +116,7 @@ final class SpaceUsage {
   }
 
   /// Hadoop represents "no limit" as -1, Skerry as 0.
-  private static long limit(long quota) {
+  private static long toHadoopQuota(long quota) {
     return quota == 0 ? -1 : quota;
   }
 

@@ -15,7 +15,7 @@ import org.apache.hadoop.fs.PathIOException;
 final class StreamFactory {
   private static final int DIRECTORY_MODE = 0777;
   private static final int READ_BY_OTHERS = 044;
-  private static final int TRIES = 4;
+  private static final int MAX_ATTEMPTS = 4;
 
   private final SkerryFileSystem owner;
   private final FileSystem files;
@@ -26,8 +26,9 @@ final class StreamFactory {
   }
 
   FSDataInputStream open(String path, ReadPolicy policy) throws IOException {
-    FileReader reader = HadoopExceptions.finding(() -> files.open(path));
-    return new FSDataInputStream(new SkerryInputStream(owner, reader, policy, owner.bytesMoved()));
+    FileReader reader = HadoopExceptions.call(() -> files.open(path));
+    return new FSDataInputStream(
+        new SkerryInputStream(owner, reader, policy, owner.streamStatistics()));
   }
 
   /// Parameters for creating a file.
@@ -36,25 +37,29 @@ final class StreamFactory {
   /// @param overwrite whether to replace an existing file, which happens atomically at the first
   ///   commit
   /// @param parents whether to create missing parent directories
-  record Creation(int mode, int umask, boolean overwrite, boolean parents) {}
+  record CreateParameters(int mode, int umask, boolean overwrite, boolean parents) {}
 
-  FSDataOutputStream create(String path, Creation how) throws IOException {
-    CreateOptions fresh =
-        CreateOptions.defaults().withMode(how.mode() & ~how.umask()).failingIfRemoved();
-    CreateOptions options = how.overwrite() ? fresh.overwriting() : fresh;
+  FSDataOutputStream create(String path, CreateParameters parameters) throws IOException {
+    CreateOptions baseOptions =
+        CreateOptions.defaults()
+            .withMode(parameters.mode() & ~parameters.umask())
+            .failingIfRemoved();
+    CreateOptions options = parameters.overwrite() ? baseOptions.overwriting() : baseOptions;
     for (int attempt = 0; ; attempt++) {
       try {
-        return made(path, options);
+        return createStream(path, options);
       } catch (SkerryException e) {
         // Retry: another job's cleanup may remove the parents right after they are created.
-        if (e.errorCode() != ErrorCode.NOT_FOUND || !how.parents() || attempt == TRIES) {
-          throw HadoopExceptions.ofMaking(e);
+        if (e.errorCode() != ErrorCode.NOT_FOUND
+            || !parameters.parents()
+            || attempt == MAX_ATTEMPTS) {
+          throw HadoopExceptions.ofCreate(e);
         }
       }
       try {
-        files.makeDirectories(parent(path), DIRECTORY_MODE, how.umask());
+        files.createDirectories(parent(path), DIRECTORY_MODE, parameters.umask());
       } catch (SkerryException e) {
-        throw HadoopExceptions.ofMaking(e);
+        throw HadoopExceptions.ofCreate(e);
       }
     }
   }
@@ -62,29 +67,30 @@ final class StreamFactory {
   /// Overwrites an existing file in place, unless it is more widely readable than the requested
   /// mode. Such a file is deleted first, as HDFS always does, so the new data gets a new owner and
   /// encryption key.
-  private FSDataOutputStream made(String path, CreateOptions options) throws IOException {
-    for (int i = 0; i < TRIES; i++) {
+  private FSDataOutputStream createStream(String path, CreateOptions options) throws IOException {
+    for (int i = 0; i < MAX_ATTEMPTS; i++) {
       FileWriter writer = files.create(path, options);
       int mode = writer.status().mode();
-      int beyond = mode & READ_BY_OTHERS & ~options.mode();
-      if (beyond == 0) {
-        return written(writer, 0);
+      int extraReadBits = mode & READ_BY_OTHERS & ~options.mode();
+      if (extraReadBits == 0) {
+        return wrap(writer, 0);
       }
       writer.abort();
       try {
         if (files.stat(path).isSymbolicLink()) {
           // keep the link and its target; only tighten the mode
-          files.setMode(path, mode & ~beyond); 
+          files.setMode(path, mode & ~extraReadBits);
         } else {
           files.delete(path);
         }
       } catch (SkerryException e) {
-        if (!HadoopExceptions.missing(e)) {
+        if (!HadoopExceptions.isNotFound(e)) {
           throw e;
         }
       }
     }
-    throw new PathIOException(path, "another client repeatedly recreates the file with broader read permissions");
+    throw new PathIOException(
+        path, "another client repeatedly recreates the file with broader read permissions");
   }
 
   private static String parent(String path) {
@@ -95,16 +101,16 @@ final class StreamFactory {
   FSDataOutputStream append(String path) throws IOException {
     CreateOptions options =
         CreateOptions.defaults().appending().withoutCreating().failingIfRemoved();
-    FileWriter writer = HadoopExceptions.finding(() -> files.create(path, options));
-    return written(writer, writer.status().size());
+    FileWriter writer = HadoopExceptions.call(() -> files.create(path, options));
+    return wrap(writer, writer.status().size());
   }
 
-  private FSDataOutputStream written(FileWriter writer, long position) throws IOException {
+  private FSDataOutputStream wrap(FileWriter writer, long position) throws IOException {
     SkerryOutputStream stream = new SkerryOutputStream(owner, writer);
     // otherwise this is an overwrite, and the old data stays until an explicit commit
-    if (writer.status().size() == position) { 
-      owner.writing().add(stream);
+    if (writer.status().size() == position) {
+      owner.streamsToCommit().add(stream);
     }
-    return new FSDataOutputStream(stream, owner.bytesMoved(), position);
+    return new FSDataOutputStream(stream, owner.streamStatistics(), position);
   }
 }

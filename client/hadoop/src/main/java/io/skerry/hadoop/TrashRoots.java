@@ -23,8 +23,8 @@ final class TrashRoots {
     this.user = user;
   }
 
-  boolean oneForEachNamespace() {
-    return paths.holdsNamespaces();
+  boolean isPerNamespace() {
+    return paths.isClusterRooted();
   }
 
   /// @param path a cluster path

@@ -24,14 +24,14 @@ final class TreeSummary {
   }
 
   ContentSummary of(String path) throws IOException {
-    FileStatus top = HadoopExceptions.finding(() -> files.stat(path, LinkPolicy.FOLLOW));
-    if (ClusterPaths.namespace(top.path()).isEmpty()) {
+    FileStatus root = HadoopExceptions.call(() -> files.stat(path, LinkPolicy.FOLLOW));
+    if (ClusterPaths.namespace(root.path()).isEmpty()) {
       directoryCount++;
-      for (FileStatus namespace : HadoopExceptions.finding(() -> files.list(top.path()))) {
+      for (FileStatus namespace : HadoopExceptions.call(() -> files.list(root.path()))) {
         count(namespace.path());
       }
     } else {
-      count(top.path());
+      count(root.path());
     }
     ContentSummary.Builder summary =
         new ContentSummary.Builder()
@@ -39,7 +39,7 @@ final class TreeSummary {
             .spaceConsumed(space)
             .fileCount(fileCount)
             .directoryCount(directoryCount);
-    if (top.isDirectory()) {
+    if (root.isDirectory()) {
       SpaceUsage.usage(connection, path)
           .ifPresent(limits -> summary.quota(limits.getQuota()).spaceQuota(limits.getSpaceQuota()));
     }
@@ -47,15 +47,18 @@ final class TreeSummary {
   }
 
   private void count(String tree) throws IOException {
-    TreeUsage sum = HadoopExceptions.finding(() -> files.usage(tree, LinkPolicy.FOLLOW));
-    if (sum.closed() > 0) {
+    TreeUsage sum = HadoopExceptions.call(() -> files.usage(tree, LinkPolicy.FOLLOW));
+    if (sum.inaccessible() > 0) {
       throw new AccessControlException(
-          tree + ": " + sum.closed() + " directories in this tree are not readable by the caller");
+          tree
+              + ": "
+              + sum.inaccessible()
+              + " directories in this tree are not readable by the caller");
     }
     bytes += sum.bytes();
     space +=
         sum.bytes()
-            * HadoopExceptions.finding(() -> connection.replicas(ClusterPaths.namespace(tree)));
+            * HadoopExceptions.call(() -> connection.replicas(ClusterPaths.namespace(tree)));
     fileCount += sum.files();
     directoryCount += sum.directories();
   }

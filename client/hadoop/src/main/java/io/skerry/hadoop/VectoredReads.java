@@ -23,7 +23,7 @@ final class VectoredReads {
   /// A gap smaller than a storage block would be fetched with its neighbors anyway.
   private static final int MAX_GAP = 64 * 1024;
 
-  private static final int MAX_TOGETHER = 4 << 20;
+  private static final int MAX_MERGED_BYTES = 4 << 20;
 
   private final FileReader reader;
   private final Executor executor;
@@ -39,30 +39,32 @@ final class VectoredReads {
   }
 
   /// A requested range with its buffer and result.
-  private record Wanted(FileRange range, ByteBuffer target, CompletableFuture<ByteBuffer> result) {}
+  private record PendingRange(
+      FileRange range, ByteBuffer target, CompletableFuture<ByteBuffer> result) {}
 
   /// @throws EOFException if a range extends outside the file
   /// @throws IllegalArgumentException if two ranges overlap
   void start(List<? extends FileRange> ranges, IntFunction<ByteBuffer> allocate)
       throws EOFException {
 
-    List<CombinedFileRange> together =
-        VectoredReadUtils.mergeSortedRanges(sorted(ranges), ALIGNMENT, MAX_GAP, MAX_TOGETHER);
-    for (CombinedFileRange one : together) {
-      List<Wanted> wanted = new ArrayList<>(one.getUnderlying().size());
-      for (FileRange range : one.getUnderlying()) {
+    List<CombinedFileRange> merged =
+        VectoredReadUtils.mergeSortedRanges(
+            sortAndValidate(ranges), ALIGNMENT, MAX_GAP, MAX_MERGED_BYTES);
+    for (CombinedFileRange combined : merged) {
+      List<PendingRange> pending = new ArrayList<>(combined.getUnderlying().size());
+      for (FileRange range : combined.getUnderlying()) {
         CompletableFuture<ByteBuffer> result = new CompletableFuture<>();
         range.setData(result);
         bytesRead.accept(range.getLength());
-        wanted.add(new Wanted(range, allocate.apply(range.getLength()), result));
+        pending.add(new PendingRange(range, allocate.apply(range.getLength()), result));
       }
-      executor.execute(() -> read(one.getOffset(), one.getLength(), wanted));
+      executor.execute(() -> read(combined.getOffset(), combined.getLength(), pending));
     }
   }
 
   /// Sorts and validates the ranges. Hadoop's own validator has a different signature in almost
   /// every version.
-  private List<FileRange> sorted(List<? extends FileRange> ranges) throws EOFException {
+  private List<FileRange> sortAndValidate(List<? extends FileRange> ranges) throws EOFException {
     List<FileRange> sorted = new ArrayList<>(ranges);
     sorted.sort(Comparator.comparingLong(FileRange::getOffset));
     long end = 0;
@@ -71,7 +73,8 @@ final class VectoredReads {
         throw new IllegalArgumentException(range + " has a negative length");
       }
       if (range.getOffset() < 0 || range.getOffset() > reader.size() - range.getLength()) {
-        throw new EOFException(range + " is outside the file, which has " + reader.size() + " bytes");
+        throw new EOFException(
+            range + " is outside the file, which has " + reader.size() + " bytes");
       }
       if (range.getOffset() < end) {
         throw new IllegalArgumentException(range + " overlaps the previous range");
@@ -81,28 +84,28 @@ final class VectoredReads {
     return sorted;
   }
 
-  private void read(long position, int length, List<Wanted> wanted) {
+  private void read(long position, int length, List<PendingRange> pending) {
     try {
       byte[] bytes = new byte[length];
       int count = reader.read(position, bytes, 0, length);
       if (count < length) {
         throw new EOFException("unexpected end of file in range " + position + " + " + length);
       }
-      for (Wanted one : wanted) {
-        FileRange range = one.range();
+      for (PendingRange request : pending) {
+        FileRange range = request.range();
         // Pooled buffers may be larger than requested.
-        ByteBuffer target = one.target();
+        ByteBuffer target = request.target();
         target.put(bytes, (int) (range.getOffset() - position), range.getLength()).flip();
-        one.result().complete(target);
+        request.result().complete(target);
       }
     } catch (SkerryException e) {
-      fail(wanted, HadoopExceptions.of(e));
+      fail(pending, HadoopExceptions.of(e));
     } catch (IOException | RuntimeException | OutOfMemoryError e) {
-      fail(wanted, e);
+      fail(pending, e);
     }
   }
 
-  private static void fail(List<Wanted> wanted, Throwable failure) {
-    wanted.forEach(one -> one.result().completeExceptionally(failure));
+  private static void fail(List<PendingRange> pending, Throwable failure) {
+    pending.forEach(request -> request.result().completeExceptionally(failure));
   }
 }

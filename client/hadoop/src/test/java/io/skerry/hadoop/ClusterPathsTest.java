@@ -22,11 +22,12 @@ final class ClusterPathsTest {
     for (String root : List.of("/", "/demo/in")) {
       ClusterPaths paths = new ClusterPaths(CLUSTER, root);
       for (String path : PATHS) {
-        String inCluster = paths.inCluster(new Path(null, null, path));
-        assertAlike(paths.inHadoop(inCluster), paths.given(inCluster));
+        String inCluster = paths.toClusterPath(new Path(null, null, path));
+        assertAlike(paths.toHadoopPath(inCluster), paths.fromNormalized(inCluster));
       }
     }
-    assertThrows(PathIOException.class, () -> new ClusterPaths(CLUSTER, "/a").given("/ab/c"));
+    assertThrows(
+        PathIOException.class, () -> new ClusterPaths(CLUSTER, "/a").fromNormalized("/ab/c"));
   }
 
   @Test
@@ -36,8 +37,8 @@ final class ClusterPathsTest {
       for (String name : List.of("day=1.part-0_Z", "...", ".a", "a:b", "a b", "%41", "a?#", "ä")) {
         String inCluster = "/demo" + other.substring(0, other.lastIndexOf('/') + 1) + name;
         assertAlike(
-            paths.inHadoop(inCluster),
-            paths.sibling(paths.given("/demo" + other), inCluster, name));
+            paths.toHadoopPath(inCluster),
+            paths.sibling(paths.fromNormalized("/demo" + other), inCluster, name));
       }
     }
   }
@@ -47,10 +48,10 @@ final class ClusterPathsTest {
     ClusterPaths paths = new ClusterPaths(CLUSTER, "/");
     for (String text : PATHS.subList(1, PATHS.size())) {
       Path path = new Path(text);
-      assertAlike(path.makeQualified(CLUSTER, path), paths.qualified(path).orElseThrow());
+      assertAlike(path.makeQualified(CLUSTER, path), paths.tryQualify(path).orElseThrow());
     }
     for (String other : List.of("a/b", "skerry:///a", "//elsewhere/a", "/a/.", "/")) {
-      assertEquals(Optional.empty(), paths.qualified(new Path(other)));
+      assertEquals(Optional.empty(), paths.tryQualify(new Path(other)));
     }
   }
 

@@ -228,7 +228,7 @@ final class PlainClientIT {
   }
 
   /// But for that of Zstandard, whose native code finds its classes by their names; any version of
-  /// these is as good (ADR 0055).
+  /// these is as good (ADR 0015).
   @Test
   void theOneJarBringsNoPackageOfOthers() throws IOException {
     List<String> strange = new ArrayList<>();

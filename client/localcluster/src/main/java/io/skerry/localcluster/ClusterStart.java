@@ -15,12 +15,12 @@ import java.util.List;
 /// Creates and starts a local cluster by the same steps as a real installation: run `init`, start
 /// the metadata servers, join the storage nodes and workers, and create users.
 public final class ClusterStart {
-  private static final Duration LEADER = Duration.ofSeconds(90);
-  private static final Duration NODES = Duration.ofSeconds(90);
-  private static final Duration VOTES = Duration.ofSeconds(90);
-  private static final Duration REPLICATION = Duration.ofMinutes(10);
-  private static final Duration CALL = Duration.ofSeconds(30);
-  private static final Duration PROBE = Duration.ofSeconds(5);
+  private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration PLACEMENT_TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration PROMOTION_TIMEOUT = Duration.ofSeconds(90);
+  private static final Duration REPLICATION_TIMEOUT = Duration.ofMinutes(10);
+  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
   private final LocalCluster cluster;
   private final LocalLayout layout;
@@ -35,13 +35,13 @@ public final class ClusterStart {
 
   /// Creates the cluster if necessary and starts all stopped servers.
   public void run(LocalPlan plan) throws IOException {
-    cluster.locked(
+    cluster.withLock(
         () -> {
           new StandaloneProcess(layout).awaitInitialized();
           if (!cluster.exists()) {
-            make(plan);
+            create(plan);
           }
-          up();
+          startAll();
         });
   }
 
@@ -54,18 +54,18 @@ public final class ClusterStart {
       throw LocalClusterException.of(
           layout.dir() + " contains a server without the sample users; choose another --dir");
     }
-    cluster.locked(cluster.exists() ? this::up : this::startStandalone);
+    cluster.withLock(cluster.exists() ? this::startAll : this::startStandalone);
   }
 
   /// Converts a standalone server to a multi-process cluster and replicates its data. If this is
   /// interrupted, the next `dev start` completes it.
   public void grow(LocalPlan plan) throws IOException {
-    cluster.locked(
+    cluster.withLock(
         () -> {
           Description before = layout.readOrFail();
           requireLoopback(before);
           // Start the existing nodes first, so that their ports are not allocated to new ones.
-          up();
+          startAll();
           List<LocalNode> nodes =
               plan.nodes().stream()
                   .map(node -> before.node(node.name()).orElse(node).inOwnProcess())
@@ -75,12 +75,12 @@ public final class ClusterStart {
           ClusterStop.stop(cluster.processes());
           Files.writeString(layout.dir().resolve(LocalLayout.GROWING), "");
           layout.write(before.withNodes(nodes));
-          up();
+          startAll();
         });
   }
 
   private void requireNoOtherNodes(List<LocalNode> planned, Description before) throws IOException {
-    try (Skerry admin = cluster.admin(CALL)) {
+    try (Skerry admin = cluster.admin(CALL_TIMEOUT)) {
       for (var node : admin.cluster().describe().nodes()) {
         if (before.node(node.name()).isEmpty()) {
           throw LocalClusterException.of(
@@ -92,7 +92,7 @@ public final class ClusterStart {
       if (!planned.contains(node.inOwnProcess())) {
         throw LocalClusterException.usage(
             "--"
-                + node.role().word()
+                + node.role().label()
                 + " is too small to include the existing node "
                 + node.name());
       }
@@ -101,7 +101,7 @@ public final class ClusterStart {
 
   /// Nodes that `dev` adds listen on loopback, where remote clients could not reach them.
   private static void requireLoopback(Description description) {
-    if (!description.nodes().stream().allMatch(LocalNode::loopback)) {
+    if (!description.nodes().stream().allMatch(LocalNode::isLoopback)) {
       throw LocalClusterException.of(
           "this server accepts remote connections; add nodes with: skerry join");
     }
@@ -119,10 +119,11 @@ public final class ClusterStart {
   }
 
   private String replicate(ClusterAdmin admin) throws IOException {
-    int replicas = Math.min(Members.REPLICAS, cluster.processes(ServerRole.STORAGE).size());
+    int replicas = Math.min(Provisioner.REPLICAS, cluster.processes(ServerRole.STORAGE).size());
     List<String> names =
         admin.namespaces().stream()
-            .filter(namespace -> namespace.replicas() < replicas && namespace.sites().anywhere())
+            .filter(
+                namespace -> namespace.replicas() < replicas && namespace.sites().isUnconstrained())
             .map(NamespaceStatus::name)
             .toList();
     if (!names.isEmpty()) {
@@ -131,33 +132,33 @@ public final class ClusterStart {
     launcher.progress(
         "copying existing data to the new nodes; progress: " + launcher.command() + " health");
     List<ServerProcess> servers = cluster.processes();
-    new Deadline(REPLICATION, "replication, which continues in the background")
+    new Deadline(REPLICATION_TIMEOUT, "replication, which continues in the background")
         .await(
             () ->
                 admin.describe().placementGroups().stream()
                     .allMatch(
                         group -> Collections.frequency(group.states(), "full") >= group.replicas()),
-            () -> kept(servers).forEach(ServerProcess::checkAlive));
+            () -> withoutRemoved(servers).forEach(ServerProcess::checkAlive));
     Files.delete(layout.dir().resolve(LocalLayout.GROWING));
     return replicas + " replicas of all data";
   }
 
-  private void up() throws IOException {
+  private void startAll() throws IOException {
     if (layout.readOrFail().nodes().stream().allMatch(LocalNode::embedded)) {
       startStandalone();
       return;
     }
-    Relays relays = new Relays(cluster);
-    if (relays.used()) {
+    RelayController relays = new RelayController(cluster);
+    if (relays.isEnabled()) {
       timed("relay", () -> relays.start(launcher));
     }
     timed("metadata servers", this::startMetadata);
-    try (Skerry admin = cluster.admin(CALL)) {
-      Members members = new Members(layout, admin);
-      if (!cluster.processes(ServerRole.METADATA).stream().allMatch(this::configured)) {
+    try (Skerry admin = cluster.admin(CALL_TIMEOUT)) {
+      Provisioner members = new Provisioner(layout, admin);
+      if (!cluster.processes(ServerRole.METADATA).stream().allMatch(this::isConfigured)) {
         timed("new metadata servers", () -> joinMetadata(members));
       }
-      timed("storage nodes and workers", () -> startOthers(members));
+      timed("storage nodes and workers", () -> startStorageAndWorkers(members));
       if (Files.exists(layout.dir().resolve(LocalLayout.GROWING))) {
         timed("replication", () -> replicate(admin.cluster()));
       }
@@ -167,42 +168,46 @@ public final class ClusterStart {
 
   /// Adds a server of any role. The metadata servers must be running.
   public void add(LocalNode node) throws IOException {
-    cluster.locked(
+    cluster.withLock(
         () -> {
           Description before = layout.readOrFail();
           requireLoopback(before);
           List<LocalNode> nodes = new ArrayList<>(before.nodes());
-          nodes.add(new Relays(cluster).used() ? Relays.behind(node) : node);
+          nodes.add(
+              new RelayController(cluster).isEnabled()
+                  ? RelayController.withListenPort(node)
+                  : node);
           layout.write(before.withNodes(nodes));
-          try (Skerry admin = cluster.admin(CALL)) {
-            Members members = new Members(layout, admin);
+          try (Skerry admin = cluster.admin(CALL_TIMEOUT)) {
+            Provisioner members = new Provisioner(layout, admin);
             timed(
                 node.name(),
                 () ->
                     node.role() == ServerRole.METADATA
                         ? joinMetadata(members)
-                        : startOthers(members));
+                        : startStorageAndWorkers(members));
           }
           layout.write(layout.readOrFail());
         });
   }
 
   /// Joins the metadata servers that have no configuration yet, one at a time.
-  private String joinMetadata(Members members) throws IOException {
+  private String joinMetadata(Provisioner members) throws IOException {
     List<ServerProcess> joining =
         cluster.processes(ServerRole.METADATA).stream()
-            .filter(server -> !configured(server))
+            .filter(server -> !isConfigured(server))
             .toList();
     for (ServerProcess server : joining) {
       members.join(server.node());
       server.start(launcher);
-      new Deadline(VOTES, server.node().name() + " to become a voter in all metadata groups")
-          .await(() -> members.votes(server.node().name()), server::checkAlive);
+      new Deadline(
+              PROMOTION_TIMEOUT, server.node().name() + " to become a voter in all metadata groups")
+          .await(() -> members.isVoter(server.node().name()), server::checkAlive);
     }
     return joining.isEmpty() ? "nothing to do" : names(joining) + " joined all metadata groups";
   }
 
-  private boolean configured(ServerProcess server) {
+  private boolean isConfigured(ServerProcess server) {
     return Files.exists(layout.config(server.node()));
   }
 
@@ -211,16 +216,16 @@ public final class ClusterStart {
     String run() throws IOException;
   }
 
-  private void timed(String what, Step step) throws IOException {
+  private void timed(String label, Step step) throws IOException {
     long start = System.nanoTime();
     String result = step.run();
     double seconds = (System.nanoTime() - start) / 1e9;
-    launcher.completed(what + ": " + result, seconds);
+    launcher.completed(label + ": " + result, seconds);
   }
 
-  private void make(LocalPlan plan) throws IOException {
+  private void create(LocalPlan plan) throws IOException {
     List<LocalNode> nodes = plan.nodes();
-    layout.begin();
+    layout.beginCreation();
     try {
       timed(
           "cluster",
@@ -241,25 +246,25 @@ public final class ClusterStart {
   private String startMetadata() throws IOException {
     List<ServerProcess> servers =
         cluster.processes(ServerRole.METADATA).stream()
-            .filter(server -> configured(server) && !server.removed())
+            .filter(server -> isConfigured(server) && !server.isRemoved())
             .toList();
     for (ServerProcess server : servers) {
       server.start(launcher);
     }
-    try (Skerry admin = cluster.admin(PROBE)) {
-      new Deadline(LEADER, "leader election")
+    try (Skerry admin = cluster.admin(PROBE_TIMEOUT)) {
+      new Deadline(ELECTION_TIMEOUT, "leader election")
           .await(
-              new Members(layout, admin)::leadersElected,
-              () -> kept(servers).forEach(ServerProcess::checkAlive));
+              new Provisioner(layout, admin)::leadersElected,
+              () -> withoutRemoved(servers).forEach(ServerProcess::checkAlive));
     }
     return names(servers) + " running; leaders elected";
   }
 
-  private String startOthers(Members members) throws IOException {
+  private String startStorageAndWorkers(Provisioner members) throws IOException {
     List<ServerProcess> others = new ArrayList<>(cluster.processes(ServerRole.STORAGE));
     others.addAll(cluster.processes(ServerRole.WORKER));
-    InParallel.each(
-        kept(others),
+    InParallel.forEach(
+        withoutRemoved(others),
         server -> {
           if (!Files.exists(layout.config(server.node()))) {
             members.join(server.node());
@@ -269,18 +274,18 @@ public final class ClusterStart {
     List<ServerProcess> storage = cluster.processes(ServerRole.STORAGE);
     // Create the namespace before waiting: its replica count determines the placement groups.
     if (layout.readOrFail().demo()) {
-      members.people(storage.size());
+      members.createDemo(storage.size());
     }
-    new Deadline(NODES, "storage nodes to join placement groups")
+    new Deadline(PLACEMENT_TIMEOUT, "storage nodes to join placement groups")
         .await(
-            () -> members.placed(kept(storage)),
-            () -> kept(others).forEach(ServerProcess::checkAlive));
-    return names(kept(others)) + " running; placement groups ready";
+            () -> members.arePlaced(withoutRemoved(storage)),
+            () -> withoutRemoved(others).forEach(ServerProcess::checkAlive));
+    return names(withoutRemoved(others)) + " running; placement groups ready";
   }
 
   /// Call repeatedly: a server that was removed while stopped finds out only after it starts.
-  private static List<ServerProcess> kept(List<ServerProcess> servers) {
-    return servers.stream().filter(server -> !server.removed()).toList();
+  private static List<ServerProcess> withoutRemoved(List<ServerProcess> servers) {
+    return servers.stream().filter(server -> !server.isRemoved()).toList();
   }
 
   public static String names(List<ServerProcess> processes) {

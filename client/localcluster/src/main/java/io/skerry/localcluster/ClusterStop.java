@@ -8,32 +8,32 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Stops servers concurrently with SIGTERM, escalating to SIGKILL after a timeout.
 public final class ClusterStop {
-  private static final Duration POLITE = Duration.ofSeconds(20);
-  private static final Duration FORCED = Duration.ofSeconds(30);
+  private static final Duration GRACEFUL_TIMEOUT = Duration.ofSeconds(20);
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(30);
 
   private ClusterStop() {}
 
   /// Stops the servers and returns the names of those that had to be killed.
   public static List<String> stop(List<ServerProcess> processes) throws IOException {
-    return stop(processes, POLITE);
+    return stop(processes, GRACEFUL_TIMEOUT);
   }
 
   /// Stops the servers, killing any still running after `timeout`, and returns the names of those
   /// killed.
   public static List<String> stop(List<ServerProcess> processes, Duration timeout)
       throws IOException {
-    List<ServerProcess> living = processes.stream().filter(ServerProcess::alive).toList();
-    for (ServerProcess process : living) {
+    List<ServerProcess> running = processes.stream().filter(ServerProcess::isAlive).toList();
+    for (ServerProcess process : running) {
       process.signal("TERM");
       // A paused process cannot handle SIGTERM.
       process.signal("CONT");
     }
-    List<ServerProcess> stubborn = wait(living, timeout);
-    kill(stubborn);
+    List<ServerProcess> unresponsive = awaitExit(running, timeout);
+    kill(unresponsive);
     for (ServerProcess process : processes) {
       process.pidFile().delete();
     }
-    return stubborn.stream().map(process -> process.node().name()).toList();
+    return unresponsive.stream().map(process -> process.node().name()).toList();
   }
 
   /// Sends SIGKILL and waits until the processes have exited.
@@ -43,18 +43,18 @@ public final class ClusterStop {
     for (ServerProcess process : processes) {
       process.signal("KILL");
     }
-    if (!wait(processes, FORCED).isEmpty()) {
+    if (!awaitExit(processes, KILL_TIMEOUT).isEmpty()) {
       throw LocalClusterException.of("killed servers did not exit in time");
     }
   }
 
-  private static List<ServerProcess> wait(List<ServerProcess> processes, Duration atMost) {
-    List<ServerProcess> left = new ArrayList<>(processes);
-    long end = System.nanoTime() + atMost.toNanos();
-    while (!left.isEmpty() && System.nanoTime() - end < 0) {
+  private static List<ServerProcess> awaitExit(List<ServerProcess> processes, Duration timeout) {
+    List<ServerProcess> remaining = new ArrayList<>(processes);
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (!remaining.isEmpty() && System.nanoTime() - deadline < 0) {
       LockSupport.parkNanos(10_000_000);
-      left.removeIf(process -> !process.alive());
+      remaining.removeIf(process -> !process.isAlive());
     }
-    return left;
+    return remaining;
   }
 }

@@ -11,24 +11,24 @@ public final class Deadline {
     boolean holds() throws Exception;
   }
 
-  private static final long PAUSE_NANOS = 50_000_000;
+  private static final long POLL_NANOS = 50_000_000;
 
-  private final long end;
-  private final String what;
+  private final long deadlineNanos;
+  private final String description;
 
-  public Deadline(Duration atMost, String what) {
-    this.end = System.nanoTime() + atMost.toNanos();
-    this.what = what;
+  public Deadline(Duration timeout, String description) {
+    this.deadlineNanos = System.nanoTime() + timeout.toNanos();
+    this.description = description;
   }
 
   /// Waits until the condition holds.
   ///
   /// @param abortCheck runs before each poll and throws if the condition can no longer be met
   /// @throws LocalClusterException on timeout or interrupt
-  public void await(Condition condition, Runnable alive) {
-    String last = "";
+  public void await(Condition condition, Runnable abortCheck) {
+    String lastError = "";
     while (true) {
-      alive.run();
+      abortCheck.run();
       try {
         if (condition.holds()) {
           return;
@@ -36,12 +36,12 @@ public final class Deadline {
       } catch (LocalClusterException | ConfigurationException e) {
         throw e;
       } catch (Exception e) {
-        last = "; last error: " + e.getMessage();
+        lastError = "; last error: " + e.getMessage();
       }
-      if (System.nanoTime() - end > 0 || Thread.currentThread().isInterrupted()) {
-        throw LocalClusterException.of("timed out waiting for " + what + last);
+      if (System.nanoTime() - deadlineNanos > 0 || Thread.currentThread().isInterrupted()) {
+        throw LocalClusterException.of("timed out waiting for " + description + lastError);
       }
-      LockSupport.parkNanos(PAUSE_NANOS);
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 }

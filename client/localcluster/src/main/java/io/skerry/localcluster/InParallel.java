@@ -21,7 +21,7 @@ final class InParallel {
   /// Runs the step on every item and waits for all of them.
   ///
   /// @throws IOException the first failure, in item order
-  static <T> void each(List<T> items, Step<T> step) throws IOException {
+  static <T> void forEach(List<T> items, Step<T> step) throws IOException {
     try (ExecutorService executor = Executors.newFixedThreadPool(THREADS)) {
       List<Future<Void>> results = new ArrayList<>();
       for (T item : items) {

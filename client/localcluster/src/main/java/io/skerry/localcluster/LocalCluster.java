@@ -19,8 +19,8 @@ import java.util.Optional;
 
 /// A handle on a cluster whose servers run on this machine.
 public final class LocalCluster {
-  private static final Duration ADMIN_CALL = Duration.ofSeconds(30);
-  private static final Duration LOCK_WAIT = Duration.ofMinutes(2);
+  private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration LOCK_TIMEOUT = Duration.ofMinutes(2);
 
   private final LocalLayout layout;
 
@@ -62,7 +62,7 @@ public final class LocalCluster {
   public List<String> metadataServers() {
     return processes(ServerRole.METADATA).stream()
         .map(ServerProcess::node)
-        .filter(node -> !layout.removed(node.name()))
+        .filter(node -> !layout.isRemoved(node.name()))
         .map(LocalNode::address)
         .toList();
   }
@@ -76,12 +76,13 @@ public final class LocalCluster {
   }
 
   /// Resolves a selector: a node name, `leader` (of the root group), `leader:GROUP` or `all`.
-  public List<ServerProcess> selected(String word) throws IOException {
+  public List<ServerProcess> select(String selector) throws IOException {
     List<ServerProcess> all = processes();
-    if (word.equals("all")) {
+    if (selector.equals("all")) {
       return all;
     }
-    String name = word.equals("leader") || word.startsWith("leader:") ? leader(word) : word;
+    String name =
+        selector.equals("leader") || selector.startsWith("leader:") ? leader(selector) : selector;
     for (ServerProcess process : all) {
       if (process.node().name().equals(name)) {
         return List.of(process);
@@ -92,20 +93,23 @@ public final class LocalCluster {
         "unknown node \"" + name + "\"; expected " + String.join(", ", names) + ", leader or all");
   }
 
-  private String leader(String word) throws IOException {
+  private String leader(String selector) throws IOException {
     int group;
     try {
-      group = word.equals("leader") ? 0 : Integer.parseInt(word.substring("leader:".length()));
+      group =
+          selector.equals("leader") ? 0 : Integer.parseInt(selector.substring("leader:".length()));
     } catch (NumberFormatException e) {
-      throw LocalClusterException.usage(word + ": expected a metadata group number after \"leader:\"");
+      throw LocalClusterException.usage(
+          selector + ": expected a metadata group number after \"leader:\"");
     }
-    try (Skerry admin = admin(ADMIN_CALL)) {
+    try (Skerry admin = admin(ADMIN_TIMEOUT)) {
       return admin.cluster().describe().groups().stream()
           .filter(candidate -> candidate.group() == group)
           .findFirst()
           .orElseThrow(() -> LocalClusterException.of("there is no metadata group " + group))
           .leader()
-          .orElseThrow(() -> LocalClusterException.of("metadata group " + group + " has no leader"));
+          .orElseThrow(
+              () -> LocalClusterException.of("metadata group " + group + " has no leader"));
     }
   }
 
@@ -122,8 +126,8 @@ public final class LocalCluster {
   }
 
   /// Queries the cluster's description. Returns empty on failure or timeout.
-  public Optional<ClusterDescription> describe(Duration atMost) {
-    try (Skerry admin = admin(atMost)) {
+  public Optional<ClusterDescription> describe(Duration timeout) {
+    try (Skerry admin = admin(timeout)) {
       return Optional.of(admin.cluster().describe());
     } catch (IOException | LocalClusterException | ConfigurationException e) {
       return Optional.empty();
@@ -132,16 +136,16 @@ public final class LocalCluster {
 
   /// Runs a step under the directory lock, so that two commands never start or stop servers
   /// concurrently.
-  public void locked(Step step) throws IOException {
+  public void withLock(Step step) throws IOException {
     Files.createDirectories(layout.dir());
-    locked(layout.dir().resolve("lock"), step);
+    withLock(layout.dir().resolve("lock"), step);
   }
 
-  static void locked(Path lock, Step step) throws IOException {
+  static void withLock(Path lock, Step step) throws IOException {
     try (FileChannel channel =
         FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       // Closing the channel releases the lock.
-      new Deadline(LOCK_WAIT, "another skerry dev command to finish")
+      new Deadline(LOCK_TIMEOUT, "another skerry dev command to finish")
           .await(() -> channel.tryLock() != null, () -> {});
       step.run();
     }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /// The directory layout of a local cluster, and access to its `cluster.yaml`.
 public record LocalLayout(Path dir) {
   /// The only entries that are ever deleted, since `--dir` may contain unrelated files.
-  static final List<String> OURS =
+  static final List<String> MANAGED_ENTRIES =
       List.of(
           "nodes",
           LocalLayout.INITIALIZING,
@@ -31,13 +31,13 @@ public record LocalLayout(Path dir) {
           "keys",
           "identities",
           "hints",
-          RelayFolder.NAME,
+          RelayDirectory.NAME,
           "init.yaml",
           LocalClusterFile.FILE,
           LocalClusterFile.FILE + ".new");
 
   /// Marker file: creation has started, but the cluster file has not been written yet.
-  static final String BEGUN = "begun";
+  static final String CREATION_MARKER = "begun";
 
   /// Marker file: the first start of a standalone server has not completed.
   static final String INITIALIZING = "initializing";
@@ -93,11 +93,11 @@ public record LocalLayout(Path dir) {
   }
 
   public Path config(LocalNode node) {
-    return node(node.name()).resolve("conf").resolve(node.role().word() + ".yaml");
+    return node(node.name()).resolve("conf").resolve(node.role().label() + ".yaml");
   }
 
   /// Returns whether a node has recorded that it was removed from the cluster.
-  public boolean removed(String name) {
+  public boolean isRemoved(String name) {
     return Files.exists(node(name).resolve("data/removed"))
         || Files.exists(node(name).resolve("removed"));
   }
@@ -132,7 +132,7 @@ public record LocalLayout(Path dir) {
         new Description(
             yaml.textOrFail("cluster"),
             yaml.sections("nodes").stream().map(LocalNode::of).toList(),
-            yaml.textOrFail("identity").equals(Members.OWNER)));
+            yaml.textOrFail("identity").equals(Provisioner.OWNER)));
   }
 
   /// Checks that this version can start the cluster, if one exists. Modifies nothing.
@@ -153,9 +153,9 @@ public record LocalLayout(Path dir) {
   }
 
   /// Clears the directory for a new cluster and marks creation as started.
-  void begin() throws IOException {
+  void beginCreation() throws IOException {
     delete();
-    Files.createFile(dir.resolve(BEGUN));
+    Files.createFile(dir.resolve(CREATION_MARKER));
   }
 
   /// Deletes the cluster. Its servers must be stopped.
@@ -163,10 +163,10 @@ public record LocalLayout(Path dir) {
   /// @throws LocalClusterException if another tool, such as `skerry init`, created entries with the
   ///   same names
   public void delete() throws IOException {
-    Path begun = dir.resolve(BEGUN);
-    if (!Files.exists(begun) && !Files.exists(file())) {
+    Path marker = dir.resolve(CREATION_MARKER);
+    if (!Files.exists(marker) && !Files.exists(file())) {
       // A client that outlives its cluster may leave leader hints behind, which are harmless.
-      for (String name : OURS) {
+      for (String name : MANAGED_ENTRIES) {
         Path path = dir.resolve(name);
         if (!name.equals("hints") && Files.exists(path)) {
           throw LocalClusterException.of(
@@ -175,10 +175,10 @@ public record LocalLayout(Path dir) {
       }
       return;
     }
-    for (String name : OURS) {
+    for (String name : MANAGED_ENTRIES) {
       delete(dir.resolve(name));
     }
-    Files.deleteIfExists(begun);
+    Files.deleteIfExists(marker);
   }
 
   /// Flushes a file, or the entries of a directory, to disk.
@@ -234,13 +234,13 @@ public record LocalLayout(Path dir) {
     Map<String, Object> identities = new LinkedHashMap<>();
     for (String name : List.of("admin", "alice", "bob")) {
       if (hasIdentity(name)) {
-        String at = "identities/" + name + '/';
+        String prefix = "identities/" + name + '/';
         identities.put(
             name,
             Map.of(
-                "certificate", at + "certificate.pem",
-                "key", at + "key.pem",
-                "ca", at + "authority.pem"));
+                "certificate", prefix + "certificate.pem",
+                "key", prefix + "key.pem",
+                "ca", prefix + "authority.pem"));
       }
     }
     Map<String, Object> values = new LinkedHashMap<>();
@@ -249,16 +249,18 @@ public record LocalLayout(Path dir) {
     values.put(
         "servers",
         description.nodes().stream()
-            .filter(node -> node.joinPort() != 0 && !removed(node.name()))
+            .filter(node -> node.joinPort() != 0 && !isRemoved(node.name()))
             .map(LocalNode::address)
             .toList());
     values.put("ca", "identities/admin/authority.pem");
-    values.put("identity", description.demo() ? Members.OWNER : "admin");
+    values.put("identity", description.demo() ? Provisioner.OWNER : "admin");
     values.put("identities", identities);
     values.put("nodes", description.nodes().stream().map(LocalNode::yaml).toList());
-    String head = "# Local cluster configuration, generated by `skerry dev`. Ports persist across restarts.\n";
-    replace(file(), head + Yaml.text(values));
-    Files.deleteIfExists(dir.resolve(BEGUN));
+    String header =
+        "# Local cluster configuration, generated by `skerry dev`. Ports persist across"
+            + " restarts.\n";
+    replace(file(), header + Yaml.text(values));
+    Files.deleteIfExists(dir.resolve(CREATION_MARKER));
   }
 
   /// Changes a setting in a node's configuration file, effective at its next start.
@@ -278,8 +280,9 @@ public record LocalLayout(Path dir) {
 
   /// Replaces a file atomically.
   private static void replace(Path file, String text) throws IOException {
-    Path fresh = Files.writeString(file.resolveSibling(file.getFileName() + ".new"), text);
-    sync(fresh);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Path temporary = Files.writeString(file.resolveSibling(file.getFileName() + ".new"), text);
+    sync(temporary);
+    Files.move(
+        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
   }
 }

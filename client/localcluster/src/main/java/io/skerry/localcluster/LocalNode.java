@@ -45,11 +45,11 @@ public record LocalNode(
   }
 
   String bindHost() {
-    return loopback() ? host : "0.0.0.0";
+    return isLoopback() ? host : "0.0.0.0";
   }
 
   /// Returns whether the node accepts only local connections.
-  public boolean loopback() {
+  public boolean isLoopback() {
     return host.startsWith("127.");
   }
 
@@ -74,7 +74,7 @@ public record LocalNode(
   Map<String, Object> yaml() {
     Map<String, Object> values = new LinkedHashMap<>();
     values.put("node", name);
-    values.put("role", role.word());
+    values.put("role", role.label());
     values.put("site", site);
     values.put("rack", rack);
     values.put("port", port);

@@ -43,7 +43,7 @@ public record LocalPlan(int metadata, int storage, int worker, int sites) {
   /// @param index zero-based position among the nodes of its role
   public static LocalNode node(ServerRole role, int index, String site) {
     return LocalNode.create(
-        role.letter() + (index + 1), role, site, "r" + (index + 1), PORTS::allocate);
+        role.namePrefix() + (index + 1), role, site, "r" + (index + 1), PORTS::allocate);
   }
 
   public static String site(int index) {

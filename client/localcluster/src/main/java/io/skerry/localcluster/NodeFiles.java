@@ -38,7 +38,7 @@ public final class NodeFiles {
   public static void writeIdentity(Path dir, JoinedIdentity identity) throws IOException {
     createPrivateDir(dir);
     Files.writeString(dir.resolve("certificate.pem"), identity.certificateChain());
-    Files.writeString(dir.resolve("authority.pem"), identity.authority());
+    Files.writeString(dir.resolve("authority.pem"), identity.ca());
     writePrivate(dir.resolve("key.pem"), identity.privateKey());
   }
 
@@ -78,7 +78,7 @@ public final class NodeFiles {
       values.put("advertise", addresses.advertise());
     }
     if (role == ServerRole.METADATA) {
-      JoinedIdentity.Founded cluster = identity.founded().orElseThrow();
+      JoinedIdentity.BootstrapConfig cluster = identity.bootstrap().orElseThrow();
       values.putAll(cluster.settings());
       values.put("incarnation", cluster.incarnation());
       values.put("dataGroups", cluster.dataGroups());
@@ -96,7 +96,7 @@ public final class NodeFiles {
           case STORAGE -> ConfigTemplate.render(StorageConfig.class, values);
           case WORKER -> ConfigTemplate.render(WorkerConfig.class, values);
         };
-    Files.writeString(conf.resolve(role.word() + ".yaml"), text);
+    Files.writeString(conf.resolve(role.label() + ".yaml"), text);
     Files.move(conf, dir.resolve("conf"), StandardCopyOption.ATOMIC_MOVE);
   }
 

@@ -34,32 +34,32 @@ public record PidFile(Path path) {
 
   /// Returns the pid if the recorded process is still running.
   public Optional<Long> pid() {
-    String[] words;
+    String[] fields;
     try {
-      words = Files.readString(path).strip().split(" ");
+      fields = Files.readString(path).strip().split(" ");
     } catch (IOException e) {
       return Optional.empty();
     }
-    if (words.length != 2 || !words[0].matches("[0-9]{1,18}")) {
+    if (fields.length != 2 || !fields[0].matches("[0-9]{1,18}")) {
       return Optional.empty();
     }
-    long pid = Long.parseLong(words[0]);
-    return field(pid, START_TIME).filter(words[1]::equals).isPresent() && !exited(pid)
+    long pid = Long.parseLong(fields[0]);
+    return field(pid, START_TIME).filter(fields[1]::equals).isPresent() && !hasExited(pid)
         ? Optional.of(pid)
         : Optional.empty();
   }
 
-  public boolean alive() {
+  public boolean isAlive() {
     return pid().isPresent();
   }
 
   /// Returns whether the process is stopped by a signal.
-  public boolean paused() {
+  public boolean isPaused() {
     return pid().map(PidFile::state).filter(s -> s.equals("T") || s.equals("t")).isPresent();
   }
 
   /// A zombie keeps its files and ports until its last thread has exited.
-  private static boolean exited(long pid) {
+  private static boolean hasExited(long pid) {
     return state(pid).equals("Z") && Integer.parseInt(field(pid, THREADS).orElse("0")) <= 1;
   }
 

@@ -1,7 +1,7 @@
 package io.skerry.localcluster;
 
-import io.skerry.localcluster.proxy.Cuts;
 import io.skerry.localcluster.proxy.FaultProxy;
+import io.skerry.localcluster.proxy.Partitions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,14 +14,14 @@ import java.util.concurrent.locks.LockSupport;
 /// The relay: a process that proxies all servers of a local cluster to simulate partitions. It
 /// polls for new servers and partition requests, and exits when the cluster is wiped.
 public final class RelayMain {
-  private static final long PAUSE_NANOS = 50_000_000;
+  private static final long POLL_NANOS = 50_000_000;
 
-  private final RelayFolder dir;
-  private final Cuts cuts = new Cuts();
-  private final Map<String, FaultProxy> relays = new HashMap<>();
+  private final RelayDirectory dir;
+  private final Partitions partitions = new Partitions();
+  private final Map<String, FaultProxy> proxies = new HashMap<>();
   private Set<String> applied = Set.of();
 
-  private RelayMain(RelayFolder dir) {
+  private RelayMain(RelayDirectory dir) {
     this.dir = dir;
   }
 
@@ -36,34 +36,36 @@ public final class RelayMain {
       System.exit(1);
     }
     Path cluster = Path.of(arguments[0]);
-    RelayMain main = new RelayMain(new RelayFolder(cluster));
-    main.dir.cutDone(Set.of());
-    while (Files.isDirectory(cluster.resolve(RelayFolder.NAME))) {
-      main.look();
-      LockSupport.parkNanos(PAUSE_NANOS);
+    RelayMain main = new RelayMain(new RelayDirectory(cluster));
+    main.dir.appliedIsolation(Set.of());
+    while (Files.isDirectory(cluster.resolve(RelayDirectory.NAME))) {
+      main.poll();
+      LockSupport.parkNanos(POLL_NANOS);
     }
   }
 
-  private void look() throws IOException {
+  private void poll() throws IOException {
     for (LocalNode node : new LocalLayout(dir.cluster()).readOrFail().nodes()) {
-      if (node.listenPort() != 0 && !relays.containsKey(node.name())) {
-        take(node);
+      if (node.listenPort() != 0 && !proxies.containsKey(node.name())) {
+        startProxy(node);
       }
     }
-    Set<String> wanted = dir.cut();
-    if (!wanted.equals(applied)) {
-      cuts.set(wanted);
-      applied = new TreeSet<>(wanted);
-      dir.cutDone(applied);
+    Set<String> requested = dir.requestedIsolation();
+    if (!requested.equals(applied)) {
+      partitions.setIsolated(requested);
+      applied = new TreeSet<>(requested);
+      dir.appliedIsolation(applied);
       System.out.println("isolated nodes: " + applied);
     }
   }
 
-  private void take(LocalNode node) {
+  private void startProxy(LocalNode node) {
     try {
-      relays.put(
-          node.name(), cuts.proxy(node.name(), node.port(), node.listenPort(), dir::processes));
-      System.out.println(node.name() + ": forwarding port " + node.port() + " to port " + node.listenPort());
+      proxies.put(
+          node.name(),
+          partitions.proxy(node.name(), node.port(), node.listenPort(), dir::processes));
+      System.out.println(
+          node.name() + ": forwarding port " + node.port() + " to port " + node.listenPort());
     } catch (IOException e) {
       // The server still holds the port. Retry after it has restarted behind the relay.
     }

@@ -22,7 +22,7 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
   public void start(Launcher launcher) throws IOException {
     if (node.embedded()) {
       new StandaloneProcess(layout).start(launcher);
-    } else if (!alive()) {
+    } else if (!isAlive()) {
       start(detached(launcher.server(node, layout.config(node))));
     }
   }
@@ -62,24 +62,24 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
     return node.embedded() ? new StandaloneProcess(layout).pid() : layout.pid(node.name());
   }
 
-  public boolean alive() {
-    return pidFile().alive();
+  public boolean isAlive() {
+    return pidFile().isAlive();
   }
 
   /// Returns whether the server was removed from the cluster and must not be restarted. Checks its
   /// log too, because the cluster's node list does not distinguish a removed node from one that has
   /// not registered yet.
-  boolean removed() {
-    return layout.removed(node.name())
-        || lastWords().contains("node " + node.name() + " was removed from the cluster");
+  boolean isRemoved() {
+    return layout.isRemoved(node.name())
+        || lastLogLine().contains("node " + node.name() + " was removed from the cluster");
   }
 
   /// Returns `running`, `paused`, `stopped` or `removed`.
   public String state() {
-    if (!alive() || layout.removed(node.name())) {
-      return removed() ? "removed" : "stopped";
+    if (!isAlive() || layout.isRemoved(node.name())) {
+      return isRemoved() ? "removed" : "stopped";
     }
-    return pidFile().paused() ? "paused" : "running";
+    return pidFile().isPaused() ? "paused" : "running";
   }
 
   /// Sends a signal, such as `TERM`, and returns whether it was delivered.
@@ -105,7 +105,7 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
   }
 
   /// Returns the last log line, which usually explains why the process exited.
-  String lastWords() {
+  String lastLogLine() {
     return lastLine(log());
   }
 
@@ -125,9 +125,9 @@ public record ServerProcess(LocalLayout layout, LocalNode node) {
 
   /// Throws an exception with the last log line if the process is not running.
   public void checkAlive() {
-    if (!alive()) {
+    if (!isAlive()) {
       throw LocalClusterException.of(
-          node.name() + " exited: " + lastWords() + " (log: " + log() + ")");
+          node.name() + " exited: " + lastLogLine() + " (log: " + log() + ")");
     }
   }
 }

@@ -15,7 +15,7 @@ public enum ServerRole {
   }
 
   /// Returns the name used in `lib/<role>`, `conf/<role>.yaml` and `skerry server <role>`.
-  public String word() {
+  public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
 
@@ -24,16 +24,17 @@ public enum ServerRole {
   }
 
   /// Returns the prefix of generated node names, such as `s` in `s1`.
-  public String letter() {
-    return word().substring(0, 1);
+  public String namePrefix() {
+    return label().substring(0, 1);
   }
 
-  public static ServerRole of(String word) {
+  public static ServerRole of(String label) {
     for (ServerRole role : values()) {
-      if (role.word().equals(word)) {
+      if (role.label().equals(label)) {
         return role;
       }
     }
-    throw LocalClusterException.usage("unknown role \"" + word + "\"; expected metadata, storage or worker");
+    throw LocalClusterException.usage(
+        "unknown role \"" + label + "\"; expected metadata, storage or worker");
   }
 }

@@ -44,7 +44,7 @@ public final class StandaloneDirectory implements AutoCloseable {
       Optional<String> host, Optional<Integer> port, Optional<String> site, boolean demo) {
     public Options {
       host =
-          host.map(HostPort::bare)
+          host.map(HostPort::stripBrackets)
               .map(it -> List.of("localhost", "::1").contains(it) ? LocalNode.HOST : it);
       if (port.filter(it -> it < 0 || it > MAX_PORT).isPresent()) {
         throw LocalClusterException.usage(
@@ -113,9 +113,9 @@ public final class StandaloneDirectory implements AutoCloseable {
       }
     } else if (Files.exists(dir)) {
       Set<String> allowed = new HashSet<>(StandaloneProcess.FILES);
-      allowed.addAll(List.of("lock", "hints", "lost+found", LocalLayout.BEGUN));
-      if (Files.exists(dir.resolve(LocalLayout.BEGUN))) {
-        allowed.addAll(LocalLayout.OURS);
+      allowed.addAll(List.of("lock", "hints", "lost+found", LocalLayout.CREATION_MARKER));
+      if (Files.exists(dir.resolve(LocalLayout.CREATION_MARKER))) {
+        allowed.addAll(LocalLayout.MANAGED_ENTRIES);
       }
       if (!list(dir).stream().allMatch(it -> allowed.contains(String.valueOf(it.getFileName())))) {
         throw LocalClusterException.of(
@@ -142,7 +142,7 @@ public final class StandaloneDirectory implements AutoCloseable {
       requireReachable(node.bindHost(), node.host(), node.joinPort());
       requireReachable(LocalNode.HOST, LocalNode.HOST, node.statusPort());
     }
-    layout.begin();
+    layout.beginCreation();
     Files.createFile(marker());
     String name = initializer.initialize(layout.writeInitSpec(nodes, "admin"));
     syncConfiguration(layout.dir());
@@ -181,8 +181,8 @@ public final class StandaloneDirectory implements AutoCloseable {
     requireUnchanged("--site", options.site(), stored.site());
   }
 
-  private <T> void requireUnchanged(String option, Optional<T> given, T stored) {
-    if (given.isPresent() && !given.get().equals(stored)) {
+  private <T> void requireUnchanged(String option, Optional<T> requested, T stored) {
+    if (requested.isPresent() && !requested.get().equals(stored)) {
       throw LocalClusterException.of(
           "%s was initialized with %s %s, which cannot be changed in place; see docs/standalone.md"
               .formatted(layout.dir(), option, stored));
@@ -216,7 +216,7 @@ public final class StandaloneDirectory implements AutoCloseable {
   private void provision(NodeStarter starter) throws IOException {
     Description description = layout.readOrFail();
     try (Skerry admin = cluster.admin(CALL_TIMEOUT)) {
-      Members members = new Members(layout, admin);
+      Provisioner members = new Provisioner(layout, admin);
       new Deadline(STEP_TIMEOUT, "leader election").await(members::leadersElected, () -> {});
       for (LocalNode node : List.of(node(ServerRole.STORAGE), node(ServerRole.WORKER))) {
         if (!Files.exists(layout.config(node))) {
@@ -225,15 +225,15 @@ public final class StandaloneDirectory implements AutoCloseable {
         starter.start(node);
       }
       if (description.demo()) {
-        members.people(1);
+        members.createDemo(1);
       } else {
-        members.namespace(NamespaceSpec.of(NAMESPACE), 1);
+        members.ensureNamespace(NamespaceSpec.of(NAMESPACE), 1);
       }
       layout.write(description);
       syncConfiguration(layout.dir());
       List<ServerProcess> storage = List.of(new ServerProcess(layout, node(ServerRole.STORAGE)));
       new Deadline(STEP_TIMEOUT, "the creation of placement groups")
-          .await(() -> members.placed(storage), () -> {});
+          .await(() -> members.arePlaced(storage), () -> {});
     }
     Files.delete(marker());
   }

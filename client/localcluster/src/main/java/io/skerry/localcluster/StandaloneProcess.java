@@ -36,7 +36,7 @@ public record StandaloneProcess(LocalLayout layout) {
   /// Starts the server in the background unless it is running. A new directory gets free ports and
   /// the sample users.
   void start(Launcher launcher) throws IOException {
-    if (pid().alive()) {
+    if (pid().isAlive()) {
       return;
     }
     Path bin = launcher.distribution().resolve("bin");
@@ -52,19 +52,19 @@ public record StandaloneProcess(LocalLayout layout) {
   }
 
   void awaitReady() {
-    await(ready(), pid()::alive);
+    await(ready(), pid()::isAlive);
   }
 
   /// Waits for a running server to finish creating the cluster, so that it can be stopped cleanly.
   public void awaitInitialized() {
     new Deadline(START_TIMEOUT, "initialization")
-        .await(() -> Files.exists(layout.file()) || !pid().alive(), () -> {});
+        .await(() -> Files.exists(layout.file()) || !pid().isAlive(), () -> {});
   }
 
   private void await(PidFile file, BooleanSupplier alive) {
     new Deadline(START_TIMEOUT, "the standalone server to start")
         .await(
-            file::alive,
+            file::isAlive,
             () -> {
               if (!alive.getAsBoolean()) {
                 String reason = ServerProcess.lastLine(log()).replaceFirst("^skerry: ", "");

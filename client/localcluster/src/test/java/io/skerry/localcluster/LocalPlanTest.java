@@ -49,7 +49,7 @@ class LocalPlanTest {
   void deletingTouchesOnlyWhatDevMade() throws IOException {
     Files.writeString(dir.resolve("mine.txt"), "keep");
     LocalLayout layout = new LocalLayout(dir);
-    layout.begin();
+    layout.beginCreation();
     Files.createDirectories(dir.resolve("nodes/m1/data"));
 
     layout.delete();

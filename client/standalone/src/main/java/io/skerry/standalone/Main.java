@@ -25,7 +25,8 @@ import picocli.CommandLine.Option;
     description = {
       "The first start initializes DIR and creates the namespace /data with one replica. Host, port"
           + " and site are fixed at the first start. Other machines can join if --host is given.",
-      "Set SKERRY_SERVER_HEAP for the heap size (default: 1536m) and SKERRY_SERVER_OPTS for other JVM options."
+      "Set SKERRY_SERVER_HEAP for the heap size (default: 1536m) and SKERRY_SERVER_OPTS for other"
+          + " JVM options."
     },
     usageHelpWidth = 100,
     footerHeading = "%nExamples:%n",
@@ -67,7 +68,7 @@ public final class Main {
   @Option(names = "--help", usageHelp = true, description = "Show this help.")
   private boolean help;
 
-  private final CommandContext shell = CommandContext.ofProcess();
+  private final CommandContext context = CommandContext.ofProcess();
   private volatile Optional<StandaloneServer> server = Optional.empty();
 
   private Main() {}
@@ -79,7 +80,7 @@ public final class Main {
       CommandLine parser = new CommandLine(main).setExpandAtFiles(false);
       parser.parseArgs(arguments);
       if (main.help) {
-        main.shell.terminal().step(parser.getUsageMessage().stripTrailing());
+        main.context.terminal().step(parser.getUsageMessage().stripTrailing());
         return;
       }
       main.start();
@@ -87,17 +88,17 @@ public final class Main {
     } catch (CommandLine.ParameterException e) {
       main.exit(ExitCode.USAGE, e.getMessage() + " (see: skerry server standalone --help)");
     } catch (IOException | RuntimeException e) {
-      main.exit(FailureReason.exitCode(e), FailureReason.line(e));
+      main.exit(FailureReason.exitCode(e), FailureReason.describe(e));
     }
   }
 
   private void start() throws IOException {
-    if (directory.or(() -> shell.variable("SKERRY_DIR")).orElse("").isEmpty()) {
+    if (directory.or(() -> context.variable("SKERRY_DIR")).orElse("").isEmpty()) {
       throw CommandException.usage("specify the server's directory with --dir DIR");
     }
     System.setProperty(HeapBudget.SHARES, "3");
     Daemon.prepareProcess();
-    LocalCluster cluster = DirectoryOption.cluster(shell, directory);
+    LocalCluster cluster = DirectoryOption.cluster(context, directory);
     StandaloneServer opened =
         new StandaloneServer(
             cluster,
@@ -107,8 +108,9 @@ public final class Main {
     Runtime.getRuntime().addShutdownHook(new Thread(() -> exit(ExitCode.DONE, ""), "shutdown"));
     opened.start();
     LocalNode node = opened.metadataNode();
-    String where = " at " + node.address() + (node.loopback() ? ", for this machine only" : "");
-    shell
+    String location =
+        " at " + node.address() + (node.isLoopback() ? ", for this machine only" : "");
+    context
         .terminal()
         .note(
             """
@@ -119,10 +121,10 @@ public final class Main {
                %s ls -l /\
             """
                 .formatted(
-                    cluster.layout().removed(node.name()) ? "" : where,
+                    cluster.layout().isRemoved(node.name()) ? "" : location,
                     cluster.layout().masterKey(),
                     cluster.layout().dir(),
-                    shell.command()));
+                    context.command()));
   }
 
   /// The first caller determines the exit code. A disk that hangs does not prevent the exit.
@@ -138,7 +140,7 @@ public final class Main {
       Thread.currentThread().interrupt();
     } finally {
       if (!reason.isEmpty() || !stopped) {
-        shell.terminal().error(reason.isEmpty() ? "shutdown timed out" : reason);
+        context.terminal().error(reason.isEmpty() ? "shutdown timed out" : reason);
       }
       Runtime.getRuntime().halt(stopped ? code : ExitCode.FAILED);
     }

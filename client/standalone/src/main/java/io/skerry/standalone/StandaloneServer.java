@@ -47,7 +47,7 @@ public final class StandaloneServer implements AutoCloseable {
       throws IOException {
     NodeTuning.prepareProcess();
     this.directory =
-        StandaloneDirectory.open(cluster, options, io.skerry.metadata.server.Main::makeCluster);
+        StandaloneDirectory.open(cluster, options, io.skerry.metadata.server.Main::createCluster);
     this.layout = directory.layout();
     this.onFailure = onFailure;
     running.push(directory);
@@ -69,7 +69,7 @@ public final class StandaloneServer implements AutoCloseable {
   }
 
   private void startNode(LocalNode node) throws IOException {
-    if (layout.removed(node.name())) {
+    if (layout.isRemoved(node.name())) {
       LOG.info("{} was removed from the cluster and is not started", node.name());
       return;
     }
@@ -105,7 +105,7 @@ public final class StandaloneServer implements AutoCloseable {
         .start(
             () -> {
               Throwable cause = failure.join();
-              if (layout.removed(node.name())) {
+              if (layout.isRemoved(node.name())) {
                 stopRemoved(node, server);
               } else {
                 LOG.error("the metadata server has failed", cause);

@@ -17,19 +17,19 @@ import org.slf4j.LoggerFactory;
 /// long as the task took, so it backs off automatically when the cluster is busy.
 final class TaskLoop implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskLoop.class);
-  private static final Duration MIN_PAUSE = Duration.ofMillis(20);
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
-  private static final Duration PAUSE_AFTER_FAILURE = Duration.ofSeconds(2);
-  private static final Duration STOP = Duration.ofSeconds(5);
+  private static final Duration MIN_DELAY = Duration.ofMillis(20);
+  private static final Duration MAX_DELAY = Duration.ofSeconds(5);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
 
   private final WorkerTasks tasks;
   private final Supplier<List<Integer>> groups;
   private final CountDownLatch stopping = new CountDownLatch(1);
-  private final AtomicLong compacted = new AtomicLong();
-  private final AtomicLong coded = new AtomicLong();
-  private final AtomicLong overtaken = new AtomicLong();
-  private final AtomicLong failed = new AtomicLong();
-  private final AtomicLong bytes = new AtomicLong();
+  private final AtomicLong rangesCompacted = new AtomicLong();
+  private final AtomicLong chunksEncoded = new AtomicLong();
+  private final AtomicLong conflicts = new AtomicLong();
+  private final AtomicLong failures = new AtomicLong();
+  private final AtomicLong bytesProcessed = new AtomicLong();
   private final Thread thread = Thread.ofPlatform().name("tasks").unstarted(this::run);
   private Optional<String> lastFailure = Optional.empty();
 
@@ -43,30 +43,30 @@ final class TaskLoop implements AutoCloseable {
     thread.start();
   }
 
-  long compacted() {
-    return compacted.get();
+  long rangesCompacted() {
+    return rangesCompacted.get();
   }
 
-  long coded() {
-    return coded.get();
+  long chunksEncoded() {
+    return chunksEncoded.get();
   }
 
   /// Returns the number of tasks discarded because of a concurrent write.
-  long overtaken() {
-    return overtaken.get();
+  long conflicts() {
+    return conflicts.get();
   }
 
-  long failed() {
-    return failed.get();
+  long failures() {
+    return failures.get();
   }
 
-  long bytes() {
-    return bytes.get();
+  long bytesProcessed() {
+    return bytesProcessed.get();
   }
 
   private void run() {
     try {
-      while (!stopping.await(round().toMillis(), TimeUnit.MILLISECONDS)) {
+      while (!stopping.await(runRound().toMillis(), TimeUnit.MILLISECONDS)) {
         // The loop condition does the work.
       }
     } catch (InterruptedException e) {
@@ -77,49 +77,49 @@ final class TaskLoop implements AutoCloseable {
   /// Runs at most one task per group.
   ///
   /// @return the delay before the next round
-  private Duration round() throws InterruptedException {
-    Duration pause = MAX_PAUSE;
+  private Duration runRound() throws InterruptedException {
+    Duration delay = MAX_DELAY;
     for (int group : groups.get()) {
       if (stopping.getCount() == 0) {
         break;
       }
-      Duration next = step(group);
-      pause = next.compareTo(pause) < 0 ? next : pause;
+      Duration next = runTask(group);
+      delay = next.compareTo(delay) < 0 ? next : delay;
     }
-    return pause;
+    return delay;
   }
 
-  private Duration step(int group) throws InterruptedException {
-    long began = System.nanoTime();
+  private Duration runTask(int group) throws InterruptedException {
+    long startNanos = System.nanoTime();
     try {
-      Step step = tasks.step(group);
+      Step step = tasks.runNext(group);
       lastFailure = Optional.empty();
       switch (step.result()) {
-        case NOTHING -> {
-          return step.next().compareTo(MIN_PAUSE) < 0 ? MIN_PAUSE : step.next();
+        case IDLE -> {
+          return step.pollDelay().compareTo(MIN_DELAY) < 0 ? MIN_DELAY : step.pollDelay();
         }
-        case COMPACTED -> compacted.incrementAndGet();
-        case CODED -> coded.incrementAndGet();
-        case OVERTAKEN -> overtaken.incrementAndGet();
+        case COMPACTED -> rangesCompacted.incrementAndGet();
+        case ENCODED -> chunksEncoded.incrementAndGet();
+        case CONFLICT -> conflicts.incrementAndGet();
       }
-      bytes.addAndGet(step.bytes());
+      bytesProcessed.addAndGet(step.bytes());
       boolean _ =
           stopping.await(
-              Math.min(System.nanoTime() - began, MAX_PAUSE.toNanos()), TimeUnit.NANOSECONDS);
-      return MIN_PAUSE;
+              Math.min(System.nanoTime() - startNanos, MAX_DELAY.toNanos()), TimeUnit.NANOSECONDS);
+      return MIN_DELAY;
     } catch (SkerryException e) {
-      failed.incrementAndGet();
-      report(group, e);
-      return PAUSE_AFTER_FAILURE;
+      failures.incrementAndGet();
+      logFailure(group, e);
+      return RETRY_DELAY;
     } catch (RuntimeException e) {
-      failed.incrementAndGet(); // a bug in one task must not stop the loop
+      failures.incrementAndGet(); // a bug in one task must not stop the loop
       log.atError().addKeyValue("group", group).setCause(e).log("task failed");
-      return MAX_PAUSE;
+      return MAX_DELAY;
     }
   }
 
   /// Logs a failure unless it repeats the previous one.
-  private void report(int group, SkerryException e) {
+  private void logFailure(int group, SkerryException e) {
     Optional<String> failure = Optional.of(String.valueOf(e.getMessage()));
     if (stopping.getCount() > 0 && !failure.equals(lastFailure)) {
       log.atWarn()
@@ -136,7 +136,7 @@ final class TaskLoop implements AutoCloseable {
   public void close() {
     stopping.countDown();
     try {
-      if (thread.getState() != Thread.State.NEW && !thread.join(STOP)) {
+      if (thread.getState() != Thread.State.NEW && !thread.join(STOP_TIMEOUT)) {
         thread.interrupt();
       }
     } catch (InterruptedException e) {

@@ -30,22 +30,22 @@ public final class WorkerServer implements Daemon.Server {
 
   private final WorkerConfig config;
   private final WorkerMembership membership;
-  private final Work work;
+  private final TaskRunner runner;
   private final StatusPort status;
   private final ServerMetrics metrics;
 
   /// @param skerry the worker's client connection to the cluster
-  private record Work(Skerry skerry, TaskLoop tasks) {}
+  private record TaskRunner(Skerry skerry, TaskLoop tasks) {}
 
   private WorkerServer(
       WorkerConfig config,
       WorkerMembership membership,
-      Work work,
+      TaskRunner runner,
       StatusPort status,
       ServerMetrics metrics) {
     this.config = config;
     this.membership = membership;
-    this.work = work;
+    this.runner = runner;
     this.status = status;
     this.metrics = metrics;
   }
@@ -64,27 +64,28 @@ public final class WorkerServer implements Daemon.Server {
             config.site(),
             "",
             config.statusListen().toString());
-    Path beside = config.tls().certificate().toAbsolutePath().getParent();
+    Path certificateDir = config.tls().certificate().toAbsolutePath().getParent();
     PersistedServerList servers =
-        new PersistedServerList(config.metadataAddresses(), beside == null ? Path.of("") : beside);
+        new PersistedServerList(
+            config.metadataAddresses(), certificateDir == null ? Path.of("") : certificateDir);
     try {
       CertificateRenewal certificate =
           new CertificateRenewal(tls, config.tls().certificate(), clock);
       WorkerMembership membership =
           new WorkerMembership(
               new HeartbeatSource(profile, certificate, clock), servers, tls.clientContext());
-      Work work = work(config, tls, servers, membership);
-      ServerMetrics metrics = metrics(membership, work.tasks());
+      TaskRunner runner = createRunner(config, tls, servers, membership);
+      ServerMetrics metrics = metrics(membership, runner.tasks());
       StatusPort status =
           new StatusPort(config.statusListen(), () -> health(config, membership), metrics::scrape);
 
-      return new WorkerServer(config, membership, work, status, metrics);
+      return new WorkerServer(config, membership, runner, status, metrics);
     } catch (SSLException e) {
       throw new StartRefusedException("the certificate cannot be used: " + e.getMessage(), e);
     }
   }
 
-  private static Work work(
+  private static TaskRunner createRunner(
       WorkerConfig config,
       MutualTls tls,
       PersistedServerList servers,
@@ -92,7 +93,7 @@ public final class WorkerServer implements Daemon.Server {
     Skerry skerry =
         Skerry.connect(
             ClientConfig.of(config.cluster(), servers.all(), tls).withSite(config.site()));
-    return new Work(skerry, new TaskLoop(new WorkerTasks(skerry), membership::groups));
+    return new TaskRunner(skerry, new TaskLoop(new WorkerTasks(skerry), membership::groups));
   }
 
   private static ServerMetrics metrics(WorkerMembership membership, TaskLoop tasks) {
@@ -101,29 +102,31 @@ public final class WorkerServer implements Daemon.Server {
     metrics.gauge(
         "skerry_worker_connected",
         "1 if the worker has a valid lease, otherwise 0.",
-        () -> membership.connected() ? 1 : 0);
+        () -> membership.isConnected() ? 1 : 0);
     metrics.counter(
         "skerry_worker_ranges_compacted_total",
         "File ranges rewritten as one chunk.",
-        tasks::compacted);
+        tasks::rangesCompacted);
     metrics.counter(
-        "skerry_worker_chunks_encoded_total", "Chunks erasure-coded into shards.", tasks::coded);
+        "skerry_worker_chunks_encoded_total",
+        "Chunks erasure-coded into shards.",
+        tasks::chunksEncoded);
     metrics.counter(
         "skerry_worker_processed_bytes_total",
         "File data read and rewritten by tasks.",
-        tasks::bytes);
+        tasks::bytesProcessed);
     metrics.counter(
         "skerry_worker_task_conflicts_total",
         "Tasks whose result was discarded because of a concurrent write.",
-        tasks::overtaken);
-    metrics.counter("skerry_worker_task_failures_total", "Tasks that failed.", tasks::failed);
+        tasks::conflicts);
+    metrics.counter("skerry_worker_task_failures_total", "Tasks that failed.", tasks::failures);
     return metrics;
   }
 
   private static Map<String, Object> health(WorkerConfig config, WorkerMembership membership) {
     return Map.of(
         "status",
-        membership.connected() ? "ok" : "degraded",
+        membership.isConnected() ? "ok" : "degraded",
         "role",
         "worker",
         "node",
@@ -142,14 +145,14 @@ public final class WorkerServer implements Daemon.Server {
         .addKeyValue("id", node)
         .addKeyValue("status", status.port())
         .log("ready");
-    work.tasks().start();
+    runner.tasks().start();
   }
 
   @Override
   public void close() {
     log.atInfo().addKeyValue("node", config.node()).log("stopping");
-    work.tasks().close();
-    work.skerry().close();
+    runner.tasks().close();
+    runner.skerry().close();
     membership.close();
     status.close();
     metrics.close();

@@ -15,33 +15,33 @@ final class BackupCipher {
   private static final int TAG_BITS = 128;
 
   private final SecretKeySpec key;
-  private final byte[] head;
+  private final byte[] header;
 
   /// @param key a key that is used for this backup only
   /// @param header the encoded [BackupHeader]
-  BackupCipher(byte[] key, byte[] head) {
+  BackupCipher(byte[] key, byte[] header) {
     this.key = new SecretKeySpec(key, "AES");
-    this.head = head.clone();
+    this.header = header.clone();
   }
 
-  byte[] encrypt(long number, byte[] part) {
+  byte[] encrypt(long partNumber, byte[] part) {
     try {
-      return run(Cipher.ENCRYPT_MODE, number, part);
+      return run(Cipher.ENCRYPT_MODE, partNumber, part);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("this JVM cannot encrypt with " + CIPHER, e);
     }
   }
 
   /// @throws GeneralSecurityException if the part was modified or has a different part number
-  byte[] open(long number, byte[] encrypted) throws GeneralSecurityException {
-    return run(Cipher.DECRYPT_MODE, number, encrypted);
+  byte[] decrypt(long partNumber, byte[] encrypted) throws GeneralSecurityException {
+    return run(Cipher.DECRYPT_MODE, partNumber, encrypted);
   }
 
-  private byte[] run(int mode, long number, byte[] input) throws GeneralSecurityException {
-    byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putInt(0).putLong(number).array();
+  private byte[] run(int mode, long partNumber, byte[] input) throws GeneralSecurityException {
+    byte[] nonce = ByteBuffer.allocate(NONCE_BYTES).putInt(0).putLong(partNumber).array();
     Cipher cipher = Cipher.getInstance(CIPHER);
     cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, nonce));
-    cipher.updateAAD(head);
+    cipher.updateAAD(header);
     return cipher.doFinal(input);
   }
 }

@@ -24,25 +24,24 @@ public final class BackupFile implements AutoCloseable {
 
   private final Path file;
   private final DataInputStream in;
-  private final BackupHeader head;
-  private final BackupCipher encrypt;
-  private long number;
+  private final BackupHeader header;
+  private final BackupCipher cipher;
+  private long partNumber;
 
-  private BackupFile(Path file, DataInputStream in, KeyStore masters) throws IOException {
+  private BackupFile(Path file, DataInputStream in, KeyStore masterKeys) throws IOException {
     this.file = file;
     this.in = in;
-    byte[] first = part();
+    byte[] first = readPart();
     try {
-      this.head = BackupHeader.decode(first);
+      this.header = BackupHeader.decode(first);
     } catch (IOException e) {
-      throw refused(
-          e.getMessage() == null ? "the header is truncated" : String.valueOf(e.getMessage()),
-          e);
+      throw invalidBackup(
+          e.getMessage() == null ? "the header is truncated" : String.valueOf(e.getMessage()), e);
     }
     try {
-      this.encrypt = new BackupCipher(masters.unwrap(head.wrappedKey()), first);
+      this.cipher = new BackupCipher(masterKeys.unwrap(header.wrappedKey()), first);
     } catch (GeneralSecurityException e) {
-      throw refused("encrypted with a different master key", e);
+      throw invalidBackup("encrypted with a different master key", e);
     }
   }
 
@@ -50,7 +49,7 @@ public final class BackupFile implements AutoCloseable {
   ///
   /// @throws IOException with a user-facing message, if the file is unreadable or was encrypted
   ///   with a different master key
-  public static BackupFile open(Path file, KeyStore masters) throws IOException {
+  public static BackupFile open(Path file, KeyStore masterKeys) throws IOException {
     if (!Files.isRegularFile(file)) {
       throw new IOException("backup " + file + " not found");
     }
@@ -58,7 +57,7 @@ public final class BackupFile implements AutoCloseable {
         new DataInputStream(new BufferedInputStream(Files.newInputStream(file), BUFFER_BYTES));
     boolean opened = false;
     try {
-      BackupFile backup = new BackupFile(file, in, masters);
+      BackupFile backup = new BackupFile(file, in, masterKeys);
       opened = true;
       return backup;
     } finally {
@@ -68,39 +67,40 @@ public final class BackupFile implements AutoCloseable {
     }
   }
 
-  public BackupHeader head() {
-    return head;
+  public BackupHeader header() {
+    return header;
   }
 
   /// Returns the next batch of rows, or empty once the whole backup has been read and verified.
   ///
   /// @throws IOException with a user-facing message, if the backup is corrupt or truncated
   public Optional<LogEntryCodec.Entry> next() throws IOException {
-    number++;
-    byte[] opened;
+    partNumber++;
+    byte[] plaintext;
     try {
-      opened = encrypt.open(number, part());
+      plaintext = cipher.decrypt(partNumber, readPart());
     } catch (GeneralSecurityException e) {
-      throw refused("part " + number + " is corrupt", e);
+      throw invalidBackup("part " + partNumber + " is corrupt", e);
     }
-    if (opened.length == 0) {
+    if (plaintext.length == 0) {
       if (in.read() >= 0) {
-        throw refused("unexpected data after the last part", new IOException("trailing bytes"));
+        throw invalidBackup(
+            "unexpected data after the last part", new IOException("trailing bytes"));
       }
       return Optional.empty();
     }
     try {
-      return Optional.of(LogEntryCodec.decode(ByteBuffer.wrap(opened)));
+      return Optional.of(LogEntryCodec.decode(ByteBuffer.wrap(plaintext)));
     } catch (CodecException e) {
-      throw refused("part " + number + " cannot be read by this version", e);
+      throw invalidBackup("part " + partNumber + " cannot be read by this version", e);
     }
   }
 
-  private byte[] part() throws IOException {
+  private byte[] readPart() throws IOException {
     try {
       int length = in.readInt();
       if (length < 0 || length > MAX_PART_BYTES) {
-        throw refused("not a backup file, or corrupt", new IOException("length " + length));
+        throw invalidBackup("not a backup file, or corrupt", new IOException("length " + length));
       }
       byte[] bytes = in.readNBytes(length);
       if (bytes.length < length) {
@@ -108,11 +108,11 @@ public final class BackupFile implements AutoCloseable {
       }
       return bytes;
     } catch (EOFException e) {
-      throw refused("the file is truncated", e);
+      throw invalidBackup("the file is truncated", e);
     }
   }
 
-  private IOException refused(String reason, Exception cause) {
+  private IOException invalidBackup(String reason, Exception cause) {
     return new IOException("backup " + file + ": " + reason + "; nothing was restored", cause);
   }
 

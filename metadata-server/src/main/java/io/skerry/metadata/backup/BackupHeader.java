@@ -14,12 +14,17 @@ import java.util.zip.CRC32C;
 /// @param id the backup ID, under which the cluster retains file data
 @SuppressWarnings("ArrayRecordComponent") // the array is never modified
 public record BackupHeader(
-    long id, String cluster, long incarnation, int dataGroups, long atMillis, byte[] wrappedKey) {
+    long id,
+    String cluster,
+    long incarnation,
+    int dataGroups,
+    long createdMillis,
+    byte[] wrappedKey) {
   private static final long MAGIC = 0x534b455252594255L; // "SKERRYBU"
   private static final int VERSION = 2;
   private static final int MAX_KEY_BYTES = 1_024;
 
-  byte[] encoded() {
+  byte[] encode() {
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try (DataOutputStream out = new DataOutputStream(bytes)) {
       out.writeLong(MAGIC);
@@ -28,7 +33,7 @@ public record BackupHeader(
       out.writeUTF(cluster);
       out.writeLong(incarnation);
       out.writeInt(dataGroups);
-      out.writeLong(atMillis);
+      out.writeLong(createdMillis);
       out.writeInt(wrappedKey.length);
       out.write(wrappedKey);
       out.writeInt(checksum(bytes.toByteArray(), bytes.size()));
@@ -53,7 +58,7 @@ public record BackupHeader(
       String cluster = in.readUTF();
       long incarnation = in.readLong();
       int dataGroups = in.readInt();
-      long atMillis = in.readLong();
+      long createdMillis = in.readLong();
       int length = in.readInt();
       if (length < 0 || length > MAX_KEY_BYTES) {
         throw new IOException("the header is corrupt");
@@ -63,7 +68,7 @@ public record BackupHeader(
       if (in.readInt() != checksum(part, read) || in.available() != 0) {
         throw new IOException("the header is corrupt");
       }
-      return new BackupHeader(id, cluster, incarnation, dataGroups, atMillis, wrappedKey);
+      return new BackupHeader(id, cluster, incarnation, dataGroups, createdMillis, wrappedKey);
     }
   }
 

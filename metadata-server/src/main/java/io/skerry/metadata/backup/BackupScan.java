@@ -18,7 +18,7 @@ import java.util.Optional;
 /// thread-safe.
 public final class BackupScan implements AutoCloseable {
   private static final List<Table> TABLES = List.of(Table.values());
-  private static final byte[] ANYTHING = new byte[0];
+  private static final byte[] EMPTY_PREFIX = new byte[0];
   private static final byte[] END = new byte[0];
 
   /// Target part size. The row that reaches it is the last one in the part.
@@ -29,23 +29,23 @@ public final class BackupScan implements AutoCloseable {
   /// Scan limit for tables with large rows, such as inline data or the events of a whole batch.
   private static final int MAX_LARGE_ROWS = 32;
 
-  private final byte[] head;
-  private final BackupCipher encrypt;
+  private final byte[] header;
+  private final BackupCipher cipher;
   private final List<Source> sources;
-  private int source;
-  private int table;
-  private Optional<RowKey<Row>> behind = Optional.empty();
-  private long number;
-  private boolean ended;
+  private int sourceIndex;
+  private int tableIndex;
+  private Optional<RowKey<Row>> lastKey = Optional.empty();
+  private long nextPartNumber;
+  private boolean finished;
 
   /// A point-in-time view of one metadata group.
   public record Source(GroupIdentity identity, View rows) {}
 
   /// @param key the plaintext of the key that is wrapped in the header
   /// @param sources data groups first, so that the root group contains everything they reference
-  public BackupScan(BackupHeader head, byte[] key, List<Source> sources) {
-    this.head = head.encoded();
-    this.encrypt = new BackupCipher(key, this.head);
+  public BackupScan(BackupHeader header, byte[] key, List<Source> sources) {
+    this.header = header.encode();
+    this.cipher = new BackupCipher(key, this.header);
     this.sources = List.copyOf(sources);
   }
 
@@ -53,49 +53,49 @@ public final class BackupScan implements AutoCloseable {
   ///
   /// @throws IllegalStateException if the last part has already been returned
   public byte[] next() {
-    if (ended) {
+    if (finished) {
       throw new IllegalStateException("the backup has no more parts");
     }
-    long now = number;
-    number++;
-    return now == 0 ? head : encrypt.encrypt(now, entry());
+    long partNumber = nextPartNumber;
+    nextPartNumber++;
+    return partNumber == 0 ? header : cipher.encrypt(partNumber, nextEntry());
   }
 
   /// Returns whether the last part has been returned.
-  public boolean ended() {
-    return ended;
+  public boolean isFinished() {
+    return finished;
   }
 
-  private byte[] entry() {
-    while (source < sources.size()) {
-      Source from = sources.get(source);
-      List<Row> rows = page(from.rows(), TABLES.get(table));
+  private byte[] nextEntry() {
+    while (sourceIndex < sources.size()) {
+      Source group = sources.get(sourceIndex);
+      List<Row> rows = nextPage(group.rows(), TABLES.get(tableIndex));
       if (!rows.isEmpty()) {
         List<Change> changes = new ArrayList<>(rows.size());
         rows.forEach(row -> changes.add(new Change.Put(row)));
-        return LogEntryCodec.encode(from.identity(), changes);
+        return LogEntryCodec.encode(group.identity(), changes);
       }
-      behind = Optional.empty();
-      table++;
-      if (table == TABLES.size()) {
-        table = 0;
-        source++;
+      lastKey = Optional.empty();
+      tableIndex++;
+      if (tableIndex == TABLES.size()) {
+        tableIndex = 0;
+        sourceIndex++;
       }
     }
-    ended = true;
+    finished = true;
     return END;
   }
 
-  private List<Row> page(View rows, Table of) {
-    RowRange<Row> all = RowRange.all(of, ANYTHING);
+  private List<Row> nextPage(View rows, Table currentTable) {
+    RowRange<Row> all = RowRange.all(currentTable, EMPTY_PREFIX);
     int limit =
-        switch (of) {
+        switch (currentTable) {
           case INLINE_BYTES, EXTENDED_ATTRIBUTE, FEED, OUTCOME -> MAX_LARGE_ROWS;
           default -> MAX_ROWS;
         };
     List<Row> page = new ArrayList<>();
     long bytes = 0;
-    for (Row row : rows.scan(behind.map(all::after).orElse(all), limit)) {
+    for (Row row : rows.scan(lastKey.map(all::after).orElse(all), limit)) {
       page.add(row);
       bytes += RowCodec.encode(row).length;
       if (bytes >= PART_BYTES) {
@@ -103,7 +103,7 @@ public final class BackupScan implements AutoCloseable {
       }
     }
     if (!page.isEmpty()) {
-      behind = Optional.of(new RowKey<>(of, page.get(page.size() - 1).key().bytes()));
+      lastKey = Optional.of(new RowKey<>(currentTable, page.get(page.size() - 1).key().bytes()));
     }
     return page;
   }
@@ -111,6 +111,6 @@ public final class BackupScan implements AutoCloseable {
   /// Closes the views of all sources.
   @Override
   public void close() {
-    sources.forEach(from -> from.rows().close());
+    sources.forEach(group -> group.rows().close());
   }
 }

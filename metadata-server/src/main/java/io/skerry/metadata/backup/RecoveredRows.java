@@ -16,7 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /// Reconciles metadata groups that were recovered at different points in time after quorum loss
-/// (ADR 0077). In a regular backup the root group is the newest and contains everything the data
+/// (ADR 0026). In a regular backup the root group is the newest and contains everything the data
 /// groups reference. After quorum loss it may lag behind and must be updated from them.
 public final class RecoveredRows {
   /// Number of uids and gids to skip. Files may belong to accounts that the recovered root group
@@ -27,20 +27,20 @@ public final class RecoveredRows {
 
   /// Copies into the root group the rows that data groups imported from a newer cluster map.
   public static void catchUp(Overlay root, List<? extends StateReader> data) {
-    long own = version(root);
+    long rootVersion = version(root);
     List<StateReader> ahead = new ArrayList<>(data);
-    ahead.removeIf(group -> version(group) <= own);
+    ahead.removeIf(group -> version(group) <= rootVersion);
     ahead.sort(Comparator.comparingLong(RecoveredRows::version));
     for (StateReader group : ahead) {
       root.put(new MapVersion(version(group)));
-      group.get(ClusterIdentity.only()).ifPresent(root::put);
+      group.get(ClusterIdentity.singletonKey()).ifPresent(root::put);
       for (Node node : group.scan(Node.all(), Integer.MAX_VALUE)) {
         put(root, node, Counter.Kind.NODE, node.id());
       }
-      for (PlacementGroup members : group.scan(PlacementGroup.all(), Integer.MAX_VALUE)) {
-        put(root, members, Counter.Kind.PLACEMENT_GROUP, members.id());
+      for (PlacementGroup placementGroup : group.scan(PlacementGroup.all(), Integer.MAX_VALUE)) {
+        put(root, placementGroup, Counter.Kind.PLACEMENT_GROUP, placementGroup.id());
       }
-      group.scan(Namespace.all(), Integer.MAX_VALUE).forEach(newer -> take(root, newer));
+      group.scan(Namespace.all(), Integer.MAX_VALUE).forEach(newer -> mergeNamespace(root, newer));
     }
     root.add(Counter.Kind.UID, 0, ACCOUNTS_GAP);
     root.add(Counter.Kind.GID, 0, ACCOUNTS_GAP);
@@ -50,38 +50,40 @@ public final class RecoveredRows {
   /// group has dropped. Key rotations and backups would otherwise wait for them forever.
   ///
   /// @return whether any version was missing
-  public static boolean giveUpKeys(Overlay root, StateReader data, Namespace namespace) {
-    List<Integer> lacked = RewrapFileKeys.lackedKeys(root, data, namespace);
-    lacked.forEach(version -> root.put(new RetiredKey(namespace.id(), version, new byte[0])));
-    return !lacked.isEmpty();
+  public static boolean markMissingKeysDestroyed(
+      Overlay root, StateReader data, Namespace namespace) {
+    List<Integer> missingVersions = RewrapFileKeys.missingVersions(root, data, namespace);
+    missingVersions.forEach(
+        version -> root.put(new RetiredKey(namespace.id(), version, new byte[0])));
+    return !missingVersions.isEmpty();
   }
 
-  private static void take(Overlay root, Namespace newer) {
+  private static void mergeNamespace(Overlay root, Namespace newer) {
     root.get(newer.key())
         .filter(known -> known.keyVersion() < newer.keyVersion())
         .ifPresent(
             known -> root.put(new RetiredKey(known.id(), known.keyVersion(), known.wrappedKey())));
-    if (newer.erased()) {
+    if (newer.isErased()) {
       root.scan(RetiredKey.of(newer.id()), Integer.MAX_VALUE)
           .forEach(key -> root.put(new RetiredKey(key.namespace(), key.version(), new byte[0])));
     }
     // The data group may have the same key wrapped by a master key newer than the root group's.
-    Namespace fitting =
+    Namespace merged =
         root.get(newer.key())
-            .filter(known -> known.keyVersion() == newer.keyVersion() && !newer.erased())
+            .filter(known -> known.keyVersion() == newer.keyVersion() && !newer.isErased())
             .map(known -> newer.withKey(known.wrappedKey(), known.keyVersion()))
             .orElse(newer);
-    put(root, fitting, Counter.Kind.NAMESPACE, newer.id());
+    put(root, merged, Counter.Kind.NAMESPACE, newer.id());
   }
 
-  private static void put(Overlay root, Row row, Counter.Kind numbers, int id) {
+  private static void put(Overlay root, Row row, Counter.Kind idCounter, int id) {
     root.put(row);
-    if (root.get(Counter.key(numbers, 0)).map(Counter::last).orElse(0L) < id) {
-      root.put(new Counter(numbers, 0, id));
+    if (root.get(Counter.key(idCounter, 0)).map(Counter::value).orElse(0L) < id) {
+      root.put(new Counter(idCounter, 0, id));
     }
   }
 
   private static long version(StateReader group) {
-    return group.get(MapVersion.only()).map(MapVersion::version).orElse(0L);
+    return group.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
   }
 }

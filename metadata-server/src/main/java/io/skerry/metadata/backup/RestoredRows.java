@@ -49,7 +49,7 @@ import io.skerry.proto.types.FileType;
 import java.util.List;
 import java.util.Optional;
 
-/// Transforms the rows of a backup for the restored cluster (ADR 0049). File names and data are
+/// Transforms the rows of a backup for the restored cluster (ADR 0026). File names and data are
 /// unchanged.
 ///
 /// IDs and leases issued after the backup must not become valid for other objects or users, so
@@ -66,10 +66,10 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
   /// Smaller gap for placement group and backup IDs, which are shown to operators.
   static final int SMALL_GAP = 1_000;
 
-  private static final String NOBODY = "";
+  private static final String NO_PRINCIPAL = "";
 
   /// Returns the row to store in the restored cluster, or empty if the row is dropped.
-  public Optional<Row> restored(Row row) {
+  public Optional<Row> transform(Row row) {
     return switch (row) {
       case ClusterIdentity r ->
           Optional.of(
@@ -78,26 +78,27 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
                   incarnation,
                   r.formatLevel(),
                   r.dataGroups(),
-                  ClusterIdentity.Older.KEPT));
+                  ClusterIdentity.OrphanPolicy.RETAIN));
       case Inode r ->
           Optional.of(r.type() == FileType.REGULAR ? r.withVersion(r.version() + GAP) : r);
       case Counter r ->
-          r.kind() == Counter.Kind.HELD_BYTES
+          r.kind() == Counter.Kind.RETAINED_BYTES
               ? Optional.empty()
-              : Optional.of(new Counter(r.kind(), r.scope(), r.last() + gap(r.kind())));
+              : Optional.of(new Counter(r.kind(), r.scope(), r.value() + gap(r.kind())));
       case MapVersion r -> Optional.of(new MapVersion(r.version() + GAP));
       // The restored cluster has different metadata servers.
-      case MetadataGroup r -> Optional.of(MetadataGroup.usual(r.number()));
-      case PlacementGroup r -> Optional.of(distrusted(r));
+      case MetadataGroup r -> Optional.of(MetadataGroup.withDefaults(r.number()));
+      case PlacementGroup r -> Optional.of(withAllMembersBackfilling(r));
       // No client can renew the session, so it expires and releases its resources.
-      case Session r -> Optional.of(r.withPrincipal(NOBODY));
+      case Session r -> Optional.of(r.withPrincipal(NO_PRINCIPAL));
       // Allocated chunks may have been committed after the backup and must not be deleted.
       case Allocation r -> r.isChunk() ? Optional.empty() : Optional.of(r);
       case Secret r -> r.kind() == Secret.Kind.MAC ? Optional.empty() : Optional.of(r);
       // Other backups may need chunks that were already unreferenced when this one was taken.
       case Backup r -> r.id() == backup ? Optional.of(r.completed(untilMillis)) : Optional.empty();
       // An unreferenced chunk may have been deleted after the backup.
-      case Chunk r -> r.liveBytes() == 0 ? Optional.empty() : Optional.of(placed(r));
+      case Chunk r ->
+          r.liveBytes() == 0 ? Optional.empty() : Optional.of(withoutRetainedReplicas(r));
       case RetainedChunk _ -> Optional.empty();
       // Tokens may have been used or revoked after the backup.
       case Token _, AccessToken _ -> Optional.empty();
@@ -115,8 +116,11 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
   }
 
   /// Replicas of an erasure-coded chunk were retained only for older backups and may be deleted.
-  private static Chunk placed(Chunk chunk) {
-    return chunk.coded().map(coded -> chunk.withShards(coded, /* replicas= */ false)).orElse(chunk);
+  private static Chunk withoutRetainedReplicas(Chunk chunk) {
+    return chunk
+        .shardSet()
+        .map(coded -> chunk.withShards(coded, /* replicas= */ false))
+        .orElse(chunk);
   }
 
   /// Returns how far a counter skips ahead.
@@ -127,22 +131,28 @@ public record RestoredRows(long incarnation, long backup, long untilMillis) {
       // Chunk IDs and feed cursors include the incarnation, users keep their IDs, and the remaining
       // counters describe current state.
       case CHUNK, FEED, FEED_TRIMMED, UID, GID, DETACHED, NAMESPACE, NODE -> 0;
-      case INODES_LIVE, BYTES_LIVE, CODED_BYTES, INLINE_BYTES, HELD_BYTES -> 0;
-      case TRASH, TRASH_GONE, ROOM_WANTED, INODES_WANTED -> 0;
-      case KEYS_REWRAPPED, KEYS_UNDER, DIRECTORY_QUOTAS, RECOUNTED, RECODING -> 0;
+      case INODES_LIVE, BYTES_LIVE, ERASURE_CODED_BYTES, INLINE_BYTES, RETAINED_BYTES -> 0;
+      case TRASH, TRASH_TRIMMED, BYTES_SHORTFALL, INODES_SHORTFALL -> 0;
+      case KEYS_REWRAPPED,
+          OLDEST_KEY_VERSION,
+          DIRECTORY_QUOTAS,
+          QUOTA_SCAN_DIRECTORY,
+          TRANSCODE_REMAINING ->
+          0;
     };
   }
 
   /// Marks every member as backfilling. Each chunk then counts as a missing replica until the
   /// member sends a receipt for it.
-  private static PlacementGroup distrusted(PlacementGroup group) {
-    int next = group.epoch() + 1;
+  private static PlacementGroup withAllMembersBackfilling(PlacementGroup group) {
+    int nextEpoch = group.epoch() + 1;
     List<PlacementGroup.Member> members =
         group.members().stream()
             .map(
                 member ->
-                    new PlacementGroup.Member(member.node(), PlacementGroup.State.FILLING, next))
+                    new PlacementGroup.Member(
+                        member.node(), PlacementGroup.State.BACKFILLING, nextEpoch))
             .toList();
-    return group.changed(members);
+    return group.withMembers(members);
   }
 }

@@ -5,10 +5,10 @@ import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.BackupPins;
 import io.skerry.metadata.model.RetainedChunk;
 import io.skerry.metadata.model.Row;
-import io.skerry.proto.stored.BackupHoldRow;
-import io.skerry.proto.stored.BackupHoldsRow;
+import io.skerry.proto.stored.BackupPinRow;
+import io.skerry.proto.stored.BackupPinsRow;
 import io.skerry.proto.stored.BackupRow;
-import io.skerry.proto.stored.HeldChunkRow;
+import io.skerry.proto.stored.RetainedChunkRow;
 import io.skerry.proto.types.ChunkId;
 
 /// Converts backup rows to and from protobuf.
@@ -18,27 +18,27 @@ final class BackupRows {
   static MessageLite message(Backup r) {
     return BackupRow.newBuilder()
         .setId(r.id())
-        .setAtMillis(r.atMillis())
+        .setCreatedAtMillis(r.createdAtMillis())
         .setExpiresAtMillis(r.expiresAtMillis())
-        .setBy(r.by())
+        .setCreatedBy(r.createdBy())
         .setComplete(r.complete())
         .build();
   }
 
   static MessageLite message(BackupPins r) {
-    BackupHoldsRow.Builder row = BackupHoldsRow.newBuilder();
-    for (BackupPins.Hold hold : r.holds()) {
-      row.addHolds(
-          BackupHoldRow.newBuilder()
-              .setBackup(hold.backup())
-              .setHigh(hold.upTo().high())
-              .setLow(hold.upTo().low()));
+    BackupPinsRow.Builder row = BackupPinsRow.newBuilder();
+    for (BackupPins.Pin pin : r.pins()) {
+      row.addPins(
+          BackupPinRow.newBuilder()
+              .setBackup(pin.backup())
+              .setHigh(pin.upTo().high())
+              .setLow(pin.upTo().low()));
     }
     return row.build();
   }
 
   static MessageLite message(RetainedChunk r) {
-    return HeldChunkRow.newBuilder()
+    return RetainedChunkRow.newBuilder()
         .setNewestBackup(r.newestBackup())
         .setHigh(r.chunk().high())
         .setLow(r.chunk().low())
@@ -47,20 +47,23 @@ final class BackupRows {
 
   static Row backup(BackupRow r) {
     return new Backup(
-        r.getId(), r.getAtMillis(), r.getExpiresAtMillis(), r.getBy(), r.getComplete());
+        r.getId(),
+        r.getCreatedAtMillis(),
+        r.getExpiresAtMillis(),
+        r.getCreatedBy(),
+        r.getComplete());
   }
 
-  static Row holds(BackupHoldsRow r) {
+  static Row pins(BackupPinsRow r) {
     return new BackupPins(
-        r.getHoldsList().stream()
+        r.getPinsList().stream()
             .map(
-                hold ->
-                    new BackupPins.Hold(
-                        hold.getBackup(), new ChunkId(hold.getHigh(), hold.getLow())))
+                pin ->
+                    new BackupPins.Pin(pin.getBackup(), new ChunkId(pin.getHigh(), pin.getLow())))
             .toList());
   }
 
-  static Row held(HeldChunkRow r) {
+  static Row retainedChunk(RetainedChunkRow r) {
     return new RetainedChunk(r.getNewestBackup(), new ChunkId(r.getHigh(), r.getLow()));
   }
 }

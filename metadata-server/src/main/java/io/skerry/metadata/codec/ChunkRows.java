@@ -7,9 +7,9 @@ import io.skerry.metadata.model.CompactionCandidate;
 import io.skerry.metadata.model.InlineBytes;
 import io.skerry.metadata.model.Row;
 import io.skerry.proto.stored.ChunkRow;
-import io.skerry.proto.stored.CodedRow;
-import io.skerry.proto.stored.FragmentedRow;
+import io.skerry.proto.stored.CompactionCandidateRow;
 import io.skerry.proto.stored.InlineBytesRow;
+import io.skerry.proto.stored.ShardsRow;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErasureScheme;
 import io.skerry.proto.types.InodeId;
@@ -21,8 +21,8 @@ final class ChunkRows {
 
   static MessageLite message(Chunk r) {
     ChunkRow.Builder row = ChunkRow.newBuilder();
-    r.coded().ifPresent(coded -> row.setCoded(message(coded)));
-    r.partOf().ifPresent(of -> row.setPartOfHigh(of.high()).setPartOfLow(of.low()));
+    r.shardSet().ifPresent(shardSet -> row.setShards(message(shardSet)));
+    r.partOf().ifPresent(parent -> row.setParentHigh(parent.high()).setParentLow(parent.low()));
     return row.setHigh(r.id().high())
         .setLow(r.id().low())
         .setPg(r.pg())
@@ -32,23 +32,23 @@ final class ChunkRows {
         .setLiveBytes(r.liveBytes())
         .setNamespace(r.namespace())
         .setEpoch(r.epoch())
-        .setBornMillis(r.bornMillis())
+        .setCreatedAtMillis(r.committedAtMillis())
         .build();
   }
 
-  private static CodedRow message(Chunk.Coded r) {
-    return CodedRow.newBuilder()
-        .setData(r.coding().data())
-        .setParity(r.coding().parity())
+  private static ShardsRow message(Chunk.ShardSet r) {
+    return ShardsRow.newBuilder()
+        .setDataShards(r.scheme().data())
+        .setParityShards(r.scheme().parity())
         .setFirstHigh(r.first().high())
         .setFirstLow(r.first().low())
         .setBackup(r.backup())
         .build();
   }
 
-  private static Chunk.Coded coded(CodedRow r) {
-    return new Chunk.Coded(
-        new ErasureScheme(r.getData(), r.getParity()),
+  private static Chunk.ShardSet shardSet(ShardsRow r) {
+    return new Chunk.ShardSet(
+        new ErasureScheme(r.getDataShards(), r.getParityShards()),
         new ChunkId(r.getFirstHigh(), r.getFirstLow()),
         r.getBackup());
   }
@@ -63,43 +63,43 @@ final class ChunkRows {
         r.getLength(),
         r.getChecksum(),
         r.getLiveBytes(),
-        r.getBornMillis(),
-        r.hasCoded() ? Optional.of(coded(r.getCoded())) : Optional.empty(),
-        r.getPartOfLow() == 0
+        r.getCreatedAtMillis(),
+        r.hasShards() ? Optional.of(shardSet(r.getShards())) : Optional.empty(),
+        r.getParentLow() == 0
             ? Optional.empty()
-            : Optional.of(new ChunkId(r.getPartOfHigh(), r.getPartOfLow())));
+            : Optional.of(new ChunkId(r.getParentHigh(), r.getParentLow())));
   }
 
   static MessageLite message(InlineBytes r) {
     return InlineBytesRow.newBuilder()
         .setHigh(r.chunk().high())
         .setLow(r.chunk().low())
-        .setSealed(UnsafeByteOperations.unsafeWrap(r.encrypted()))
+        .setCiphertext(UnsafeByteOperations.unsafeWrap(r.encrypted()))
         .build();
   }
 
   static MessageLite message(CompactionCandidate r) {
-    return FragmentedRow.newBuilder()
+    return CompactionCandidateRow.newBuilder()
         .setNamespace(r.namespace())
         .setInode(r.inode().value())
-        .setArea(r.area())
-        .setFrom(r.from())
-        .setPieces(r.pieces())
-        .setGrownMillis(r.grownMillis())
+        .setRegionOffset(r.region())
+        .setResumeOffset(r.from())
+        .setAddedExtents(r.newExtents())
+        .setLastAddedAtMillis(r.lastWriteMillis())
         .build();
   }
 
-  static Row fragmented(FragmentedRow r) {
+  static Row compactionCandidate(CompactionCandidateRow r) {
     return new CompactionCandidate(
         r.getNamespace(),
         new InodeId(r.getInode()),
-        r.getArea(),
-        r.getFrom(),
-        r.getPieces(),
-        r.getGrownMillis());
+        r.getRegionOffset(),
+        r.getResumeOffset(),
+        r.getAddedExtents(),
+        r.getLastAddedAtMillis());
   }
 
   static Row inlineBytes(InlineBytesRow r) {
-    return new InlineBytes(new ChunkId(r.getHigh(), r.getLow()), r.getSealed().toByteArray());
+    return new InlineBytes(new ChunkId(r.getHigh(), r.getLow()), r.getCiphertext().toByteArray());
   }
 }

@@ -19,7 +19,7 @@ public record EncodedChange(
     this(table, key, body, delete, null);
   }
 
-  public boolean range() {
+  public boolean isRangeDelete() {
     return delete && body.length > 0;
   }
 

@@ -6,11 +6,11 @@ import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.TrashedInode;
+import io.skerry.proto.stored.FeedBatchRow;
 import io.skerry.proto.stored.FeedDirectoryRow;
 import io.skerry.proto.stored.FeedEventRow;
-import io.skerry.proto.stored.FeedRow;
 import io.skerry.proto.stored.LinkNameRow;
-import io.skerry.proto.stored.TrashRow;
+import io.skerry.proto.stored.TrashedInodeRow;
 import io.skerry.proto.types.FileType;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
@@ -39,7 +39,7 @@ final class FeedRows {
   }
 
   static MessageLite message(TrashedInode r) {
-    return TrashRow.newBuilder()
+    return TrashedInodeRow.newBuilder()
         .setNamespace(r.namespace())
         .setNumber(r.number())
         .setInode(r.inode().value())
@@ -51,7 +51,7 @@ final class FeedRows {
         .build();
   }
 
-  static Row trashed(TrashRow r) {
+  static Row trashed(TrashedInodeRow r) {
     return new TrashedInode(
         r.getNamespace(),
         r.getNumber(),
@@ -64,16 +64,16 @@ final class FeedRows {
   }
 
   static MessageLite message(FeedBatch r) {
-    FeedRow.Builder row =
-        FeedRow.newBuilder()
+    FeedBatchRow.Builder row =
+        FeedBatchRow.newBuilder()
             .setNamespace(r.namespace())
-            .setLast(r.last())
+            .setLastSequence(r.last())
             .setTimeNanos(r.timeNanos());
     for (FeedBatch.Directory directory : r.directories()) {
       row.addDirectories(
           FeedDirectoryRow.newBuilder()
               .setInode(directory.inode().value())
-              .setAbove(directory.above() + 1)
+              .setParent(directory.parentIndex() + 1)
               .setName(directory.name())
               .setUid(directory.ownership().uid())
               .setGid(directory.ownership().gid())
@@ -84,32 +84,33 @@ final class FeedRows {
       row.addEvents(
           FeedEventRow.newBuilder()
               .setKind(event.kind().number())
-              .setDirectory(event.place().directory() + 1)
-              .setName(event.place().name())
+              .setDirectory(event.location().directory() + 1)
+              .setName(event.location().name())
               .setFromDirectory(event.from().directory() + 1)
               .setFromName(event.from().name())
-              .setInode(event.what().inode().value())
-              .setType(event.what().type().number())
-              .setSize(event.what().size())
-              .setVersion(event.what().version())
-              .setFilled(event.what().filled())
-              .setWho(event.who()));
+              .setInode(event.subject().inode().value())
+              .setType(event.subject().type().number())
+              .setSize(event.subject().size())
+              .setVersion(event.subject().version())
+              .setNonEmpty(event.subject().hasChildren())
+              .setPrincipal(event.principal()));
     }
     return row.build();
   }
 
   /// @throws IllegalArgumentException if a field has an invalid value
-  static Row batch(FeedRow r) {
+  static Row batch(FeedBatchRow r) {
     List<FeedBatch.Directory> directories =
         r.getDirectoriesList().stream().map(FeedRows::directory).toList();
     List<FeedBatch.Event> events = r.getEventsList().stream().map(FeedRows::event).toList();
-    return new FeedBatch(r.getNamespace(), r.getLast(), r.getTimeNanos(), directories, events);
+    return new FeedBatch(
+        r.getNamespace(), r.getLastSequence(), r.getTimeNanos(), directories, events);
   }
 
   private static FeedBatch.Directory directory(FeedDirectoryRow r) {
     return new FeedBatch.Directory(
         new InodeId(r.getInode()),
-        r.getAbove() - 1,
+        r.getParent() - 1,
         r.getName(),
         new Inode.Ownership(r.getUid(), r.getGid(), r.getMode()),
         r.getAcl());
@@ -118,14 +119,14 @@ final class FeedRows {
   private static FeedBatch.Event event(FeedEventRow r) {
     return new FeedBatch.Event(
         FeedBatch.Kind.ofNumber(r.getKind()),
-        new FeedBatch.Place(r.getDirectory() - 1, r.getName()),
-        new FeedBatch.Place(r.getFromDirectory() - 1, r.getFromName()),
-        new FeedBatch.What(
+        new FeedBatch.Location(r.getDirectory() - 1, r.getName()),
+        new FeedBatch.Location(r.getFromDirectory() - 1, r.getFromName()),
+        new FeedBatch.Subject(
             new InodeId(r.getInode()),
             FileType.ofNumber(r.getType()),
             r.getSize(),
             r.getVersion(),
-            r.getFilled()),
-        r.getWho());
+            r.getNonEmpty()),
+        r.getPrincipal());
   }
 }

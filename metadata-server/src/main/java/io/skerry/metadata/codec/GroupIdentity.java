@@ -23,7 +23,7 @@ public record GroupIdentity(String cluster, int group, long incarnation) {
 
   /// Returns whether the bytes are an identity in another format version, as opposed to a current
   /// or a corrupt one. Pre-release builds wrote the message without a header.
-  public static boolean incompatible(byte[] bytes) {
+  public static boolean isIncompatible(byte[] bytes) {
     if (bytes.length > HEADER.size() && bytes[0] == 0) {
       return bytes[1] > HEADER.byteAt(1);
     }

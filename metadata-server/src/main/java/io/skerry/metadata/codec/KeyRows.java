@@ -7,9 +7,9 @@ import io.skerry.metadata.model.FileKey;
 import io.skerry.metadata.model.RetiredKey;
 import io.skerry.metadata.model.Row;
 import io.skerry.metadata.model.WrappedKey;
+import io.skerry.proto.stored.ActiveMasterKeyRow;
 import io.skerry.proto.stored.FileKeyRow;
-import io.skerry.proto.stored.FormerKeyRow;
-import io.skerry.proto.stored.MasterKeyRow;
+import io.skerry.proto.stored.RetiredKeyRow;
 
 /// Converts key rows to and from protobuf.
 final class KeyRows {
@@ -22,13 +22,13 @@ final class KeyRows {
         .setId(r.id())
         .setWrapped(ByteString.copyFrom(r.wrapped().bytes()))
         .setChunks(r.chunks())
-        .setFileLives(r.fileLives())
+        .setFileExists(r.usedByFile())
         .setKeyVersion(r.wrapped().version())
         .build();
   }
 
   static MessageLite message(RetiredKey r) {
-    return FormerKeyRow.newBuilder()
+    return RetiredKeyRow.newBuilder()
         .setNamespace(r.namespace())
         .setVersion(r.version())
         .setWrapped(ByteString.copyFrom(r.wrapped()))
@@ -36,7 +36,7 @@ final class KeyRows {
   }
 
   static MessageLite message(ActiveMasterKey r) {
-    return MasterKeyRow.newBuilder()
+    return ActiveMasterKeyRow.newBuilder()
         .setVersion(r.version())
         .setName(r.name())
         .setSinceMillis(r.sinceMillis())
@@ -49,14 +49,14 @@ final class KeyRows {
         r.getId(),
         new WrappedKey(r.getKeyVersion(), r.getWrapped().toByteArray()),
         r.getChunks(),
-        r.getFileLives());
+        r.getFileExists());
   }
 
-  static Row former(FormerKeyRow r) {
+  static Row retiredKey(RetiredKeyRow r) {
     return new RetiredKey(r.getNamespace(), r.getVersion(), r.getWrapped().toByteArray());
   }
 
-  static Row master(MasterKeyRow r) {
+  static Row masterKey(ActiveMasterKeyRow r) {
     return new ActiveMasterKey(r.getVersion(), r.getName(), r.getSinceMillis());
   }
 }

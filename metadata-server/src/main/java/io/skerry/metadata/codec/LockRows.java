@@ -4,7 +4,7 @@ import com.google.protobuf.MessageLite;
 import io.skerry.metadata.model.Lock;
 import io.skerry.metadata.model.LockFence;
 import io.skerry.metadata.model.Row;
-import io.skerry.proto.stored.LockHoldingRow;
+import io.skerry.proto.stored.LockFenceRow;
 import io.skerry.proto.stored.LockRow;
 import io.skerry.proto.types.InodeId;
 
@@ -23,13 +23,13 @@ final class LockRows {
         .setEnd(r.range().end())
         .setExclusive(r.exclusive())
         .setFence(r.fence())
-        .setHolding(r.holding())
-        .setProcess(r.process())
+        .setFencingToken(r.fencingToken())
+        .setPid(r.process())
         .build();
   }
 
   static MessageLite message(LockFence r) {
-    return LockHoldingRow.newBuilder()
+    return LockFenceRow.newBuilder()
         .setSession(r.session())
         .setNumber(r.number())
         .setNamespace(r.namespace())
@@ -47,11 +47,11 @@ final class LockRows {
         new Lock.Range(r.getStart(), r.getEnd()),
         r.getExclusive(),
         r.getFence(),
-        r.getHolding(),
-        r.getProcess());
+        r.getFencingToken(),
+        r.getPid());
   }
 
-  static Row holding(LockHoldingRow r) {
+  static Row fence(LockFenceRow r) {
     return new LockFence(
         r.getSession(), r.getNumber(), r.getNamespace(), new InodeId(r.getInode()), r.getLocks());
   }

@@ -18,7 +18,7 @@ public final class LogEntryCodec {
   /// The entry format version. Increment it whenever an older reader would misinterpret an entry.
   static final int FORMAT = 2;
 
-  private static final byte[] NOTHING = new byte[0];
+  private static final byte[] EMPTY = new byte[0];
 
   private LogEntryCodec() {}
 
@@ -43,7 +43,7 @@ public final class LogEntryCodec {
           switch (change) {
             case Change.Put(Row row) ->
                 new EncodedChange(key.table(), key.bytes(), RowCodec.encode(row), false, row);
-            case Change.Delete _ -> new EncodedChange(key.table(), key.bytes(), NOTHING, true);
+            case Change.Delete _ -> new EncodedChange(key.table(), key.bytes(), EMPTY, true);
             case Change.DeleteRange range ->
                 new EncodedChange(key.table(), key.bytes(), range.end().bytes(), true);
           });
@@ -84,7 +84,7 @@ public final class LogEntryCodec {
     List<EncodedChange> changes = new ArrayList<>(entry.getChangesCount());
     for (RowChange change : entry.getChangesList()) {
       Table table = RowCodec.table(change.getTable());
-      byte[] body = change.getValue().isEmpty() ? NOTHING : change.getValue().toByteArray();
+      byte[] body = change.getValue().isEmpty() ? EMPTY : change.getValue().toByteArray();
       changes.add(
           new EncodedChange(table, change.getKey().toByteArray(), body, change.getDelete()));
     }

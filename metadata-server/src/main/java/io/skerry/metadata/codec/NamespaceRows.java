@@ -22,16 +22,16 @@ final class NamespaceRows {
   static NamespaceRow encode(Namespace r) {
     NamespaceRow.Builder row = NamespaceRow.newBuilder();
     r.policy()
-        .coding()
+        .erasureRule()
         .ifPresent(
             rule ->
-                row.setCodingData(rule.coding().data())
-                    .setCodingParity(rule.coding().parity())
-                    .setCodingAfterSeconds(rule.afterSeconds()));
+                row.setDataShards(rule.scheme().data())
+                    .setParityShards(rule.scheme().parity())
+                    .setErasureCodingAfterSeconds(rule.afterSeconds()));
     if (!r.roles().equals(Roles.OPEN)) {
       row.setRoles(
           RolesRow.newBuilder()
-              .setEverybody(r.roles().everybody().number())
+              .setDefaultRole(r.roles().defaultRole().number())
               .addAllUsers(rows(r.roles().users()))
               .addAllGroups(rows(r.roles().groups())));
     }
@@ -41,13 +41,13 @@ final class NamespaceRows {
         .setGid(r.gid())
         .setMode(r.mode())
         .setGroup(r.group())
-        .setCopies(r.policy().replicas())
-        .setMinCopies(r.policy().minReplicas())
+        .setReplicas(r.policy().replicas())
+        .setMinReplicas(r.policy().minReplicas())
         .setBlockBytes(r.policy().blockBytes())
         .setChunkBytes(r.policy().chunkBytes())
         .setInlineBytes(r.policy().inlineBytes())
-        .setHomeSite(r.homeSite())
-        .addAllSites(r.policy().sites().ofReplicas())
+        .setLeaderSite(r.leaderSite())
+        .addAllSites(r.policy().sites().replicaSites())
         .setWrappedKey(ByteString.copyFrom(r.wrappedKey()))
         .setKeyVersion(r.keyVersion())
         .setQuotaBytes(r.quota().bytes())
@@ -66,26 +66,27 @@ final class NamespaceRows {
         r.getMode(),
         r.getGroup(),
         new Namespace.Policy(
-            r.getCopies(),
-            r.getMinCopies(),
+            r.getReplicas(),
+            r.getMinReplicas(),
             r.getBlockBytes(),
             r.getChunkBytes(),
             r.getInlineBytes(),
             Compression.ofNumber(r.getCompression())
                 .orElseThrow(
-                    () -> new IllegalArgumentException("unknown compression " + r.getCompression())),
-            r.getCodingData() == 0
+                    () ->
+                        new IllegalArgumentException("unknown compression " + r.getCompression())),
+            r.getDataShards() == 0
                 ? Optional.empty()
                 : Optional.of(
-                    new Namespace.CodingRule(
-                        new ErasureScheme(r.getCodingData(), r.getCodingParity()),
-                        r.getCodingAfterSeconds())),
+                    new Namespace.ErasureRule(
+                        new ErasureScheme(r.getDataShards(), r.getParityShards()),
+                        r.getErasureCodingAfterSeconds())),
             new SiteReplicas(r.getSitesList())),
         r.getWrappedKey().toByteArray(),
         r.getKeyVersion(),
         new Namespace.Quota(r.getQuotaBytes(), r.getQuotaInodes()),
         r.getTrashSeconds(),
-        r.getHomeSite(),
+        r.getLeaderSite(),
         r.hasRoles() ? roles(r.getRoles()) : Roles.OPEN);
   }
 
@@ -96,7 +97,7 @@ final class NamespaceRows {
   }
 
   private static Roles roles(RolesRow r) {
-    return new Roles(role(r.getEverybody()), byId(r.getUsersList()), byId(r.getGroupsList()));
+    return new Roles(role(r.getDefaultRole()), byId(r.getUsersList()), byId(r.getGroupsList()));
   }
 
   private static SortedMap<Integer, NamespaceRole> byId(List<RoleRow> rows) {

@@ -6,7 +6,7 @@ import io.skerry.metadata.model.Namespace;
 import io.skerry.metadata.model.QuotaScan;
 import io.skerry.metadata.model.Row;
 import io.skerry.proto.stored.DirectoryQuotaRow;
-import io.skerry.proto.stored.RecountRow;
+import io.skerry.proto.stored.QuotaScanRow;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.util.Optional;
@@ -19,23 +19,23 @@ final class QuotaRows {
     return DirectoryQuotaRow.newBuilder()
         .setNamespace(r.namespace())
         .setDirectory(r.directory().value())
-        .setOuter(r.outer())
-        .setBytesMax(r.limits().bytes())
-        .setInodesMax(r.limits().inodes())
+        .setParentQuota(r.outer())
+        .setMaxBytes(r.limits().bytes())
+        .setMaxInodes(r.limits().inodes())
         .setBytes(r.bytes())
         .setInodes(r.inodes())
         .build();
   }
 
   static MessageLite message(QuotaScan r) {
-    return RecountRow.newBuilder()
+    return QuotaScanRow.newBuilder()
         .setNamespace(r.namespace())
         .setDirectory(r.directory().value())
         .setAfter(r.after().map(Name::value).orElse(""))
         .build();
   }
 
-  static Row quotaScan(RecountRow r) {
+  static Row quotaScan(QuotaScanRow r) {
     return new QuotaScan(
         r.getNamespace(),
         new InodeId(r.getDirectory()),
@@ -46,8 +46,8 @@ final class QuotaRows {
     return new DirectoryQuota(
         r.getNamespace(),
         new InodeId(r.getDirectory()),
-        r.getOuter(),
-        new Namespace.Quota(r.getBytesMax(), r.getInodesMax()),
+        r.getParentQuota(),
+        new Namespace.Quota(r.getMaxBytes(), r.getMaxInodes()),
         r.getBytes(),
         r.getInodes());
   }

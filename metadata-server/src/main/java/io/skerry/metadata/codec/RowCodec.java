@@ -14,7 +14,7 @@ public final class RowCodec {
   /// The format version of stored values.
   public static final byte VERSION = 1;
 
-  private static final int HEADER = 1 + Long.BYTES;
+  private static final int HEADER_BYTES = 1 + Long.BYTES;
 
   private RowCodec() {}
 
@@ -30,8 +30,12 @@ public final class RowCodec {
   }
 
   /// Returns the stored value for a body written at the given Raft index.
-  public static byte[] stored(long index, byte[] body) {
-    return ByteBuffer.allocate(HEADER + body.length).put(VERSION).putLong(index).put(body).array();
+  public static byte[] encodeStored(long index, byte[] body) {
+    return ByteBuffer.allocate(HEADER_BYTES + body.length)
+        .put(VERSION)
+        .putLong(index)
+        .put(body)
+        .array();
   }
 
   /// Decodes a stored value.

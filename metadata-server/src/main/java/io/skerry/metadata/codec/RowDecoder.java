@@ -31,46 +31,46 @@ import io.skerry.metadata.model.UserGroup;
 import io.skerry.proto.stored.AccessTokenRow;
 import io.skerry.proto.stored.AclEntryRow;
 import io.skerry.proto.stored.AclRow;
+import io.skerry.proto.stored.ActiveMasterKeyRow;
 import io.skerry.proto.stored.AllocationRow;
-import io.skerry.proto.stored.BackupHoldsRow;
+import io.skerry.proto.stored.BackupPinsRow;
 import io.skerry.proto.stored.BackupRow;
 import io.skerry.proto.stored.ChunkRow;
 import io.skerry.proto.stored.ClusterRow;
+import io.skerry.proto.stored.CompactionCandidateRow;
 import io.skerry.proto.stored.CounterRow;
-import io.skerry.proto.stored.DebtRow;
 import io.skerry.proto.stored.DentryRow;
-import io.skerry.proto.stored.DetachedRow;
+import io.skerry.proto.stored.DetachedInodeRow;
 import io.skerry.proto.stored.DirectoryQuotaRow;
-import io.skerry.proto.stored.DivergenceRow;
 import io.skerry.proto.stored.ExtendedAttributeRow;
 import io.skerry.proto.stored.ExtentRow;
-import io.skerry.proto.stored.FeedRow;
+import io.skerry.proto.stored.FeedBatchRow;
 import io.skerry.proto.stored.FileKeyRow;
-import io.skerry.proto.stored.FormerKeyRow;
-import io.skerry.proto.stored.FragmentedRow;
 import io.skerry.proto.stored.GarbageRow;
-import io.skerry.proto.stored.HeldChunkRow;
+import io.skerry.proto.stored.InconsistencyRow;
 import io.skerry.proto.stored.InlineBytesRow;
 import io.skerry.proto.stored.InodeRow;
 import io.skerry.proto.stored.JobPauseRow;
 import io.skerry.proto.stored.LinkNameRow;
-import io.skerry.proto.stored.LockHoldingRow;
+import io.skerry.proto.stored.LockFenceRow;
 import io.skerry.proto.stored.LockRow;
 import io.skerry.proto.stored.MapVersionRow;
-import io.skerry.proto.stored.MasterKeyRow;
 import io.skerry.proto.stored.MetadataGroupRow;
+import io.skerry.proto.stored.MissingReplicaRow;
 import io.skerry.proto.stored.NamespaceRow;
 import io.skerry.proto.stored.NodeRow;
 import io.skerry.proto.stored.OutcomeRow;
 import io.skerry.proto.stored.PeerRow;
 import io.skerry.proto.stored.PlacementGroupRow;
-import io.skerry.proto.stored.RecountRow;
+import io.skerry.proto.stored.QuotaScanRow;
+import io.skerry.proto.stored.RetainedChunkRow;
+import io.skerry.proto.stored.RetiredKeyRow;
 import io.skerry.proto.stored.RevokedTokenRow;
 import io.skerry.proto.stored.SecretRow;
 import io.skerry.proto.stored.SessionRow;
 import io.skerry.proto.stored.SweepRow;
 import io.skerry.proto.stored.TokenRow;
-import io.skerry.proto.stored.TrashRow;
+import io.skerry.proto.stored.TrashedInodeRow;
 import io.skerry.proto.stored.UserGroupRow;
 import io.skerry.proto.stored.UserRow;
 import io.skerry.proto.types.ChunkId;
@@ -97,12 +97,12 @@ final class RowDecoder {
       case EXTENT -> extent(ExtentRow.parseFrom(body));
       case CHUNK -> ChunkRows.chunk(ChunkRow.parseFrom(body));
       case ALLOCATION -> allocation(AllocationRow.parseFrom(body));
-      case DEBT -> missingReplica(DebtRow.parseFrom(body));
+      case MISSING_REPLICA -> missingReplica(MissingReplicaRow.parseFrom(body));
       case GARBAGE -> garbage(GarbageRow.parseFrom(body));
       case FILE_KEY -> KeyRows.fileKey(FileKeyRow.parseFrom(body));
       case SESSION -> session(SessionRow.parseFrom(body));
       case OUTCOME -> outcome(OutcomeRow.parseFrom(body));
-      case DETACHED -> detached(DetachedRow.parseFrom(body));
+      case DETACHED -> detached(DetachedInodeRow.parseFrom(body));
       case COUNTER -> counter(CounterRow.parseFrom(body));
       case CLUSTER -> cluster(ClusterRow.parseFrom(body));
       case NAMESPACE -> NamespaceRows.decode(NamespaceRow.parseFrom(body));
@@ -115,26 +115,27 @@ final class RowDecoder {
       case EXTENDED_ATTRIBUTE -> extendedAttribute(ExtendedAttributeRow.parseFrom(body));
       case ACL -> acl(AclRow.parseFrom(body));
       case SWEEP -> sweep(SweepRow.parseFrom(body));
-      case DIVERGENCE -> inconsistency(DivergenceRow.parseFrom(body));
+      case INCONSISTENCY -> inconsistency(InconsistencyRow.parseFrom(body));
       case PEER -> peer(PeerRow.parseFrom(body));
       case INLINE_BYTES -> ChunkRows.inlineBytes(InlineBytesRow.parseFrom(body));
       case LOCK -> LockRows.lock(LockRow.parseFrom(body));
-      case LOCK_HOLDING -> LockRows.holding(LockHoldingRow.parseFrom(body));
+      case LOCK_FENCE -> LockRows.fence(LockFenceRow.parseFrom(body));
       case ACCESS_TOKEN -> TokenRows.token(AccessTokenRow.parseFrom(body));
       case REVOKED_TOKEN -> TokenRows.revoked(RevokedTokenRow.parseFrom(body));
       case LINK_NAME -> FeedRows.linkName(LinkNameRow.parseFrom(body));
-      case FEED -> FeedRows.batch(FeedRow.parseFrom(body));
-      case RECOUNT -> QuotaRows.quotaScan(RecountRow.parseFrom(body));
+      case FEED -> FeedRows.batch(FeedBatchRow.parseFrom(body));
+      case QUOTA_SCAN -> QuotaRows.quotaScan(QuotaScanRow.parseFrom(body));
       case DIRECTORY_QUOTA -> QuotaRows.quota(DirectoryQuotaRow.parseFrom(body));
       case METADATA_GROUP -> metadataGroup(MetadataGroupRow.parseFrom(body));
       case JOB_PAUSE -> JobRows.pause(JobPauseRow.parseFrom(body));
-      case FRAGMENTED -> ChunkRows.fragmented(FragmentedRow.parseFrom(body));
-      case TRASH -> FeedRows.trashed(TrashRow.parseFrom(body));
-      case FORMER_KEY -> KeyRows.former(FormerKeyRow.parseFrom(body));
-      case MASTER_KEY -> KeyRows.master(MasterKeyRow.parseFrom(body));
+      case COMPACTION_CANDIDATE ->
+          ChunkRows.compactionCandidate(CompactionCandidateRow.parseFrom(body));
+      case TRASH -> FeedRows.trashed(TrashedInodeRow.parseFrom(body));
+      case RETIRED_KEY -> KeyRows.retiredKey(RetiredKeyRow.parseFrom(body));
+      case MASTER_KEY -> KeyRows.masterKey(ActiveMasterKeyRow.parseFrom(body));
       case BACKUP -> BackupRows.backup(BackupRow.parseFrom(body));
-      case BACKUP_HOLDS -> BackupRows.holds(BackupHoldsRow.parseFrom(body));
-      case HELD_CHUNK -> BackupRows.held(HeldChunkRow.parseFrom(body));
+      case BACKUP_PINS -> BackupRows.pins(BackupPinsRow.parseFrom(body));
+      case RETAINED_CHUNK -> BackupRows.retainedChunk(RetainedChunkRow.parseFrom(body));
       case MAP_VERSION -> new MapVersion(MapVersionRow.parseFrom(body).getVersion());
     };
   }
@@ -148,9 +149,9 @@ final class RowDecoder {
     List<Acl.Entry> entries = new ArrayList<>(r.getEntriesCount());
     for (AclEntryRow entry : r.getEntriesList()) {
       entries.add(
-          new Acl.Entry(Acl.Tag.ofNumber(entry.getTag()), entry.getId(), entry.getRights()));
+          new Acl.Entry(Acl.Tag.ofNumber(entry.getTag()), entry.getId(), entry.getPermissions()));
     }
-    return new Acl(r.getNamespace(), r.getId(), r.getUses(), entries);
+    return new Acl(r.getNamespace(), r.getId(), r.getReferenceCount(), entries);
   }
 
   private static Row inode(InodeRow r) {
@@ -173,10 +174,10 @@ final class RowDecoder {
             r.getDefaultAcl(),
             r.getAttributeBytes(),
             r.getName(),
-            r.getTrashMark(),
+            r.getTrashWatermark(),
             r.getQuota(),
-            r.getLayout(),
-            r.getKeyKnown(),
+            r.getLayoutVersion(),
+            r.getKeyExposed(),
             r.getAppends(),
             r.getHoleBytes()));
   }
@@ -210,14 +211,19 @@ final class RowDecoder {
         r.getWriteQuorum());
   }
 
-  private static Row missingReplica(DebtRow r) {
+  private static Row missingReplica(MissingReplicaRow r) {
     ChunkId chunk = new ChunkId(r.getHigh(), r.getLow());
     return new MissingReplica(r.getNode(), r.getPg(), chunk, r.getReplace());
   }
 
-  private static Row inconsistency(DivergenceRow r) {
+  private static Row inconsistency(InconsistencyRow r) {
     return new Inconsistency(
-        r.getPg(), r.getNode(), r.getSinceMillis(), r.getDiffers(), r.getKept(), r.getSearches());
+        r.getPg(),
+        r.getNode(),
+        r.getSinceMillis(),
+        r.getDiffers(),
+        r.getRetained(),
+        r.getFullScans());
   }
 
   private static Row garbage(GarbageRow r) {
@@ -229,16 +235,17 @@ final class RowDecoder {
     return new Session(
         r.getId(),
         r.getPrincipal(),
-        r.getAnsweredBelow(),
+        r.getAcknowledgedBelow(),
         r.getOpenedAtMillis(),
         r.getDelegations(),
         r.getLocks(),
-        r.getAwaitedInList());
+        r.getBlockedPgsList());
   }
 
   private static Row outcome(OutcomeRow r) {
     if (r.getChunksCount() % 2 != 0) {
-      throw new IllegalArgumentException(r.getChunksCount() + " is an odd number of chunk ID halves");
+      throw new IllegalArgumentException(
+          r.getChunksCount() + " is an odd number of chunk ID halves");
     }
     List<ChunkId> chunks = new ArrayList<>(r.getChunksCount() / 2);
     for (int i = 0; i < r.getChunksCount(); i += 2) {
@@ -248,7 +255,7 @@ final class RowDecoder {
         r.getSession(), r.getNumber(), r.getError(), r.getMessage(), r.getIdsList(), chunks);
   }
 
-  private static Row detached(DetachedRow r) {
+  private static Row detached(DetachedInodeRow r) {
     return new DetachedInode(r.getSequence(), r.getNamespace(), new InodeId(r.getInode()));
   }
 
@@ -262,7 +269,7 @@ final class RowDecoder {
         r.getIncarnation(),
         r.getFormatLevel(),
         r.getDataGroups(),
-        ClusterIdentity.Older.ofNumber(r.getOlder()));
+        ClusterIdentity.OrphanPolicy.ofNumber(r.getOrphanPolicy()));
   }
 
   private static Row node(NodeRow r) {
@@ -270,36 +277,37 @@ final class RowDecoder {
         r.getId(),
         r.getName(),
         role(r.getRole()),
-        new Node.Place(r.getSite(), r.getRack()),
+        new Node.Location(r.getSite(), r.getRack()),
         r.getAddress(),
         r.getUp(),
         new Node.Space(r.getCapacityBytes(), r.getFreeBytes()),
-        Node.Duty.ofNumber(r.getDuty()),
-        r.getAwayUntilMillis(),
+        Node.AdminState.ofNumber(r.getAdminState()),
+        r.getMaintenanceUntilMillis(),
         r.getRevokedAtMillis());
   }
 
   private static Row placementGroup(PlacementGroupRow r) {
-    if (r.getStatesCount() != r.getNodesCount() || r.getSinceCount() != r.getNodesCount()) {
-      throw new IllegalArgumentException("placement group " + r.getId() + " has member lists of different lengths");
+    if (r.getStatesCount() != r.getNodesCount() || r.getStateEpochsCount() != r.getNodesCount()) {
+      throw new IllegalArgumentException(
+          "placement group " + r.getId() + " has member lists of different lengths");
     }
     List<PlacementGroup.Member> members = new ArrayList<>(r.getNodesCount());
     for (int i = 0; i < r.getNodesCount(); i++) {
       members.add(
           new PlacementGroup.Member(
-              r.getNodes(i), PlacementGroup.State.ofNumber(r.getStates(i)), r.getSince(i)));
+              r.getNodes(i), PlacementGroup.State.ofNumber(r.getStates(i)), r.getStateEpochs(i)));
     }
     return new PlacementGroup(
         r.getId(),
         r.getEpoch(),
-        r.getCopies(),
+        r.getReplicas(),
         members,
         r.getStripe(),
         new SiteReplicas(r.getSitesList()),
         r.getStripeSitesCount() == 0
             ? Optional.empty()
             : SiteErasureCoding.of(
-                new ErasureScheme(r.getStripeData(), r.getStripeParity()),
+                new ErasureScheme(r.getStripeDataShards(), r.getStripeParityShards()),
                 new SiteReplicas(r.getStripeSitesList())),
         r.getClosed());
   }
@@ -308,16 +316,16 @@ final class RowDecoder {
     return new Sweep(
         r.getPg(),
         r.getNode(),
-        r.getSince(),
-        new ChunkId(r.getBehindHigh(), r.getBehindLow()),
-        r.getAgain(),
+        r.getStateEpoch(),
+        new ChunkId(r.getCursorHigh(), r.getCursorLow()),
+        r.getNeedsRescan(),
         r.getDone());
   }
 
   private static Row peer(PeerRow r) {
     return new Peer(
         r.getName(),
-        new Node.Place(r.getSite(), r.getRack()),
+        new Node.Location(r.getSite(), r.getRack()),
         r.getAddress(),
         r.getJoinAddress(),
         Peer.State.ofNumber(r.getState()));
@@ -332,7 +340,7 @@ final class RowDecoder {
         r.getHash().toByteArray(),
         role(r.getRole()),
         r.getName(),
-        new Node.Place(r.getSite(), r.getRack()),
+        new Node.Location(r.getSite(), r.getRack()),
         r.getExpiresAtMillis(),
         r.getUsedBy().isEmpty()
             ? Optional.empty()
@@ -345,10 +353,11 @@ final class RowDecoder {
   }
 
   private static Role role(int number) {
-    return Role.ofNumber(number).orElseThrow(() -> new IllegalArgumentException("unknown role " + number));
+    return Role.ofNumber(number)
+        .orElseThrow(() -> new IllegalArgumentException("unknown role " + number));
   }
 
   private static Row metadataGroup(MetadataGroupRow r) {
-    return new MetadataGroup(r.getNumber(), r.getFoundersList(), r.getVotersList());
+    return new MetadataGroup(r.getNumber(), r.getInitialVotersList(), r.getVotersList());
   }
 }

@@ -53,16 +53,16 @@ import io.skerry.proto.stored.AclRow;
 import io.skerry.proto.stored.AllocationRow;
 import io.skerry.proto.stored.ClusterRow;
 import io.skerry.proto.stored.CounterRow;
-import io.skerry.proto.stored.DebtRow;
 import io.skerry.proto.stored.DentryRow;
-import io.skerry.proto.stored.DetachedRow;
-import io.skerry.proto.stored.DivergenceRow;
+import io.skerry.proto.stored.DetachedInodeRow;
 import io.skerry.proto.stored.ExtendedAttributeRow;
 import io.skerry.proto.stored.ExtentRow;
 import io.skerry.proto.stored.GarbageRow;
+import io.skerry.proto.stored.InconsistencyRow;
 import io.skerry.proto.stored.InodeRow;
 import io.skerry.proto.stored.MapVersionRow;
 import io.skerry.proto.stored.MetadataGroupRow;
+import io.skerry.proto.stored.MissingReplicaRow;
 import io.skerry.proto.stored.NodeRow;
 import io.skerry.proto.stored.OutcomeRow;
 import io.skerry.proto.stored.PeerRow;
@@ -128,13 +128,16 @@ final class RowEncoder {
 
   private static MessageLite acl(Acl r) {
     AclRow.Builder row =
-        AclRow.newBuilder().setNamespace(r.namespace()).setId(r.id()).setUses(r.uses());
+        AclRow.newBuilder()
+            .setNamespace(r.namespace())
+            .setId(r.id())
+            .setReferenceCount(r.refCount());
     for (Acl.Entry entry : r.entries()) {
       row.addEntries(
           AclEntryRow.newBuilder()
               .setTag(entry.tag().number())
               .setId(entry.id())
-              .setRights(entry.rights()));
+              .setPermissions(entry.permissions()));
     }
     return row.build();
   }
@@ -166,7 +169,7 @@ final class RowEncoder {
         .setIncarnation(r.incarnation())
         .setFormatLevel(r.formatLevel())
         .setDataGroups(r.dataGroups())
-        .setOlder(r.older().number())
+        .setOrphanPolicy(r.orphanPolicy().number())
         .build();
   }
 
@@ -174,12 +177,12 @@ final class RowEncoder {
     return CounterRow.newBuilder()
         .setCounter(r.kind().number())
         .setScope(r.scope())
-        .setLast(r.last())
+        .setLast(r.value())
         .build();
   }
 
   private static MessageLite missingReplica(MissingReplica r) {
-    return DebtRow.newBuilder()
+    return MissingReplicaRow.newBuilder()
         .setPg(r.pg())
         .setNode(r.node())
         .setHigh(r.chunk().high())
@@ -189,13 +192,13 @@ final class RowEncoder {
   }
 
   private static MessageLite inconsistency(Inconsistency r) {
-    return DivergenceRow.newBuilder()
+    return InconsistencyRow.newBuilder()
         .setPg(r.pg())
         .setNode(r.node())
         .setSinceMillis(r.sinceMillis())
         .setDiffers(r.differs())
-        .setKept(r.kept())
-        .setSearches(r.searches())
+        .setRetained(r.quarantined())
+        .setFullScans(r.searches())
         .build();
   }
 
@@ -210,7 +213,7 @@ final class RowEncoder {
   }
 
   private static MessageLite detached(DetachedInode r) {
-    return DetachedRow.newBuilder()
+    return DetachedInodeRow.newBuilder()
         .setSequence(r.sequence())
         .setNamespace(r.namespace())
         .setInode(r.inode().value())
@@ -262,10 +265,10 @@ final class RowEncoder {
         .setDefaultAcl(r.extras().defaultAcl())
         .setAttributeBytes(r.extras().attributeBytes())
         .setName(r.extras().name())
-        .setTrashMark(r.extras().trashMark())
+        .setTrashWatermark(r.extras().trashWatermark())
         .setQuota(r.extras().quota())
-        .setLayout(r.extras().layout())
-        .setKeyKnown(r.extras().keyKnown())
+        .setLayoutVersion(r.extras().layout())
+        .setKeyExposed(r.extras().keyExposed())
         .setAppends(r.extras().appends())
         .setHoleBytes(r.extras().holeBytes())
         .build();
@@ -276,14 +279,14 @@ final class RowEncoder {
         .setId(r.id())
         .setName(r.name())
         .setRole(r.role().number())
-        .setSite(r.place().site())
-        .setRack(r.place().rack())
+        .setSite(r.location().site())
+        .setRack(r.location().rack())
         .setAddress(r.address())
         .setUp(r.up())
         .setCapacityBytes(r.space().capacityBytes())
         .setFreeBytes(r.space().freeBytes())
-        .setDuty(r.duty().number())
-        .setAwayUntilMillis(r.awayUntilMillis())
+        .setAdminState(r.adminState().number())
+        .setMaintenanceUntilMillis(r.maintenanceUntilMillis())
         .setRevokedAtMillis(r.revokedAtMillis())
         .build();
   }
@@ -304,16 +307,16 @@ final class RowEncoder {
 
   private static MessageLite placementGroup(PlacementGroup r) {
     PlacementGroupRow.Builder row =
-        PlacementGroupRow.newBuilder().setId(r.id()).setEpoch(r.epoch()).setCopies(r.replicas());
-    row.setStripe(r.stripe()).setClosed(r.closed()).addAllSites(r.sites().ofReplicas());
-    r.bound()
+        PlacementGroupRow.newBuilder().setId(r.id()).setEpoch(r.epoch()).setReplicas(r.replicas());
+    row.setStripe(r.stripe()).setClosed(r.closed()).addAllSites(r.sites().replicaSites());
+    r.stripeConstraint()
         .ifPresent(
-            bound ->
-                row.addAllStripeSites(bound.sites().ofReplicas())
-                    .setStripeData(bound.coding().data())
-                    .setStripeParity(bound.coding().parity()));
+            constraint ->
+                row.addAllStripeSites(constraint.sites().replicaSites())
+                    .setStripeDataShards(constraint.scheme().data())
+                    .setStripeParityShards(constraint.scheme().parity()));
     for (PlacementGroup.Member member : r.members()) {
-      row.addNodes(member.node()).addStates(member.state().number()).addSince(member.since());
+      row.addNodes(member.node()).addStates(member.state().number()).addStateEpochs(member.since());
     }
     return row.build();
   }
@@ -330,11 +333,11 @@ final class RowEncoder {
     return SessionRow.newBuilder()
         .setId(r.id())
         .setPrincipal(r.principal())
-        .setAnsweredBelow(r.answeredBelow())
+        .setAcknowledgedBelow(r.acknowledgedBelow())
         .setOpenedAtMillis(r.openedAtMillis())
         .setDelegations(r.delegations())
         .setLocks(r.locks())
-        .addAllAwaitedIn(r.awaitedIn())
+        .addAllBlockedPgs(r.awaitedIn())
         .build();
   }
 
@@ -342,10 +345,10 @@ final class RowEncoder {
     return SweepRow.newBuilder()
         .setPg(r.pg())
         .setNode(r.node())
-        .setSince(r.since())
-        .setBehindHigh(r.behind().high())
-        .setBehindLow(r.behind().low())
-        .setAgain(r.again())
+        .setStateEpoch(r.since())
+        .setCursorHigh(r.cursor().high())
+        .setCursorLow(r.cursor().low())
+        .setNeedsRescan(r.needsRetry())
         .setDone(r.done())
         .build();
   }
@@ -353,8 +356,8 @@ final class RowEncoder {
   private static MessageLite peer(Peer r) {
     return PeerRow.newBuilder()
         .setName(r.name())
-        .setSite(r.place().site())
-        .setRack(r.place().rack())
+        .setSite(r.location().site())
+        .setRack(r.location().rack())
         .setAddress(r.address())
         .setJoinAddress(r.joinAddress())
         .setState(r.state().number())
@@ -368,7 +371,7 @@ final class RowEncoder {
   private static MessageLite metadataGroup(MetadataGroup r) {
     return MetadataGroupRow.newBuilder()
         .setNumber(r.number())
-        .addAllFounders(r.founders())
+        .addAllInitialVoters(r.initialVoters())
         .addAllVoters(r.voters())
         .build();
   }

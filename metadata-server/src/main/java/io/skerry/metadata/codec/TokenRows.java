@@ -22,8 +22,8 @@ final class TokenRows {
             .setHash(ByteString.copyFrom(r.hash()))
             .setRole(r.role().number())
             .setName(r.name())
-            .setSite(r.place().site())
-            .setRack(r.place().rack())
+            .setSite(r.location().site())
+            .setRack(r.location().rack())
             .setExpiresAtMillis(r.expiresAtMillis());
     r.use()
         .ifPresent(

@@ -18,7 +18,7 @@ final class UserRows {
         .setGid(r.gid())
         .addAllGroups(r.groups())
         .setRevokedAtMillis(r.revokedAtMillis())
-        .addAllActsFor(r.actsFor().stream().map(UserRows::range).toList())
+        .addAllImpersonationRanges(r.impersonatedUids().stream().map(UserRows::range).toList())
         .build();
   }
 
@@ -33,7 +33,7 @@ final class UserRows {
         r.getGid(),
         r.getGroupsList(),
         r.getRevokedAtMillis(),
-        r.getActsForList().stream()
+        r.getImpersonationRangesList().stream()
             .map(range -> new IdRange(range.getFirst(), range.getLast()))
             .toList());
   }

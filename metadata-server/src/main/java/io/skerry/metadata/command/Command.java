@@ -15,12 +15,12 @@ public interface Command {
   /// Executes the command against `state`.
   ///
   /// @throws RejectedException if the command is rejected; the caller must then discard the overlay
-  Outcome decide(Overlay state) throws RejectedException;
+  Outcome execute(Overlay state) throws RejectedException;
 
   /// Like {@link #execute}, but returns a rejection as an outcome.
   default Outcome apply(Overlay state) {
     try {
-      return decide(state);
+      return execute(state);
     } catch (RejectedException e) {
       return e.outcome();
     }

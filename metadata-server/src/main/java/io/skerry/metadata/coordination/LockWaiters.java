@@ -34,25 +34,25 @@ public final class LockWaiters {
 
   private static final int TERM_SHIFT = 32;
 
-  private final Map<File, TreeMap<Seat, Wait>> byFile = new HashMap<>();
+  private final Map<File, TreeMap<QueueKey, Wait>> byFile = new HashMap<>();
   private final Map<Lock.Owner, Set<Wait>> byOwner = new HashMap<>();
-  private long places;
+  private long lastPosition;
   private long serial;
   private int count;
 
   /// Identifies a file within the metadata group.
   public record File(int namespace, InodeId inode) {}
 
-  private record Seat(long place, long serial) implements Comparable<Seat> {
+  private record QueueKey(long position, long serial) implements Comparable<QueueKey> {
     @Override
-    public int compareTo(Seat other) {
-      int byPlace = Long.compare(place, other.place);
-      return byPlace != 0 ? byPlace : Long.compare(serial, other.serial);
+    public int compareTo(QueueKey other) {
+      int byPosition = Long.compare(position, other.position);
+      return byPosition != 0 ? byPosition : Long.compare(serial, other.serial);
     }
   }
 
   /// The result of a wait, delivered exactly once.
-  public enum Answer {
+  public enum Result {
     /// No conflicting lock existed at the time of the check.
     FREE,
     /// The wait timed out or was cancelled.
@@ -60,40 +60,40 @@ public final class LockWaiters {
     /// A holder of the lock is waiting, directly or indirectly, for the requester.
     DEADLOCK,
     /// The limit on the number of waiters has been reached.
-    CROWDED
+    QUEUE_FULL
   }
 
   /// One queued lock request. Compared by identity.
   public static final class Wait {
     private final File file;
-    private final LockRequest wish;
-    private final Seat seat;
-    private final Consumer<Answer> principal;
-    private boolean told;
+    private final LockRequest request;
+    private final QueueKey queueKey;
+    private final Consumer<Result> callback;
+    private boolean completed;
 
-    private Wait(File file, LockRequest wish, Seat seat, Consumer<Answer> principal) {
+    private Wait(File file, LockRequest request, QueueKey queueKey, Consumer<Result> callback) {
       this.file = file;
-      this.wish = wish;
-      this.seat = seat;
-      this.principal = principal;
+      this.request = request;
+      this.queueKey = queueKey;
+      this.callback = callback;
     }
 
     /// Returns the queue position, which a retry can pass to [LockWaiters#add] to keep its turn.
-    public long place() {
-      return seat.place;
+    public long position() {
+      return queueKey.position;
     }
   }
 
   /// A result to deliver after the monitor has been released.
-  private record Telling(Wait waiting, Answer response) {
+  private record Notification(Wait waiting, Result result) {
     void run() {
-      waiting.principal.accept(response);
+      waiting.callback.accept(result);
     }
   }
 
   /// Called when this replica becomes leader.
-  public synchronized void lead(long term) {
-    places = term << TERM_SHIFT;
+  public synchronized void onLeaderStart(long term) {
+    lastPosition = term << TERM_SHIFT;
   }
 
   /// Returns the current number of waiters.
@@ -107,70 +107,72 @@ public final class LockWaiters {
   /// @param position the position of an earlier wait, or 0 for the end of the queue
   /// @param callback invoked once, on any thread; must not block
   public Wait add(
-      int namespace, InodeId inode, LockRequest wish, long place, Consumer<Answer> principal) {
+      int namespace, InodeId inode, LockRequest request, long position, Consumer<Result> callback) {
     Wait wait;
-    boolean crowded;
+    boolean queueFull;
     synchronized (this) {
-      long assigned = place == 0 ? ++places : place;
-      wait = new Wait(new File(namespace, inode), wish, new Seat(assigned, ++serial), principal);
-      crowded = count >= MAX_WAITS;
-      if (crowded) {
-        wait.told = true;
+      long assigned = position == 0 ? ++lastPosition : position;
+      wait =
+          new Wait(new File(namespace, inode), request, new QueueKey(assigned, ++serial), callback);
+      queueFull = count >= MAX_WAITS;
+      if (queueFull) {
+        wait.completed = true;
       } else {
         count++;
-        byFile.computeIfAbsent(wait.file, any -> new TreeMap<>()).put(wait.seat, wait);
-        byOwner.computeIfAbsent(wish.owner(), any -> new LinkedHashSet<>()).add(wait);
+        byFile.computeIfAbsent(wait.file, any -> new TreeMap<>()).put(wait.queueKey, wait);
+        byOwner.computeIfAbsent(request.owner(), any -> new LinkedHashSet<>()).add(wait);
       }
     }
-    if (crowded) {
-      principal.accept(Answer.CROWDED);
+    if (queueFull) {
+      callback.accept(Result.QUEUE_FULL);
     }
     return wait;
   }
 
   /// Completes the wait if the lock is available or waiting would deadlock.
-  public void look(Wait wait, StateReader rows) {
-    List<Telling> tellings = new ArrayList<>();
+  public void check(Wait wait, StateReader rows) {
+    List<Notification> notifications = new ArrayList<>();
     synchronized (this) {
-      if (wait.told) {
+      if (wait.completed) {
         return;
       }
-      if (against(wait, rows).isEmpty()) {
-        tellings.add(out(wait, Answer.FREE));
-      } else if (inCircle(wait, rows)) {
-        tellings.add(out(wait, Answer.DEADLOCK));
+      if (conflictingLocks(wait, rows).isEmpty()) {
+        notifications.add(dequeue(wait, Result.FREE));
+      } else if (wouldDeadlock(wait, rows)) {
+        notifications.add(dequeue(wait, Result.DEADLOCK));
       }
     }
-    tellings.forEach(Telling::run);
+    notifications.forEach(Notification::run);
   }
 
   /// Wakes, in queue order, the waiters on these files whose requests conflict neither with the
   /// current locks nor with each other.
-  public void changed(Collection<File> files, StateReader rows) {
+  public void onLocksChanged(Collection<File> files, StateReader rows) {
     if (files.isEmpty()) {
       return; // common case: do not make responses contend for the monitor
     }
-    List<Telling> tellings = new ArrayList<>();
+    List<Notification> notifications = new ArrayList<>();
     synchronized (this) {
       for (File file : files) {
         if (!byFile.containsKey(file)) {
           continue;
         }
         FileLocks locks = new FileLocks(rows, file.namespace, file.inode);
-        List<LockRequest> called = new ArrayList<>();
+        List<LockRequest> woken = new ArrayList<>();
         for (Wait wait : List.copyOf(byFile.getOrDefault(file, new TreeMap<>()).values())) {
-          boolean behind = called.stream().anyMatch(first -> excludes(first, wait.wish));
-          if (!behind && locks.against(wait.wish).isEmpty()) {
-            called.add(wait.wish);
-            tellings.add(out(wait, Answer.FREE));
+          boolean blockedByEarlier =
+              woken.stream().anyMatch(first -> conflicts(first, wait.request));
+          if (!blockedByEarlier && locks.conflicts(wait.request).isEmpty()) {
+            woken.add(wait.request);
+            notifications.add(dequeue(wait, Result.FREE));
           }
         }
       }
     }
-    tellings.forEach(Telling::run);
+    notifications.forEach(Notification::run);
   }
 
-  private static boolean excludes(LockRequest one, LockRequest other) {
+  private static boolean conflicts(LockRequest one, LockRequest other) {
     return one.owner().kind() == other.owner().kind()
         && !one.owner().equals(other.owner())
         && (one.exclusive() || other.exclusive())
@@ -178,69 +180,71 @@ public final class LockWaiters {
   }
 
   /// Ends a wait with [Result#HELD] unless it has already completed.
-  public void end(Wait wait) {
-    List<Telling> tellings = new ArrayList<>();
+  public void cancel(Wait wait) {
+    List<Notification> notifications = new ArrayList<>();
     synchronized (this) {
-      if (!wait.told) {
-        tellings.add(out(wait, Answer.HELD));
+      if (!wait.completed) {
+        notifications.add(dequeue(wait, Result.HELD));
       }
     }
-    tellings.forEach(Telling::run);
+    notifications.forEach(Notification::run);
   }
 
   /// Cancels all waits when this replica loses leadership.
-  public void cease() {
-    List<Telling> tellings = new ArrayList<>();
+  public void onLeaderStop() {
+    List<Notification> notifications = new ArrayList<>();
     synchronized (this) {
       byFile.values().stream()
           .flatMap(waits -> waits.values().stream())
           .toList()
-          .forEach(wait -> tellings.add(out(wait, Answer.HELD)));
+          .forEach(wait -> notifications.add(dequeue(wait, Result.HELD)));
     }
-    tellings.forEach(Telling::run);
+    notifications.forEach(Notification::run);
   }
 
-  private Telling out(Wait wait, Answer response) {
-    wait.told = true;
+  private Notification dequeue(Wait wait, Result result) {
+    wait.completed = true;
     count--;
-    TreeMap<Seat, Wait> same = byFile.getOrDefault(wait.file, new TreeMap<>());
-    same.remove(wait.seat);
-    if (same.isEmpty()) {
+    TreeMap<QueueKey, Wait> fileWaits = byFile.getOrDefault(wait.file, new TreeMap<>());
+    fileWaits.remove(wait.queueKey);
+    if (fileWaits.isEmpty()) {
       byFile.remove(wait.file);
     }
-    Set<Wait> own = byOwner.getOrDefault(wait.wish.owner(), new HashSet<>());
-    own.remove(wait);
-    if (own.isEmpty()) {
-      byOwner.remove(wait.wish.owner());
+    Set<Wait> ownerWaits = byOwner.getOrDefault(wait.request.owner(), new HashSet<>());
+    ownerWaits.remove(wait);
+    if (ownerWaits.isEmpty()) {
+      byOwner.remove(wait.request.owner());
     }
-    return new Telling(wait, response);
+    return new Notification(wait, result);
   }
 
-  private static List<Lock> against(Wait wait, StateReader rows) {
-    return new FileLocks(rows, wait.file.namespace, wait.file.inode).against(wait.wish);
+  private static List<Lock> conflictingLocks(Wait wait, StateReader rows) {
+    return new FileLocks(rows, wait.file.namespace, wait.file.inode).conflicts(wait.request);
   }
 
   /// Returns whether the wait closes a cycle in the wait-for graph. As with flock(2), whole-file
   /// locks are not checked.
-  private boolean inCircle(Wait wait, StateReader rows) {
-    Lock.Owner requester = wait.wish.owner();
+  private boolean wouldDeadlock(Wait wait, StateReader rows) {
+    Lock.Owner requester = wait.request.owner();
     Set<Lock.Owner> seen = new HashSet<>();
-    Map<File, FileLocks> read = new HashMap<>();
+    Map<File, FileLocks> locksByFile = new HashMap<>();
     int followed = 0;
     Deque<Lock.Owner> holders = new ArrayDeque<>();
-    against(wait, rows).forEach(lock -> holders.add(lock.owner()));
+    conflictingLocks(wait, rows).forEach(lock -> holders.add(lock.owner()));
     while (requester.kind() == Lock.Kind.RANGE && !holders.isEmpty() && seen.size() < MAX_OWNERS) {
       Lock.Owner holder = holders.remove();
       if (holder.equals(requester)) {
         return true;
       }
       if (seen.add(holder)) {
-        for (Wait theirs : byOwner.getOrDefault(holder, Set.of())) {
+        for (Wait holderWait : byOwner.getOrDefault(holder, Set.of())) {
           if (++followed > MAX_FOLLOWED) {
             break;
           }
-          read.computeIfAbsent(theirs.file, file -> new FileLocks(rows, file.namespace, file.inode))
-              .against(theirs.wish)
+          locksByFile
+              .computeIfAbsent(
+                  holderWait.file, file -> new FileLocks(rows, file.namespace, file.inode))
+              .conflicts(holderWait.request)
               .forEach(lock -> holders.add(lock.owner()));
         }
       }

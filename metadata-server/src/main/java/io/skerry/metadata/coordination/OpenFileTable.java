@@ -16,7 +16,7 @@ import java.util.function.UnaryOperator;
 /// Tracks open-file leases in the leader's memory: the files that each session has open, and
 /// unreferenced chunks that clients are still reading. A lease expires unless the client renews it.
 /// A new leader treats every file and chunk as leased for one TTL, unless the metadata group has no
-/// sessions (ADR 0029). Thread-safe.
+/// sessions (ADR 0011). Thread-safe.
 public final class OpenFileTable implements OpenFileLeases {
   /// Maximum number of (file, session) leases. While the table overflows, everything is treated as
   /// leased.
@@ -24,14 +24,14 @@ public final class OpenFileTable implements OpenFileLeases {
 
   static final int MAX_CHUNKS = 2_000_000;
 
-  private final Duration life;
+  private final Duration ttl;
   private final LongSupplier nanoClock;
-  private final Map<File, Map<Long, Hold>> files = new ConcurrentHashMap<>();
-  private final AtomicInteger holds = new AtomicInteger();
+  private final Map<File, Map<Long, Lease>> files = new ConcurrentHashMap<>();
+  private final AtomicInteger leaseCount = new AtomicInteger();
   private final Map<ChunkId, Long> chunks = new ConcurrentHashMap<>();
 
   /// End of the grace period in which clients may not yet have reported to a new leader.
-  private volatile long unheardUntilNanos;
+  private volatile long graceUntilNanos;
 
   private volatile long fullUntilNanos;
 
@@ -39,51 +39,51 @@ public final class OpenFileTable implements OpenFileLeases {
 
   /// @param reopened whether the session opened the file again while it had a lease. A close
   ///   notification may predate that open, so such a lease ends only by expiry.
-  private record Hold(long untilNanos, boolean again) {}
+  private record Lease(long untilNanos, boolean reopened) {}
 
   /// @param ttl how long a lease lasts without renewal
-  public OpenFileTable(Duration life, LongSupplier nanoClock) {
-    this.life = life;
+  public OpenFileTable(Duration ttl, LongSupplier nanoClock) {
+    this.ttl = ttl;
     this.nanoClock = nanoClock;
-    this.unheardUntilNanos = nanoClock.getAsLong();
-    this.fullUntilNanos = unheardUntilNanos;
+    this.graceUntilNanos = nanoClock.getAsLong();
+    this.fullUntilNanos = graceUntilNanos;
   }
 
   /// Resets the table when this replica becomes leader.
   ///
   /// @param hasSessions whether any session exists; if none does, no grace period is needed
-  public void lead(boolean sessions) {
+  public void onLeaderStart(boolean hasSessions) {
     long now = nanoClock.getAsLong();
-    unheardUntilNanos = sessions ? now + life.toNanos() : now;
+    graceUntilNanos = hasSessions ? now + ttl.toNanos() : now;
     fullUntilNanos = now;
-    files.keySet().forEach(file -> change(file, holders -> Map.of()));
+    files.keySet().forEach(file -> updateHolders(file, holders -> Map.of()));
     chunks.clear();
   }
 
   /// Returns whether the table may be incomplete, so that everything must be treated as leased.
-  public boolean unheard() {
+  public boolean isInGracePeriod() {
     long now = nanoClock.getAsLong();
-    return unheardUntilNanos - now > 0 || fullUntilNanos - now > 0;
+    return graceUntilNanos - now > 0 || fullUntilNanos - now > 0;
   }
 
   @Override
-  public long lifeMillis() {
-    return life.toMillis();
+  public long ttlMillis() {
+    return ttl.toMillis();
   }
 
   @Override
-  public boolean held(int namespace, InodeId inode) {
-    if (unheard()) {
+  public boolean isLeased(int namespace, InodeId inode) {
+    if (isInGracePeriod()) {
       return true;
     }
-    Map<Long, Hold> holders = files.get(new File(namespace, inode));
-    return holders != null && inForce(holders);
+    Map<Long, Lease> holders = files.get(new File(namespace, inode));
+    return holders != null && hasUnexpiredLease(holders);
   }
 
-  private boolean inForce(Map<Long, Hold> holders) {
+  private boolean hasUnexpiredLease(Map<Long, Lease> holders) {
     long now = nanoClock.getAsLong();
-    for (Hold hold : holders.values()) { // hot path: runs for every purged file
-      if (hold.untilNanos() - now > 0) {
+    for (Lease lease : holders.values()) { // hot path: runs for every purged file
+      if (lease.untilNanos() - now > 0) {
         return true;
       }
     }
@@ -91,108 +91,108 @@ public final class OpenFileTable implements OpenFileLeases {
   }
 
   @Override
-  public void opened(int namespace, InodeId inode, long session) {
-    hold(new File(namespace, inode), session, /* opens= */ true);
+  public void recordOpen(int namespace, InodeId inode, long session) {
+    putLease(new File(namespace, inode), session, /* opens= */ true);
   }
 
   @Override
-  public void made(int namespace, InodeId inode, long session) {
+  public void recordCreate(int namespace, InodeId inode, long session) {
     File file = new File(namespace, inode);
     if (files.containsKey(file)) {
-      change(file, holders -> Map.of());
+      updateHolders(file, holders -> Map.of());
     }
-    opened(namespace, inode, session);
+    recordOpen(namespace, inode, session);
   }
 
   @Override
-  public boolean shared(int namespace, InodeId inode) {
-    Map<Long, Hold> holders = files.getOrDefault(new File(namespace, inode), Map.of());
-    return holders.size() > 1 || holders.values().stream().anyMatch(Hold::again);
+  public boolean isShared(int namespace, InodeId inode) {
+    Map<Long, Lease> holders = files.getOrDefault(new File(namespace, inode), Map.of());
+    return holders.size() > 1 || holders.values().stream().anyMatch(Lease::reopened);
   }
 
   /// Renews a session's lease on an open file.
-  public void stated(int namespace, InodeId inode, long session) {
-    hold(new File(namespace, inode), session, /* opens= */ false);
+  public void renew(int namespace, InodeId inode, long session) {
+    putLease(new File(namespace, inode), session, /* opens= */ false);
   }
 
-  private void hold(File file, long session, boolean opens) {
-    if (holds.get() >= MAX_FILES && !files.getOrDefault(file, Map.of()).containsKey(session)) {
-      fullUntilNanos = end();
+  private void putLease(File file, long session, boolean opens) {
+    if (leaseCount.get() >= MAX_FILES && !files.getOrDefault(file, Map.of()).containsKey(session)) {
+      fullUntilNanos = newExpiryNanos();
       return;
     }
-    change(
+    updateHolders(
         file,
         holders -> {
-          Hold before = holders.get(session);
-          Hold hold = new Hold(end(), before != null && (opens || before.again()));
+          Lease before = holders.get(session);
+          Lease lease = new Lease(newExpiryNanos(), before != null && (opens || before.reopened()));
           if (holders.isEmpty() || (holders.size() == 1 && holders.containsKey(session))) {
-            return Map.of(session, hold); // compact map for the common case
+            return Map.of(session, lease); // compact map for the common case
           }
-          Map<Long, Hold> more = new HashMap<>(holders);
-          more.put(session, hold);
-          return more;
+          Map<Long, Lease> updated = new HashMap<>(holders);
+          updated.put(session, lease);
+          return updated;
         });
   }
 
   /// Releases a session's lease on a file that it has closed.
   public void closed(int namespace, InodeId inode, long session) {
-    drop(
+    removeLeases(
         new File(namespace, inode),
-        holder -> holder.getKey() == session && !holder.getValue().again());
+        holder -> holder.getKey() == session && !holder.getValue().reopened());
   }
 
-  private void drop(File file, Predicate<Map.Entry<Long, Hold>> which) {
-    change(
+  private void removeLeases(File file, Predicate<Map.Entry<Long, Lease>> filter) {
+    updateHolders(
         file,
         holders -> {
-          Map<Long, Hold> rest = new HashMap<>(holders);
-          rest.entrySet().removeIf(which);
-          return rest;
+          Map<Long, Lease> remaining = new HashMap<>(holders);
+          remaining.entrySet().removeIf(filter);
+          return remaining;
         });
   }
 
   /// Updates a file's holders by copy-on-write, because readers take no lock.
-  private void change(File file, UnaryOperator<Map<Long, Hold>> how) {
+  private void updateHolders(File file, UnaryOperator<Map<Long, Lease>> updater) {
     files.compute(
         file,
         (same, holders) -> {
-          Map<Long, Hold> before = holders == null ? Map.of() : holders;
-          Map<Long, Hold> after = how.apply(before);
-          holds.addAndGet(after.size() - before.size());
+          Map<Long, Lease> before = holders == null ? Map.of() : holders;
+          Map<Long, Lease> after = updater.apply(before);
+          leaseCount.addAndGet(after.size() - before.size());
           return after.isEmpty() ? null : after;
         });
   }
 
   /// Renews the leases on chunks that a client is still reading.
-  public void keep(List<ChunkId> read) {
-    if (chunks.size() + read.size() > MAX_CHUNKS) {
-      fullUntilNanos = end();
+  public void renewChunks(List<ChunkId> chunkIds) {
+    if (chunks.size() + chunkIds.size() > MAX_CHUNKS) {
+      fullUntilNanos = newExpiryNanos();
       return;
     }
-    long until = end();
-    read.forEach(chunk -> chunks.put(chunk, until));
+    long until = newExpiryNanos();
+    chunkIds.forEach(chunk -> chunks.put(chunk, until));
   }
 
   /// Returns whether a client may still be reading the chunk.
-  public boolean kept(ChunkId chunk) {
+  public boolean isChunkLeased(ChunkId chunk) {
     Long until = chunks.get(chunk);
-    return unheard() || (until != null && until - nanoClock.getAsLong() > 0);
+    return isInGracePeriod() || (until != null && until - nanoClock.getAsLong() > 0);
   }
 
   /// Removes expired leases.
   public void sweep() {
     long now = nanoClock.getAsLong();
     chunks.values().removeIf(until -> until - now <= 0);
-    Predicate<Map.Entry<Long, Hold>> over = holder -> holder.getValue().untilNanos() - now <= 0;
+    Predicate<Map.Entry<Long, Lease>> expired = holder -> holder.getValue().untilNanos() - now <= 0;
     files.forEach(
         (file, holders) -> {
-          if (holders.entrySet().stream().anyMatch(over)) {
-            drop(file, over);
+          if (holders.entrySet().stream().anyMatch(expired)) {
+            removeLeases(file, expired);
           }
         });
   }
 
-  private long end() {
-    return nanoClock.getAsLong() + life.toNanos();
+  private long newExpiryNanos() {
+    return nanoClock.getAsLong() + ttl.toNanos();
   }
 }

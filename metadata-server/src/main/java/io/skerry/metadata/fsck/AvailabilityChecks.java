@@ -15,10 +15,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Reports every file with unreadable data, once per hard link (ADR 0082).
+/// Reports every file with unreadable data, once per hard link (ADR 0020).
 final class AvailabilityChecks {
-  private final FsckContext sight;
-  private final ChunkAvailability reach;
+  private final FsckContext context;
+  private final ChunkAvailability availability;
   private Optional<Extent> last = Optional.empty();
 
   // Totals for the current file, or for all chunks retained for backups.
@@ -27,77 +27,81 @@ final class AvailabilityChecks {
   private final Map<ChunkAvailability.Kind, Set<String>> nodes =
       new EnumMap<>(ChunkAvailability.Kind.class);
 
-  AvailabilityChecks(FsckContext sight, Set<Integer> without) {
-    this.sight = sight;
-    this.reach = new ChunkAvailability(sight.state(), without);
+  AvailabilityChecks(FsckContext context, Set<Integer> excludedNodes) {
+    this.context = context;
+    this.availability = new ChunkAvailability(context.state(), excludedNodes);
   }
 
   List<TableScan<?>> passes() {
     return List.of(
-        new TableScan<Extent>(RowRange.all(Table.EXTENT, new byte[0]), this::extent, this::endFile),
-        new TableScan<RetainedChunk>(RetainedChunk.all(), this::held, this::endHeld));
+        new TableScan<Extent>(
+            RowRange.all(Table.EXTENT, new byte[0]), this::checkExtent, this::endFile),
+        new TableScan<RetainedChunk>(RetainedChunk.all(), this::checkRetained, this::endRetained));
   }
 
-  private void extent(Extent row) {
+  private void checkExtent(Extent row) {
     if (last.filter(it -> it.namespace() == row.namespace() && it.inode().equals(row.inode()))
         .isEmpty()) {
       endFile();
     }
     last = Optional.of(row);
     // A missing chunk row is reported by ContentChecks.
-    Optional<Chunk> chunk = sight.state().get(Chunk.key(row.chunk()));
+    Optional<Chunk> chunk = context.state().get(Chunk.key(row.chunk()));
     if (chunk.isPresent()) {
       count(chunk.get(), row.length());
-      if (FileKeys.lost(sight.state(), row.namespace(), chunk.get().fileKey())) {
+      if (FileKeys.isDestroyed(context.state(), row.namespace(), chunk.get().fileKey())) {
         bytes.merge(ChunkAvailability.Kind.ERASED, (long) row.length(), Long::sum);
       }
     }
   }
 
   /// Keys are not checked, because backups contain their own.
-  private void held(RetainedChunk row) {
-    sight.state().get(Chunk.key(row.chunk())).ifPresent(chunk -> count(chunk, chunk.length()));
+  private void checkRetained(RetainedChunk row) {
+    context.state().get(Chunk.key(row.chunk())).ifPresent(chunk -> count(chunk, chunk.length()));
   }
 
   private void count(Chunk chunk, long length) {
-    for (ChunkAvailability.Trouble trouble : reach.troubles(chunk)) {
-      bytes.merge(trouble.kind(), length, Long::sum);
-      Set<String> names = nodes.computeIfAbsent(trouble.kind(), kind -> new TreeSet<>());
-      trouble.nodes().forEach(node -> names.add(node.name()));
+    for (ChunkAvailability.Problem problem : availability.problems(chunk)) {
+      bytes.merge(problem.kind(), length, Long::sum);
+      Set<String> names = nodes.computeIfAbsent(problem.kind(), kind -> new TreeSet<>());
+      problem.nodes().forEach(node -> names.add(node.name()));
     }
   }
 
   private void endFile() {
-    Optional<String> what = taken();
-    if (what.isPresent()) {
-      Optional<Inode> file = last.flatMap(row -> sight.inode(row.namespace(), row.inode()));
+    Optional<String> description = drainDescription();
+    if (description.isPresent()) {
+      Optional<Inode> file = last.flatMap(row -> context.inode(row.namespace(), row.inode()));
       file.stream()
-          .flatMap(inode -> sight.names(inode).stream())
-          .forEach(name -> sight.add(new FsckFinding(name, what.get())));
+          .flatMap(inode -> context.paths(inode).stream())
+          .forEach(name -> context.add(new FsckFinding(name, description.get())));
     }
   }
 
-  private void endHeld() {
-    taken().ifPresent(what -> sight.add(new FsckFinding("data retained only for backups", what)));
+  private void endRetained() {
+    drainDescription()
+        .ifPresent(
+            description ->
+                context.add(new FsckFinding("data retained only for backups", description)));
   }
 
   /// Describes the accumulated problems and resets the totals.
-  private Optional<String> taken() {
+  private Optional<String> drainDescription() {
     List<String> parts = new ArrayList<>();
-    bytes.forEach((kind, count) -> parts.add(words(kind, count)));
+    bytes.forEach((kind, count) -> parts.add(describe(kind, count)));
     bytes.clear();
     nodes.clear();
     return parts.isEmpty() ? Optional.empty() : Optional.of(String.join("; ", parts));
   }
 
-  private String words(ChunkAvailability.Kind kind, long count) {
+  private String describe(ChunkAvailability.Kind kind, long count) {
     String names = String.join(", ", nodes.getOrDefault(kind, new TreeSet<>()));
     return switch (kind) {
-      case UNSURE ->
+      case UNCERTAIN ->
           count + " bytes may still be on " + names + " (being replaced); read the file to check";
-      case AWAY -> count + " bytes are unavailable, stored on " + names;
+      case UNAVAILABLE -> count + " bytes are unavailable, stored on " + names;
       case LOST -> "no good replica is known for " + count + " bytes";
-      case FORMER ->
+      case OLD_REPLICAS ->
           "old replicas of %d bytes may still be on %s; deleting the file discards them"
               .formatted(count, names);
       case ERASED -> "the encryption key for " + count + " bytes was erased";

@@ -18,78 +18,79 @@ import java.util.stream.Stream;
 /// Determines from the metadata alone whether a chunk is readable. Does not contact storage nodes.
 ///
 /// @param excludedNodes nodes to treat as down
-record ChunkAvailability(StateReader state, Set<Integer> without) {
+record ChunkAvailability(StateReader state, Set<Integer> excludedNodes) {
   /// The reason why a chunk may be unreadable.
   enum Kind {
     /// Only members that are being replaced are up, and it is unknown whether they store the chunk.
-    UNSURE,
+    UNCERTAIN,
     /// The chunk is on nodes that are down.
-    AWAY,
+    UNAVAILABLE,
     /// No good replica is known.
     LOST,
     /// Shards are missing, so the original replicas have not been deleted. Readers are not directed
     /// to them.
-    FORMER,
+    OLD_REPLICAS,
     /// The chunk's key has been destroyed.
     ERASED
   }
 
   /// @param nodes nodes that may store the chunk, or whose recovery would help
-  record Trouble(Kind kind, List<Node> nodes) {}
+  record Problem(Kind kind, List<Node> nodes) {}
 
   /// Returns an empty list if the chunk's data is available.
-  List<Trouble> troubles(Chunk chunk) {
-    if (chunk.inline() || enough(chunk, copy -> copy.sure() && copy.up())) {
+  List<Problem> problems(Chunk chunk) {
+    if (chunk.isInline() || isReadableFrom(chunk, replica -> replica.certain() && replica.up())) {
       return List.of();
     }
-    if (enough(chunk, Copy::up)) {
-      return List.of(new Trouble(Kind.UNSURE, nodes(chunk, copy -> copy.up() && !copy.sure())));
+    if (isReadableFrom(chunk, Replica::up)) {
+      return List.of(
+          new Problem(Kind.UNCERTAIN, nodes(chunk, replica -> replica.up() && !replica.certain())));
     }
-    List<Trouble> troubles = new ArrayList<>();
-    if (enough(chunk, copy -> true)) {
-      troubles.add(new Trouble(Kind.AWAY, nodes(chunk, copy -> !copy.up())));
+    List<Problem> problems = new ArrayList<>();
+    if (isReadableFrom(chunk, replica -> true)) {
+      problems.add(new Problem(Kind.UNAVAILABLE, nodes(chunk, replica -> !replica.up())));
     }
     List<Node> former = formerHolders(chunk);
     if (!former.isEmpty()) {
-      troubles.add(new Trouble(Kind.FORMER, former));
+      problems.add(new Problem(Kind.OLD_REPLICAS, former));
     }
-    return troubles.isEmpty() ? List.of(new Trouble(Kind.LOST, List.of())) : troubles;
+    return problems.isEmpty() ? List.of(new Problem(Kind.LOST, List.of())) : problems;
   }
 
   /// Returns the nodes that have not yet deleted their replica of an erasure-coded chunk.
   private List<Node> formerHolders(Chunk chunk) {
-    return state.get(Garbage.key(chunk.id())).filter(row -> chunk.placeless()).stream()
+    return state.get(Garbage.key(chunk.id())).filter(row -> chunk.hasNoReplicas()).stream()
         .flatMap(row -> row.nodes().stream())
         .flatMap(id -> state.get(Node.key(id)).stream())
-        .filter(node -> node.duty() != Node.Duty.REMOVED)
+        .filter(node -> node.adminState() != Node.AdminState.REMOVED)
         .toList();
   }
 
   /// A possible location of a chunk or shard.
-  private record Copy(Node node, boolean up, boolean sure) {}
+  private record Replica(Node node, boolean up, boolean certain) {}
 
-  private boolean enough(Chunk chunk, Predicate<Copy> counts) {
-    return replicas(chunk).anyMatch(counts)
-        || (chunk.coded().isPresent()
-            && shards(chunk).filter(part -> replicas(part).anyMatch(counts)).count()
-                >= chunk.coded().get().coding().data());
+  private boolean isReadableFrom(Chunk chunk, Predicate<Replica> usable) {
+    return replicas(chunk).anyMatch(usable)
+        || (chunk.shardSet().isPresent()
+            && shards(chunk).filter(shard -> replicas(shard).anyMatch(usable)).count()
+                >= chunk.shardSet().get().scheme().data());
   }
 
-  private List<Node> nodes(Chunk chunk, Predicate<Copy> which) {
+  private List<Node> nodes(Chunk chunk, Predicate<Replica> filter) {
     return Stream.concat(Stream.of(chunk), shards(chunk))
         .flatMap(this::replicas)
-        .filter(which)
-        .map(Copy::node)
+        .filter(filter)
+        .map(Replica::node)
         .toList();
   }
 
   private Stream<Chunk> shards(Chunk chunk) {
-    return chunk.coded().stream()
-        .flatMap(coded -> coded.shards().stream())
+    return chunk.shardSet().stream()
+        .flatMap(shardSet -> shardSet.shards().stream())
         .flatMap(id -> state.get(Chunk.key(id)).stream());
   }
 
-  private Stream<Copy> replicas(Chunk chunk) {
+  private Stream<Replica> replicas(Chunk chunk) {
     List<Integer> deleting =
         state.get(Garbage.key(chunk.id())).map(Garbage::nodes).orElse(List.of());
     return state.get(PlacementGroup.key(chunk.pg())).stream()
@@ -97,29 +98,36 @@ record ChunkAvailability(StateReader state, Set<Integer> without) {
         .filter(member -> mayHave(member, chunk) && !deleting.contains(member.node()))
         .flatMap(
             member ->
-                state.get(Node.key(member.node())).map(it -> copy(it, member, chunk)).stream());
+                state
+                    .get(Node.key(member.node()))
+                    .map(it -> replicaOn(it, member, chunk))
+                    .stream());
   }
 
   /// A leaving member is uncertain: it may not have finished backfilling, or it may have received a
   /// chunk that was committed only later.
-  private Copy copy(Node node, Member member, Chunk chunk) {
-    boolean sure =
-        member.writes() || (member.state() == State.MOVING && chunk.epoch() < member.since());
-    return new Copy(node, node.up() && !without.contains(node.id()), sure);
+  private Replica replicaOn(Node node, Member member, Chunk chunk) {
+    boolean certain =
+        member.acceptsWrites()
+            || (member.state() == State.MOVING && chunk.epoch() < member.since());
+    return new Replica(node, node.up() && !excludedNodes.contains(node.id()), certain);
   }
 
   private boolean mayHave(Member member, Chunk chunk) {
-    boolean should =
-        member.state() != State.FILLING || chunk.epoch() >= member.since() || told(member, chunk);
-    return should && state.get(MissingReplica.key(member.node(), chunk.pg(), chunk.id())).isEmpty();
+    boolean expected =
+        member.state() != State.BACKFILLING
+            || chunk.epoch() >= member.since()
+            || isSwept(member, chunk);
+    return expected
+        && state.get(MissingReplica.key(member.node(), chunk.pg(), chunk.id())).isEmpty();
   }
 
   /// Returns whether the member's backfill sweep has passed the chunk.
-  private boolean told(Member member, Chunk chunk) {
+  private boolean isSwept(Member member, Chunk chunk) {
     return state
         .get(Sweep.key(chunk.pg(), member.node()))
-        .filter(sweep -> sweep.isOf(member))
-        .filter(sweep -> sweep.done() || sweep.behind().compareTo(chunk.id()) >= 0)
+        .filter(sweep -> sweep.appliesTo(member))
+        .filter(sweep -> sweep.done() || sweep.cursor().compareTo(chunk.id()) >= 0)
         .isPresent();
   }
 }

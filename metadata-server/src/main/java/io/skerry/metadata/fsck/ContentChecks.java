@@ -25,57 +25,62 @@ final class ContentChecks {
   private static final byte[] ALL = new byte[0];
   private static final int LARGE_ROWS = 64;
 
-  private final FsckContext sight;
-  private final CountReconciler ledger;
-  private Optional<Extent> extent = Optional.empty();
+  private final FsckContext context;
+  private final CountReconciler reconciler;
+  private Optional<Extent> previousExtent = Optional.empty();
 
-  ContentChecks(FsckContext sight, CountReconciler ledger) {
-    this.sight = sight;
-    this.ledger = ledger;
+  ContentChecks(FsckContext context, CountReconciler reconciler) {
+    this.context = context;
+    this.reconciler = reconciler;
   }
 
   List<TableScan<?>> passes() {
     return List.of(
-        new TableScan<Extent>(RowRange.all(Table.EXTENT, ALL), this::extent, this::endExtents),
-        new TableScan<Chunk>(Chunk.all(), this::chunk),
+        new TableScan<Extent>(RowRange.all(Table.EXTENT, ALL), this::checkExtent, this::endExtents),
+        new TableScan<Chunk>(Chunk.all(), this::checkChunk),
         new TableScan<InlineBytes>(
-            RowRange.all(Table.INLINE_BYTES, ALL), LARGE_ROWS, this::inline, () -> {}),
+            RowRange.all(Table.INLINE_BYTES, ALL), LARGE_ROWS, this::checkInline, () -> {}),
         new TableScan<RetainedChunk>(
-            RetainedChunk.all(), row -> ledger.says(CheckedCount.HELD_CHUNK.of(row.chunk()), 1)),
-        new TableScan<FileKey>(RowRange.all(Table.FILE_KEY, ALL), this::key),
-        new TableScan<Allocation>(Allocation.all(), this::allocation),
-        new TableScan<MissingReplica>(MissingReplica.all(), this::missingReplica));
+            RetainedChunk.all(),
+            row -> reconciler.addRecorded(CheckedCount.RETAINED_CHUNK.of(row.chunk()), 1)),
+        new TableScan<FileKey>(RowRange.all(Table.FILE_KEY, ALL), this::checkKey),
+        new TableScan<Allocation>(Allocation.all(), this::countAllocation),
+        new TableScan<MissingReplica>(MissingReplica.all(), this::checkMissingReplica));
   }
 
-  private void extent(Extent row) {
-    ledger.found(CheckedCount.LIVE_BYTES.of(row.chunk()), row.length());
-    ledger.found(CheckedCount.BYTES.of(row.namespace(), 0), row.length());
+  private void checkExtent(Extent row) {
+    reconciler.addActual(CheckedCount.LIVE_BYTES.of(row.chunk()), row.length());
+    reconciler.addActual(CheckedCount.BYTES.of(row.namespace(), 0), row.length());
     Optional<Inode> file =
-        sight.inode(row.namespace(), row.inode()).filter(inode -> inode.type() == FileType.REGULAR);
-    String about = FsckContext.number(row.namespace(), row.inode());
-    sight.require(file.isPresent(), about, "has extents but is not a regular file");
+        context
+            .inode(row.namespace(), row.inode())
+            .filter(inode -> inode.type() == FileType.REGULAR);
+    String subject = FsckContext.describeInode(row.namespace(), row.inode());
+    context.require(file.isPresent(), subject, "has extents but is not a regular file");
     file.ifPresent(
         inode -> {
           long quota = inode.extras().quota();
-          ledger.found(
+          reconciler.addActual(
               CheckedCount.QUOTA_BYTES.of(row.namespace(), quota), quota == 0 ? 0 : row.length());
           boolean overlaps =
-              extent
+              previousExtent
                   .filter(last -> last.namespace() == row.namespace())
                   .filter(last -> last.inode().equals(row.inode()) && last.end() > row.offset())
                   .isPresent();
-          sight.require(
+          context.require(
               !overlaps && row.length() > 0 && row.end() <= inode.size(),
               inode,
-              "has an extent at offset " + row.offset() + " that is empty, overlaps another or extends past the end of the file");
+              "has an extent at offset "
+                  + row.offset()
+                  + " that is empty, overlaps another or extends past the end of the file");
           boolean inside =
-              sight
+              context
                   .state()
                   .get(Chunk.key(row.chunk()))
                   .filter(chunk -> row.chunkOffset() >= 0)
                   .filter(chunk -> row.chunkOffset() + row.length() <= chunk.length())
                   .isPresent();
-          sight.require(
+          context.require(
               inside,
               inode,
               "is missing "
@@ -86,80 +91,83 @@ final class ContentChecks {
                   + row.chunk()
                   + " does not contain them");
         });
-    extent = Optional.of(row);
+    previousExtent = Optional.of(row);
   }
 
   private void endExtents() {
-    extent = Optional.empty();
+    previousExtent = Optional.empty();
   }
 
-  private void chunk(Chunk row) {
-    String about = "chunk " + row.id();
-    if (row.inline()) {
-      ledger.found(CheckedCount.INLINE_BYTES.of(0, 0), row.length());
-      ledger.found(CheckedCount.INLINE_CHUNK.of(row.id()), 1);
-      sight.require(row.liveBytes() > 0, about, "is stored inline but is not referenced");
+  private void checkChunk(Chunk row) {
+    String subject = "chunk " + row.id();
+    if (row.isInline()) {
+      reconciler.addActual(CheckedCount.INLINE_BYTES.of(0, 0), row.length());
+      reconciler.addActual(CheckedCount.INLINE_CHUNK.of(row.id()), 1);
+      context.require(row.liveBytes() > 0, subject, "is stored inline but is not referenced");
     } else {
-      sight.require(
-          row.placeless() || sight.state().get(PlacementGroup.key(row.pg())).isPresent(),
-          about,
+      context.require(
+          row.hasNoReplicas() || context.state().get(PlacementGroup.key(row.pg())).isPresent(),
+          subject,
           "is in placement group " + row.pg() + ", which does not exist");
     }
-    sight.require(
-        row.coded().stream().flatMap(it -> it.shards().stream()).allMatch(id -> part(id, row)),
-        about,
+    context.require(
+        row.shardSet().stream()
+            .flatMap(it -> it.shards().stream())
+            .allMatch(id -> isShardOf(id, row)),
+        subject,
         "is missing a shard");
     if (row.partOf().isPresent()) {
-      sight.require(
-          sight
+      context.require(
+          context
               .state()
               .get(Chunk.key(row.partOf().get()))
-              .flatMap(Chunk::coded)
-              .filter(whole -> whole.shards().contains(row.id()))
+              .flatMap(Chunk::shardSet)
+              .filter(shardSet -> shardSet.shards().contains(row.id()))
               .isPresent(),
-          about,
+          subject,
           "is a shard without a parent chunk");
       return;
     }
-    ledger.says(CheckedCount.LIVE_BYTES.of(row.id()), row.liveBytes());
+    reconciler.addRecorded(CheckedCount.LIVE_BYTES.of(row.id()), row.liveBytes());
     if (row.liveBytes() > 0) {
-      long coded = row.coded().isPresent() ? row.length() : 0;
-      ledger.found(CheckedCount.CODED_BYTES.of(row.namespace(), 0), coded);
-      ledger.found(CheckedCount.KEY_CHUNKS.of(row.namespace(), row.fileKey()), 1);
-    } else if (!row.inline()) {
-      ledger.found(CheckedCount.HELD_CHUNK.of(row.id()), 1);
-      ledger.found(CheckedCount.HELD_BYTES.of(0, 0), row.length());
+      long coded = row.shardSet().isPresent() ? row.length() : 0;
+      reconciler.addActual(CheckedCount.ERASURE_CODED_BYTES.of(row.namespace(), 0), coded);
+      reconciler.addActual(CheckedCount.KEY_CHUNKS.of(row.namespace(), row.fileKey()), 1);
+    } else if (!row.isInline()) {
+      reconciler.addActual(CheckedCount.RETAINED_CHUNK.of(row.id()), 1);
+      reconciler.addActual(CheckedCount.RETAINED_BYTES.of(0, 0), row.length());
     }
   }
 
-  private boolean part(ChunkId shard, Chunk of) {
-    return sight
+  private boolean isShardOf(ChunkId shard, Chunk parent) {
+    return context
         .state()
         .get(Chunk.key(shard))
         .flatMap(Chunk::partOf)
-        .filter(of.id()::equals)
+        .filter(parent.id()::equals)
         .isPresent();
   }
 
-  private void inline(InlineBytes row) {
-    ledger.says(CheckedCount.INLINE_CHUNK.of(row.chunk()), 1);
-    Optional<Chunk> chunk = sight.state().get(Chunk.key(row.chunk())).filter(Chunk::inline);
-    sight.require(
+  private void checkInline(InlineBytes row) {
+    reconciler.addRecorded(CheckedCount.INLINE_CHUNK.of(row.chunk()), 1);
+    Optional<Chunk> chunk = context.state().get(Chunk.key(row.chunk())).filter(Chunk::isInline);
+    context.require(
         chunk.filter(it -> it.checksum() == BlockLayout.checksum(row.encrypted())).isPresent(),
         "chunk " + row.chunk(),
         "has corrupt or orphaned inline data");
   }
 
-  private void key(FileKey row) {
-    ledger.says(CheckedCount.KEY_CHUNKS.of(row.namespace(), row.id()), row.chunks());
-    ledger.says(CheckedCount.KEY_FILES.of(row.namespace(), row.id()), row.fileLives() ? 1 : 0);
-    sight.require(
-        row.chunks() > 0 || row.fileLives(),
+  private void checkKey(FileKey row) {
+    reconciler.addRecorded(CheckedCount.KEY_CHUNKS.of(row.namespace(), row.id()), row.chunks());
+    reconciler.addRecorded(
+        CheckedCount.KEY_FILES.of(row.namespace(), row.id()), row.usedByFile() ? 1 : 0);
+    context.require(
+        row.chunks() > 0 || row.usedByFile(),
         "file key " + row.id() + " of namespace " + row.namespace(),
         "is not referenced");
     int version = row.wrapped().version();
-    sight.require(
-        sight
+    context.require(
+        context
             .state()
             .get(Namespace.key(row.namespace()))
             .filter(namespace -> version >= 1 && version <= namespace.keyVersion())
@@ -168,22 +176,22 @@ final class ContentChecks {
         "is wrapped by version " + version + " of the namespace key, which never existed");
   }
 
-  private void allocation(Allocation row) {
+  private void countAllocation(Allocation row) {
     if (row.isFileKey()) {
-      ledger.found(CheckedCount.KEY_FILES.of(row.namespace(), row.chunk().low()), 1);
+      reconciler.addActual(CheckedCount.KEY_FILES.of(row.namespace(), row.chunk().low()), 1);
     }
   }
 
-  private void missingReplica(MissingReplica row) {
+  private void checkMissingReplica(MissingReplica row) {
     // The rows of a removed node are purged gradually, and no new ones are added.
-    boolean leaving =
-        sight
+    boolean nodeRemoved =
+        context
             .state()
             .get(Node.key(row.node()))
-            .filter(node -> node.duty() == Node.Duty.REMOVED)
+            .filter(node -> node.adminState() == Node.AdminState.REMOVED)
             .isPresent();
-    sight.require(
-        leaving || sight.state().get(Chunk.key(row.chunk())).isPresent(),
+    context.require(
+        nodeRemoved || context.state().get(Chunk.key(row.chunk())).isPresent(),
         "chunk " + row.chunk(),
         "is recorded as missing on node " + row.node() + " but does not exist");
   }

@@ -12,66 +12,67 @@ final class CountReconciler {
   private static final int BUCKETS = 1 << 13;
 
   /// Maximum number of keys tracked in the second pass. Mismatches beyond it are not reported.
-  private static final int MAX_NAMED = 20_000;
+  private static final int MAX_TRACKED = 20_000;
 
   private static final long MIX = 0x9e3779b97f4a7c15L;
 
   private final long[] sums = new long[BUCKETS];
-  private final SortedSet<Integer> uneven = new TreeSet<>();
-  private final Map<CheckedCount.Thing, long[]> named = new LinkedHashMap<>();
-  private boolean again;
+  private final SortedSet<Integer> unbalanced = new TreeSet<>();
+  private final Map<CheckedCount.Key, long[]> tracked = new LinkedHashMap<>();
+  private boolean secondPass;
 
   /// Adds to the count that the metadata records.
-  void says(CheckedCount.Thing thing, long amount) {
-    add(thing, 0, amount);
+  void addRecorded(CheckedCount.Key key, long amount) {
+    add(key, 0, amount);
   }
 
   /// Adds to the count derived from the referencing rows.
-  void found(CheckedCount.Thing thing, long amount) {
-    add(thing, 1, amount);
+  void addActual(CheckedCount.Key key, long amount) {
+    add(key, 1, amount);
   }
 
-  private void add(CheckedCount.Thing thing, int side, long amount) {
-    long hash = mixed(thing);
+  private void add(CheckedCount.Key key, int side, long amount) {
+    long hash = hashOf(key);
     int bucket = (int) (hash >>> 51);
-    if (!again) {
+    if (!secondPass) {
       // An odd per-key weight keeps two errors from canceling each other out.
       sums[bucket] += (side == 0 ? amount : -amount) * (hash | 1);
-    } else if (uneven.contains(bucket) && (named.size() < MAX_NAMED || named.containsKey(thing))) {
-      named.computeIfAbsent(thing, any -> new long[2])[side] += amount;
+    } else if (unbalanced.contains(bucket)
+        && (tracked.size() < MAX_TRACKED || tracked.containsKey(key))) {
+      tracked.computeIfAbsent(key, any -> new long[2])[side] += amount;
     }
   }
 
-  private static long mixed(CheckedCount.Thing thing) {
-    long hash = (thing.high() + thing.count().name().hashCode()) * MIX;
-    hash = (hash ^ hash >>> 29 ^ thing.low()) * MIX;
+  private static long hashOf(CheckedCount.Key key) {
+    long hash = (key.high() + key.count().name().hashCode()) * MIX;
+    hash = (hash ^ hash >>> 29 ^ key.low()) * MIX;
     return (hash ^ hash >>> 32) * MIX;
   }
 
   /// Ends the first pass.
   ///
   /// @return whether all buckets balance; if not, the caller must add all counts again
-  boolean even() {
+  boolean finishFirstPass() {
     for (int bucket = 0; bucket < BUCKETS; bucket++) {
       if (sums[bucket] != 0) {
-        uneven.add(bucket);
+        unbalanced.add(bucket);
       }
     }
-    again = true;
-    return uneven.isEmpty();
+    secondPass = true;
+    return unbalanced.isEmpty();
   }
 
   /// Receives a key whose recorded and actual counts differ.
-  interface Difference {
-    void take(CheckedCount.Thing thing, long says, long found);
+  interface MismatchConsumer {
+    void accept(CheckedCount.Key key, long recorded, long actual);
   }
 
   /// Reports the mismatches found in the second pass.
-  void differences(Difference to) {
-    named.forEach(
-        (thing, sides) -> {
+  void forEachMismatch(MismatchConsumer consumer) {
+    tracked.forEach(
+        (key, sides) -> {
           if (sides[0] != sides[1]) {
-            to.take(thing, sides[0], sides[1]);
+            consumer.accept(key, sides[0], sides[1]);
           }
         });
   }

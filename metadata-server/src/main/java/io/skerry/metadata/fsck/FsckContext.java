@@ -37,23 +37,23 @@ final class FsckContext {
   }
 
   /// Adds a finding unless the condition holds.
-  void require(boolean holds, Inode about, String what) {
-    if (!holds && !muted) {
-      add(new FsckFinding(path(about), what));
+  void require(boolean condition, Inode subject, String description) {
+    if (!condition && !muted) {
+      add(new FsckFinding(path(subject), description));
     }
   }
 
-  void require(boolean holds, String about, String what) {
-    if (!holds && !muted) {
-      add(new FsckFinding(about, what));
+  void require(boolean condition, String subject, String description) {
+    if (!condition && !muted) {
+      add(new FsckFinding(subject, description));
     }
   }
 
   /// Returns and clears the findings.
-  List<FsckFinding> taken() {
-    List<FsckFinding> taken = List.copyOf(findings);
+  List<FsckFinding> drainFindings() {
+    List<FsckFinding> drained = List.copyOf(findings);
     findings.clear();
-    return taken;
+    return drained;
   }
 
   Optional<Inode> inode(int namespace, InodeId id) {
@@ -61,7 +61,7 @@ final class FsckContext {
   }
 
   /// Returns all paths of a file, or a description if it has none.
-  List<String> names(Inode file) {
+  List<String> paths(Inode file) {
     List<String> paths = new ArrayList<>();
     if (file.links() > 0) {
       path(file.namespace(), file.parent(), file.extras().name()).ifPresent(paths::add);
@@ -70,19 +70,19 @@ final class FsckContext {
       }
     }
     if (paths.isEmpty()) {
-      String where = top(file.namespace()).orElse("namespace " + file.namespace());
+      String where = rootPath(file.namespace()).orElse("namespace " + file.namespace());
       paths.add("deleted file " + file.id() + " in " + where + " (in the trash, or still open)");
     }
     return paths;
   }
 
   /// Returns an inode's primary path, or its ID if that path does not reach the root.
-  private String path(Inode about) {
+  private String path(Inode subject) {
     Optional<String> path =
-        about.id().equals(InodeId.ROOT)
-            ? top(about.namespace())
-            : path(about.namespace(), about.parent(), about.extras().name());
-    return path.orElse(number(about));
+        subject.id().equals(InodeId.ROOT)
+            ? rootPath(subject.namespace())
+            : path(subject.namespace(), subject.parent(), subject.extras().name());
+    return path.orElse(describeInode(subject));
   }
 
   private Optional<String> path(int namespace, long parent, String name) {
@@ -92,24 +92,25 @@ final class FsckContext {
     for (int depth = 0; depth < MAX_DEPTH && directory > 0 && !next.isEmpty(); depth++) {
       path.insert(0, '/' + next);
       if (directory == InodeId.ROOT.value()) {
-        return top(namespace).map(top -> top + path);
+        return rootPath(namespace).map(root -> root + path);
       }
-      Optional<Inode> above = inode(namespace, new InodeId(directory)).filter(it -> it.links() > 0);
-      directory = above.map(Inode::parent).orElse(0L);
-      next = above.map(it -> it.extras().name()).orElse("");
+      Optional<Inode> ancestor =
+          inode(namespace, new InodeId(directory)).filter(it -> it.links() > 0);
+      directory = ancestor.map(Inode::parent).orElse(0L);
+      next = ancestor.map(it -> it.extras().name()).orElse("");
     }
     return Optional.empty();
   }
 
-  private Optional<String> top(int namespace) {
+  private Optional<String> rootPath(int namespace) {
     return state.get(Namespace.key(namespace)).map(row -> "/" + row.name());
   }
 
-  private static String number(Inode inode) {
-    return number(inode.namespace(), inode.id());
+  private static String describeInode(Inode inode) {
+    return describeInode(inode.namespace(), inode.id());
   }
 
-  static String number(int namespace, InodeId id) {
+  static String describeInode(int namespace, InodeId id) {
     return "inode " + id.value() + " of namespace " + namespace;
   }
 }

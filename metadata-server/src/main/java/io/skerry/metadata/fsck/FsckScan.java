@@ -12,31 +12,31 @@ import java.util.Set;
 /// Incrementally checks a snapshot of one metadata group. All stored counts are recomputed; if any
 /// differ, a second pass identifies them. Not thread-safe.
 public final class FsckScan {
-  private final FsckContext sight;
-  private final CountReconciler ledger = new CountReconciler();
+  private final FsckContext context;
+  private final CountReconciler reconciler = new CountReconciler();
   private final List<TableScan<?>> passes = new ArrayList<>();
   private int pass;
-  private Optional<RowKey<Row>> behind = Optional.empty();
-  private boolean again;
-  private boolean ended;
+  private Optional<RowKey<Row>> cursor = Optional.empty();
+  private boolean secondPass;
+  private boolean finished;
   private long rows;
 
   public FsckScan(StateReader state) {
-    this.sight = new FsckContext(state);
-    passes.addAll(new NameChecks(sight, ledger).passes());
-    passes.addAll(new ContentChecks(sight, ledger).passes());
+    this.context = new FsckContext(state);
+    passes.addAll(new NameChecks(context, reconciler).passes());
+    passes.addAll(new ContentChecks(context, reconciler).passes());
   }
 
   /// Creates a scan that reports files with unreadable data instead of checking consistency.
   ///
   /// @param excludedNodes storage nodes to treat as down
-  public FsckScan(StateReader state, Set<Integer> without) {
-    this.sight = new FsckContext(state);
-    passes.addAll(new AvailabilityChecks(sight, without).passes());
+  public FsckScan(StateReader state, Set<Integer> excludedNodes) {
+    this.context = new FsckContext(state);
+    passes.addAll(new AvailabilityChecks(context, excludedNodes).passes());
   }
 
   private FsckScan(FsckContext root) {
-    this.sight = root;
+    this.context = root;
     passes.addAll(new RootChecks(root).passes());
   }
 
@@ -51,14 +51,14 @@ public final class FsckScan {
   /// @return the findings of this step
   public List<FsckFinding> step(int maxRows) {
     int left = maxRows;
-    while (left > 0 && !ended) {
-      left -= Math.max(1, page(passes.get(pass)));
+    while (left > 0 && !finished) {
+      left -= Math.max(1, scanPage(passes.get(pass)));
     }
-    return sight.taken();
+    return context.drainFindings();
   }
 
-  public boolean ended() {
-    return ended;
+  public boolean isFinished() {
+    return finished;
   }
 
   /// Returns the number of rows read so far, including those of a second pass.
@@ -66,36 +66,37 @@ public final class FsckScan {
     return rows;
   }
 
-  private <R extends Row> int page(TableScan<R> now) {
-    RowRange<R> all = now.range();
-    RowRange<R> rest =
-        behind.map(key -> all.after(new RowKey<>(key.table(), key.bytes()))).orElse(all);
-    List<R> page = sight.state().scan(rest, now.pageRows());
-    page.forEach(now.row());
+  private <R extends Row> int scanPage(TableScan<R> table) {
+    RowRange<R> all = table.range();
+    RowRange<R> remaining =
+        cursor.map(key -> all.after(new RowKey<>(key.table(), key.bytes()))).orElse(all);
+    List<R> page = context.state().scan(remaining, table.pageRows());
+    page.forEach(table.onRow());
     rows += page.size();
-    if (page.size() < now.pageRows()) {
-      now.end().run();
-      next();
+    if (page.size() < table.pageRows()) {
+      table.onEnd().run();
+      nextTable();
     } else {
       RowKey<?> last = page.get(page.size() - 1).key();
-      behind = Optional.of(new RowKey<>(last.table(), last.bytes()));
+      cursor = Optional.of(new RowKey<>(last.table(), last.bytes()));
     }
     return page.size();
   }
 
-  private void next() {
-    behind = Optional.empty();
+  private void nextTable() {
+    cursor = Optional.empty();
     pass++;
     if (pass < passes.size()) {
       return;
     }
-    if (again || ledger.even()) {
-      ledger.differences((thing, says, found) -> sight.add(thing.finding(says, found)));
-      ended = true;
+    if (secondPass || reconciler.finishFirstPass()) {
+      reconciler.forEachMismatch(
+          (countKey, recorded, actual) -> context.add(countKey.finding(recorded, actual)));
+      finished = true;
     } else {
-      again = true;
+      secondPass = true;
       pass = 0;
-      sight.mute();
+      context.mute();
     }
   }
 }

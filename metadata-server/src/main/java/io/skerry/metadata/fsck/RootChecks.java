@@ -18,70 +18,78 @@ import java.util.TreeSet;
 /// of nodes, placement groups, namespaces and user groups never being deleted, even after removal
 /// or erasure.
 final class RootChecks {
-  private final FsckContext sight;
+  private final FsckContext context;
   private final Set<Integer> gids = new TreeSet<>();
 
-  RootChecks(FsckContext sight) {
-    this.sight = sight;
+  RootChecks(FsckContext context) {
+    this.context = context;
   }
 
   List<TableScan<?>> passes() {
     return List.of(
         new TableScan<Node>(
-            Node.all(), row -> counted(Counter.Kind.NODE, row.id(), "node " + row.name())),
-        new TableScan<PlacementGroup>(PlacementGroup.all(), this::placementGroup),
-        new TableScan<Namespace>(Namespace.all(), this::namespace),
-        new TableScan<RetiredKey>(RetiredKey.all(), this::formerKey),
+            Node.all(), row -> checkIdCounter(Counter.Kind.NODE, row.id(), "node " + row.name())),
+        new TableScan<PlacementGroup>(PlacementGroup.all(), this::checkPlacementGroup),
+        new TableScan<Namespace>(Namespace.all(), this::checkNamespace),
+        new TableScan<RetiredKey>(RetiredKey.all(), this::checkRetiredKey),
         new TableScan<UserGroup>(UserGroup.all(), row -> gids.add(row.gid())),
-        new TableScan<User>(User.all(), this::user));
+        new TableScan<User>(User.all(), this::checkUser));
   }
 
-  private void counted(Counter.Kind kind, int number, String about) {
-    sight.require(
-        sight.state().get(Counter.key(kind, 0)).filter(it -> it.last() >= number).isPresent(),
-        about,
+  private void checkIdCounter(Counter.Kind kind, int id, String subject) {
+    context.require(
+        context.state().get(Counter.key(kind, 0)).filter(it -> it.value() >= id).isPresent(),
+        subject,
         "has an ID above the ID counter, so it would be issued again");
   }
 
-  private void placementGroup(PlacementGroup row) {
-    String about = "placement group " + row.id();
-    counted(Counter.Kind.PLACEMENT_GROUP, row.id(), about);
+  private void checkPlacementGroup(PlacementGroup row) {
+    String subject = "placement group " + row.id();
+    checkIdCounter(Counter.Kind.PLACEMENT_GROUP, row.id(), subject);
     for (int node : row.nodes()) {
-      sight.require(
-          sight.state().get(Node.key(node)).filter(it -> it.role() == Role.STORAGE).isPresent(),
-          about,
+      context.require(
+          context.state().get(Node.key(node)).filter(it -> it.role() == Role.STORAGE).isPresent(),
+          subject,
           "has member " + node + ", which is not a storage node");
     }
     // The placement groups of a stripe have consecutive IDs.
-    if (row.striped() && row.stripe() != row.id()) {
-      sight.require(
-          sight.state().get(PlacementGroup.key(row.id() - 1)).filter(row::sharesChunks).isPresent(),
-          about,
+    if (row.isStriped() && row.stripe() != row.id()) {
+      context.require(
+          context
+              .state()
+              .get(PlacementGroup.key(row.id() - 1))
+              .filter(row::sharesChunks)
+              .isPresent(),
+          subject,
           "belongs to stripe " + row.stripe() + ", which lacks placement group " + (row.id() - 1));
     }
   }
 
-  private void namespace(Namespace row) {
-    String about = "/" + row.name();
-    counted(Counter.Kind.NAMESPACE, row.id(), about);
-    int usual =
-        sight.state().get(ClusterIdentity.only()).map(ClusterIdentity::dataGroups).orElse(0);
-    sight.require(
-        (row.group() >= 1 && row.group() <= usual)
-            || sight.state().get(MetadataGroup.key(row.group())).isPresent(),
-        about,
+  private void checkNamespace(Namespace row) {
+    String subject = "/" + row.name();
+    checkIdCounter(Counter.Kind.NAMESPACE, row.id(), subject);
+    int sharedGroups =
+        context
+            .state()
+            .get(ClusterIdentity.singletonKey())
+            .map(ClusterIdentity::dataGroups)
+            .orElse(0);
+    context.require(
+        (row.group() >= 1 && row.group() <= sharedGroups)
+            || context.state().get(MetadataGroup.key(row.group())).isPresent(),
+        subject,
         "is in metadata group " + row.group() + ", which does not exist");
   }
 
-  private void formerKey(RetiredKey row) {
-    sight.require(
-        sight.state().get(Namespace.key(row.namespace())).isPresent(),
+  private void checkRetiredKey(RetiredKey row) {
+    context.require(
+        context.state().get(Namespace.key(row.namespace())).isPresent(),
         "namespace " + row.namespace(),
         "has retired key version " + row.version() + " but does not exist");
   }
 
-  private void user(User row) {
-    sight.require(
+  private void checkUser(User row) {
+    context.require(
         gids.contains(row.gid()) && gids.containsAll(row.groups()),
         "user " + row.name(),
         "belongs to a group that does not exist");

@@ -9,14 +9,15 @@ import java.util.function.Consumer;
 /// @param pageRows number of rows read at once; lower for large rows
 /// @param onRow called for each row
 /// @param onEnd called after the last row
-record TableScan<R extends Row>(RowRange<R> range, int pageRows, Consumer<R> row, Runnable end) {
-  private static final int ROWS = 1_024;
+record TableScan<R extends Row>(
+    RowRange<R> range, int pageRows, Consumer<R> onRow, Runnable onEnd) {
+  private static final int DEFAULT_PAGE_ROWS = 1_024;
 
-  TableScan(RowRange<R> range, Consumer<R> row, Runnable end) {
-    this(range, ROWS, row, end);
+  TableScan(RowRange<R> range, Consumer<R> onRow, Runnable onEnd) {
+    this(range, DEFAULT_PAGE_ROWS, onRow, onEnd);
   }
 
-  TableScan(RowRange<R> range, Consumer<R> row) {
-    this(range, row, () -> {});
+  TableScan(RowRange<R> range, Consumer<R> onRow) {
+    this(range, onRow, () -> {});
   }
 }

@@ -21,17 +21,17 @@ public final class ChangedKeys {
   private static final Set<Table> TABLES = EnumSet.of(Table.CHUNK, Table.GARBAGE, Table.ALLOCATION);
 
   private final Deque<Changed> keys = new ArrayDeque<>();
-  private long newest;
+  private long lastIndex;
   private long since;
-  private boolean followed;
+  private boolean tracking;
 
   private record Changed(long index, RowKey<Row> key) {}
 
   /// Must be called before the changes reach the store, so that any change visible there is already
   /// recorded here.
   public synchronized void add(long index, List<EncodedChange> changes) {
-    newest = index;
-    if (!followed) {
+    lastIndex = index;
+    if (!tracking) {
       return;
     }
     for (EncodedChange change : changes) {
@@ -40,25 +40,25 @@ public final class ChangedKeys {
       }
     }
     if (keys.size() > MAX_KEYS) {
-      end();
+      stop();
     }
   }
 
   /// Starts tracking with an empty buffer.
-  public synchronized void begin() {
+  public synchronized void start() {
     keys.clear();
-    since = newest;
-    followed = true;
+    since = lastIndex;
+    tracking = true;
   }
 
-  public synchronized void end() {
+  public synchronized void stop() {
     keys.clear();
-    followed = false;
+    tracking = false;
   }
 
   /// Returns whether every change since {@link #start} has been recorded.
-  public synchronized boolean complete() {
-    return followed;
+  public synchronized boolean isComplete() {
+    return tracking;
   }
 
   /// Returns the log index at which tracking started. Changes up to that index may be missing.
@@ -71,11 +71,11 @@ public final class ChangedKeys {
   }
 
   /// Removes and returns the keys changed by log entries up to and including `index`.
-  public synchronized List<RowKey<?>> until(long index) {
-    List<RowKey<?>> taken = new ArrayList<>();
+  public synchronized List<RowKey<?>> drainUpTo(long index) {
+    List<RowKey<?>> drained = new ArrayList<>();
     while (!keys.isEmpty() && keys.peekFirst().index() <= index) {
-      taken.add(keys.removeFirst().key());
+      drained.add(keys.removeFirst().key());
     }
-    return taken;
+    return drained;
   }
 }

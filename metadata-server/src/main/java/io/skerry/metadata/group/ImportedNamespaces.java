@@ -11,43 +11,43 @@ import java.util.concurrent.locks.LockSupport;
 /// Tracks which namespaces the local data groups have imported from the root group. An import is
 /// permanent, so positive results are cached.
 public final class ImportedNamespaces {
-  private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-  private final Set<Integer> adopted = ConcurrentHashMap.newKeySet();
+  private final Set<Integer> imported = ConcurrentHashMap.newKeySet();
 
   /// Waits until the local replica contains exactly this version of the namespace.
   ///
   /// @return false on timeout or interrupt
-  public boolean awaitAdopted(GroupReplica replica, Namespace namespace, Duration timeout) {
+  public boolean awaitImported(GroupReplica replica, Namespace namespace, Duration timeout) {
     long deadline = System.nanoTime() + timeout.toNanos();
-    while (!isAdopted(replica, namespace)) {
+    while (!isImported(replica, namespace)) {
       if (System.nanoTime() - deadline >= 0 || Thread.interrupted()) {
         return false;
       }
-      LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
     return true;
   }
 
-  private static boolean isAdopted(GroupReplica replica, Namespace namespace) {
+  private static boolean isImported(GroupReplica replica, Namespace namespace) {
     try (View view = replica.appliedView()) {
       return view.get(namespace.key()).filter(namespace::equals).isPresent();
     }
   }
 
   /// Returns whether the import is already cached. Does not read the store.
-  public boolean known(int namespace) {
-    return adopted.contains(namespace);
+  public boolean isCached(int namespace) {
+    return imported.contains(namespace);
   }
 
   /// Returns whether the local replica contains the namespace.
-  public boolean isAdopted(GroupReplica replica, int namespace) {
-    if (known(namespace)) {
+  public boolean isImported(GroupReplica replica, int namespace) {
+    if (isCached(namespace)) {
       return true;
     }
     try (View view = replica.appliedView()) {
       if (view.get(Namespace.key(namespace)).isPresent()) {
-        adopted.add(namespace);
+        imported.add(namespace);
         return true;
       }
     }

@@ -9,36 +9,36 @@ import java.util.Optional;
 /// last reported time is advanced with the monotonic clock. Falls back to the local clock if this
 /// server is the leader or has no recent sample.
 public final class LeaderClock implements InstantSource {
-  private static final Duration BELIEVED_FOR = Duration.ofSeconds(30);
+  private static final Duration SAMPLE_TTL = Duration.ofSeconds(30);
 
-  private final InstantSource own;
-  private volatile Optional<Told> told = Optional.empty();
+  private final InstantSource localClock;
+  private volatile Optional<Sample> sample = Optional.empty();
 
-  private record Told(long millis, long atNanos) {}
+  private record Sample(long millis, long atNanos) {}
 
-  public LeaderClock(InstantSource own) {
-    this.own = own;
+  public LeaderClock(InstantSource localClock) {
+    this.localClock = localClock;
   }
 
   /// Records the time in a response from the leader.
-  public void told(long leaderMillis) {
-    told = Optional.of(new Told(leaderMillis, System.nanoTime()));
+  public void update(long leaderMillis) {
+    sample = Optional.of(new Sample(leaderMillis, System.nanoTime()));
   }
 
   /// Switches to the local clock. Called when this server is the leader.
-  public void leads() {
-    told = Optional.empty();
+  public void useLocalClock() {
+    sample = Optional.empty();
   }
 
   @Override
   public Instant instant() {
-    Optional<Told> last = told;
+    Optional<Sample> last = sample;
     if (last.isEmpty()) {
-      return own.instant();
+      return localClock.instant();
     }
-    Duration since = Duration.ofNanos(System.nanoTime() - last.get().atNanos());
-    return since.compareTo(BELIEVED_FOR) > 0
-        ? own.instant()
-        : Instant.ofEpochMilli(last.get().millis()).plus(since);
+    Duration age = Duration.ofNanos(System.nanoTime() - last.get().atNanos());
+    return age.compareTo(SAMPLE_TTL) > 0
+        ? localClock.instant()
+        : Instant.ofEpochMilli(last.get().millis()).plus(age);
   }
 }

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 public final class LocalGroups implements AutoCloseable {
 
   private final GroupReplica root;
-  private final IntSupplier last;
+  private final IntSupplier lastGroupId;
   private final Duration timeout;
-  private final List<Consumer<GroupReplica>> preparations = new ArrayList<>();
+  private final List<Consumer<GroupReplica>> initializers = new ArrayList<>();
 
   /// Indexed by group ID.
   private volatile List<GroupReplica> replicas;
@@ -27,13 +27,13 @@ public final class LocalGroups implements AutoCloseable {
 
   /// Monitor for waiters. Separate from `this`, which is held while a replica opens and may never
   /// be released if the disk hangs.
-  private final Object news = new Object();
+  private final Object openSignal = new Object();
 
   /// @param lastGroupId supplies the highest group ID in the local root group replica
   /// @param timeout how long to wait for a group that is being opened
-  public LocalGroups(GroupReplica root, IntSupplier last, Duration timeout) {
+  public LocalGroups(GroupReplica root, IntSupplier lastGroupId, Duration timeout) {
     this.root = root;
-    this.last = last;
+    this.lastGroupId = lastGroupId;
     this.timeout = timeout;
     this.replicas = List.of(root);
   }
@@ -48,9 +48,9 @@ public final class LocalGroups implements AutoCloseable {
   ///
   /// @throws IllegalStateException if a group does not open in time
   public List<GroupReplica> all() {
-    int wanted = last.getAsInt();
-    if (replicas.size() <= wanted) {
-      awaitOpened(wanted);
+    int lastId = lastGroupId.getAsInt();
+    if (replicas.size() <= lastId) {
+      awaitOpened(lastId);
     }
     return replicas;
   }
@@ -62,61 +62,64 @@ public final class LocalGroups implements AutoCloseable {
   }
 
   /// Returns the replica if it is open. Never blocks.
-  public Optional<GroupReplica> group(int number) {
+  public Optional<GroupReplica> group(int groupId) {
     List<GroupReplica> open = replicas;
-    return number >= 0 && number < open.size() ? Optional.of(open.get(number)) : Optional.empty();
+    return groupId >= 0 && groupId < open.size()
+        ? Optional.of(open.get(groupId))
+        : Optional.empty();
   }
 
   /// Runs an initializer on all current and future replicas. A future replica is initialized before
   /// it becomes visible to other callers.
   ///
   /// @param initializer must not call [#all]
-  public synchronized void prepare(Consumer<GroupReplica> preparation) {
-    replicas.forEach(preparation);
-    preparations.add(preparation);
+  public synchronized void addInitializer(Consumer<GroupReplica> initializer) {
+    replicas.forEach(initializer);
+    initializers.add(initializer);
   }
 
   /// Like [#addInitializer], for data groups only.
-  public void prepareData(Consumer<GroupReplica> preparation) {
-    prepare(
+  public void addDataGroupInitializer(Consumer<GroupReplica> initializer) {
+    addInitializer(
         replica -> {
           if (replica.group() != root.group()) {
-            preparation.accept(replica);
+            initializer.accept(replica);
           }
         });
   }
 
   /// Opens all missing replicas up to and including `groupId`.
-  public synchronized void openUpTo(int number, IntFunction<GroupReplica> opener) {
-    while (!closed && replicas.size() <= number) {
+  public synchronized void openUpTo(int groupId, IntFunction<GroupReplica> opener) {
+    while (!closed && replicas.size() <= groupId) {
       GroupReplica replica = opener.apply(replicas.size());
-      preparations.forEach(preparation -> preparation.accept(replica));
+      initializers.forEach(initializer -> initializer.accept(replica));
       replicas = Stream.concat(replicas.stream(), Stream.of(replica)).toList();
-      tell();
+      signalWaiters();
     }
   }
 
-  private void tell() {
-    synchronized (news) {
-      news.notifyAll();
+  private void signalWaiters() {
+    synchronized (openSignal) {
+      openSignal.notifyAll();
     }
   }
 
-  private void awaitOpened(int number) {
-    long end = System.nanoTime() + timeout.toNanos();
+  private void awaitOpened(int groupId) {
+    long deadline = System.nanoTime() + timeout.toNanos();
     try {
-      synchronized (news) {
-        while (replicas.size() <= number) {
-          long left = end - System.nanoTime();
-          if (closed || left <= 0) {
-            throw new IllegalStateException("group " + number + " is not open on this server");
+      synchronized (openSignal) {
+        while (replicas.size() <= groupId) {
+          long remainingNanos = deadline - System.nanoTime();
+          if (closed || remainingNanos <= 0) {
+            throw new IllegalStateException("group " + groupId + " is not open on this server");
           }
-          TimeUnit.NANOSECONDS.timedWait(news, left);
+          TimeUnit.NANOSECONDS.timedWait(openSignal, remainingNanos);
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted while group " + number + " was being opened", e);
+      throw new IllegalStateException(
+          "interrupted while group " + groupId + " was being opened", e);
     }
   }
 
@@ -125,7 +128,7 @@ public final class LocalGroups implements AutoCloseable {
     synchronized (this) {
       closed = true;
     }
-    tell();
+    signalWaiters();
     replicas.reversed().forEach(GroupReplica::close);
   }
 }

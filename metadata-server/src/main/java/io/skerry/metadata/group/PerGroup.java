@@ -8,13 +8,13 @@ import java.util.function.Function;
 
 /// Holds one value per local metadata group, created when the group's replica is opened.
 public final class PerGroup<T> {
-  private final Map<Integer, T> parts = new ConcurrentHashMap<>();
+  private final Map<Integer, T> values = new ConcurrentHashMap<>();
 
-  public PerGroup(LocalGroups groups, Function<GroupReplica, T> maker) {
-    groups.prepare(replica -> parts.put(replica.group(), maker.apply(replica)));
+  public PerGroup(LocalGroups groups, Function<GroupReplica, T> factory) {
+    groups.addInitializer(replica -> values.put(replica.group(), factory.apply(replica)));
   }
 
   public T of(GroupReplica replica) {
-    return Objects.requireNonNull(parts.get(replica.group()));
+    return Objects.requireNonNull(values.get(replica.group()));
   }
 }

@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
 /// Also tracks when a quorum last confirmed the replica. Thread-safe.
 public final class RootGroupCache {
   /// Interval between quorum checks.
-  public static final Duration PROBE = Duration.ofSeconds(5);
+  public static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
 
   /// After this long without quorum contact, the server may have missed a permission revocation.
-  public static final Duration TRUSTED_FOR = Duration.ofSeconds(30);
+  public static final Duration MAX_STALENESS = Duration.ofSeconds(30);
 
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(4);
 
@@ -35,56 +35,56 @@ public final class RootGroupCache {
 
   /// Returns the locally applied state.
   public RootGroupSnapshot current() {
-    Optional<RootGroupSnapshot> ready = ready();
+    Optional<RootGroupSnapshot> ready = currentIfCached();
     if (ready.isPresent()) {
       return ready.get();
     }
     try (View view = root.appliedView()) {
-      return keep(view);
+      return load(view);
     }
   }
 
   /// Returns the cached snapshot if it matches the applied index. Does not read the store.
-  public Optional<RootGroupSnapshot> ready() {
-    return Optional.ofNullable(cached).filter(rows -> rows.index() == root.appliedIndex());
+  public Optional<RootGroupSnapshot> currentIfCached() {
+    return Optional.ofNullable(cached).filter(snapshot -> snapshot.index() == root.appliedIndex());
   }
 
   /// Returns the latest committed state, using a blocking linearizable read.
-  public RootGroupSnapshot confirmed()
+  public RootGroupSnapshot readLinearizable()
       throws InterruptedException, ExecutionException, TimeoutException {
     try (View view = root.linearizableView().get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
       confirmedAtNanos = System.nanoTime();
-      return keep(view);
+      return load(view);
     }
   }
 
   /// Returns whether [#current] was confirmed recently enough to be used for authorization.
-  public boolean fresh() {
-    return System.nanoTime() - confirmedAtNanos < TRUSTED_FOR.toNanos();
+  public boolean isFresh() {
+    return System.nanoTime() - confirmedAtNanos < MAX_STALENESS.toNanos();
   }
 
   /// Returns the time left in a node's maintenance window, during which it is not marked out.
-  public Duration absence(int node) {
+  public Duration remainingMaintenance(int node) {
     long now = clock.millis();
-    return current().node(node).map(known -> known.away(now)).orElse(Duration.ZERO);
+    return current().node(node).map(known -> known.remainingMaintenance(now)).orElse(Duration.ZERO);
   }
 
   /// Returns the remaining pause of a background job, or zero if it is not paused.
-  public Duration pause(Job job) {
-    return current().pause(job, clock.millis());
+  public Duration remainingPause(Job job) {
+    return current().remainingPause(job, clock.millis());
   }
 
-  public boolean paused(Job job) {
-    return !pause(job).isZero();
+  public boolean isPaused(Job job) {
+    return !remainingPause(job).isZero();
   }
 
-  private RootGroupSnapshot keep(View view) {
-    RootGroupSnapshot known = cached;
-    if (known != null && known.index() == view.index()) {
-      return known;
+  private RootGroupSnapshot load(View view) {
+    RootGroupSnapshot previous = cached;
+    if (previous != null && previous.index() == view.index()) {
+      return previous;
     }
-    RootGroupSnapshot rows = new RootGroupSnapshot(view.index(), view);
-    cached = rows;
-    return rows;
+    RootGroupSnapshot snapshot = new RootGroupSnapshot(view.index(), view);
+    cached = snapshot;
+    return snapshot;
   }
 }

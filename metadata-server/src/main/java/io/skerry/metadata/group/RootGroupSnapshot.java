@@ -41,8 +41,8 @@ public final class RootGroupSnapshot {
   private final Optional<ClusterIdentity> cluster;
   private final long mapVersion;
   private final Map<String, User> users = new TreeMap<>();
-  private final List<User> revoked;
-  private final Map<Integer, User> usersByNumber = new HashMap<>();
+  private final List<User> revokedUsers;
+  private final Map<Integer, User> usersByUid = new HashMap<>();
   private final Map<String, UserGroup> groups = new TreeMap<>();
   private final Map<Integer, String> groupNames = new HashMap<>();
   private final Map<String, Namespace> namespaces = new TreeMap<>();
@@ -51,26 +51,26 @@ public final class RootGroupSnapshot {
   private final List<RevokedToken> revokedTokens;
   private final List<Secret> macSecrets;
   private final List<Peer> peers;
-  private final List<Token> unreported;
+  private final List<Token> unregisteredTokens;
   private final Map<Integer, MetadataGroup> metadataGroups = new TreeMap<>();
   private final List<Backup> backups;
-  private final List<RetiredKey> formerKeys;
+  private final List<RetiredKey> retiredKeys;
   private final Optional<ActiveMasterKey> masterKey;
   private final List<JobPause> pauses;
-  private final Optional<Secret> authorityKey;
-  private final Optional<Secret> authorityCertificate;
+  private final Optional<Secret> caKey;
+  private final Optional<Secret> caCertificate;
   private final Map<String, Node> nodesByName = new HashMap<>();
   private final Set<String> revokedTokenIds = new HashSet<>();
 
   public RootGroupSnapshot(long index, StateReader state) {
     this.index = index;
-    cluster = state.get(ClusterIdentity.only());
-    mapVersion = state.get(MapVersion.only()).map(MapVersion::version).orElse(0L);
+    cluster = state.get(ClusterIdentity.singletonKey());
+    mapVersion = state.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
     for (User user : all(state, User.all())) {
       users.put(user.name(), user);
-      usersByNumber.put(user.uid(), user);
+      usersByUid.put(user.uid(), user);
     }
-    revoked = users.values().stream().filter(user -> user.revokedAtMillis() > 0).toList();
+    revokedUsers = users.values().stream().filter(user -> user.revokedAtMillis() > 0).toList();
     for (UserGroup group : all(state, UserGroup.all())) {
       groups.put(group.name(), group);
       groupNames.put(group.gid(), group.name());
@@ -80,19 +80,19 @@ public final class RootGroupSnapshot {
     nodes.values().forEach(row -> nodesByName.putIfAbsent(row.role() + "/" + row.name(), row));
     all(state, PlacementGroup.all()).forEach(row -> placementGroups.put(row.id(), row));
     peers = List.copyOf(all(state, Peer.all()));
-    unreported =
-        RevokeUnregisteredNode.among(
+    unregisteredTokens =
+        RevokeUnregisteredNode.unregisteredTokens(
             state, all(state, Token.all()).stream().filter(it -> it.use().isPresent()).toList());
     all(state, MetadataGroup.all()).forEach(row -> metadataGroups.put(row.number(), row));
     backups = List.copyOf(all(state, Backup.all()));
     revokedTokens = List.copyOf(all(state, RevokedToken.all()));
     revokedTokens.forEach(token -> revokedTokenIds.add(token.id()));
     macSecrets = List.copyOf(all(state, Secret.of(Secret.Kind.MAC)));
-    formerKeys = List.copyOf(all(state, RetiredKey.all()));
-    masterKey = state.get(ActiveMasterKey.only());
+    retiredKeys = List.copyOf(all(state, RetiredKey.all()));
+    masterKey = state.get(ActiveMasterKey.singletonKey());
     pauses = List.copyOf(all(state, JobPause.all()));
-    authorityKey = state.get(Secret.key(Secret.Kind.AUTHORITY_KEY, 1));
-    authorityCertificate = state.get(Secret.key(Secret.Kind.AUTHORITY_CERTIFICATE, 1));
+    caKey = state.get(Secret.key(Secret.Kind.CA_KEY, 1));
+    caCertificate = state.get(Secret.key(Secret.Kind.CA_CERTIFICATE, 1));
   }
 
   private static <R extends Row> List<R> all(StateReader state, RowRange<R> range) {
@@ -122,7 +122,7 @@ public final class RootGroupSnapshot {
   }
 
   /// Returns whether users and user groups are unchanged since an earlier snapshot.
-  public boolean sameUsers(RootGroupSnapshot earlier) {
+  public boolean hasSameUsers(RootGroupSnapshot earlier) {
     return users.equals(earlier.users) && groups.equals(earlier.groups);
   }
 
@@ -131,8 +131,8 @@ public final class RootGroupSnapshot {
   }
 
   /// Returns the users whose certificates have ever been revoked.
-  public List<User> revoked() {
-    return revoked;
+  public List<User> revokedUsers() {
+    return revokedUsers;
   }
 
   /// Returns the access tokens revoked within the last certificate lifetime, oldest first.
@@ -140,17 +140,17 @@ public final class RootGroupSnapshot {
     return revokedTokens;
   }
 
-  public boolean tokenRevoked(String id) {
+  public boolean isTokenRevoked(String id) {
     return revokedTokenIds.contains(id);
   }
 
   /// Returns the user name, or the numeric uid if it is unknown.
   public String userName(int uid) {
-    return userOf(uid).map(User::name).orElseGet(() -> Integer.toUnsignedString(uid));
+    return userByUid(uid).map(User::name).orElseGet(() -> Integer.toUnsignedString(uid));
   }
 
-  public Optional<User> userOf(int uid) {
-    return Optional.ofNullable(usersByNumber.get(uid));
+  public Optional<User> userByUid(int uid) {
+    return Optional.ofNullable(usersByUid.get(uid));
   }
 
   public Optional<UserGroup> userGroup(String name) {
@@ -167,7 +167,7 @@ public final class RootGroupSnapshot {
     return name == null ? Integer.toUnsignedString(gid) : name;
   }
 
-  public boolean knowsGroup(int gid) {
+  public boolean hasUserGroup(int gid) {
     return groupNames.containsKey(gid);
   }
 
@@ -181,25 +181,25 @@ public final class RootGroupSnapshot {
 
   /// Returns the node, or empty if it is unknown or was removed.
   public Optional<Node> node(int id) {
-    return Optional.ofNullable(nodes.get(id)).filter(RootGroupSnapshot::present);
+    return Optional.ofNullable(nodes.get(id)).filter(RootGroupSnapshot::isMember);
   }
 
   /// Returns all nodes that have not been removed.
   public List<Node> nodes() {
-    return nodes.values().stream().filter(RootGroupSnapshot::present).toList();
+    return nodes.values().stream().filter(RootGroupSnapshot::isMember).toList();
   }
 
-  public List<Node> nodesEver() {
+  public List<Node> nodesIncludingRemoved() {
     return List.copyOf(nodes.values());
   }
 
   /// Looks up a storage node or worker by name.
-  public Optional<Node> nodeEver(Role role, String name) {
+  public Optional<Node> nodeIncludingRemoved(Role role, String name) {
     return Optional.ofNullable(nodesByName.get(role + "/" + name));
   }
 
-  private static boolean present(Node node) {
-    return node.duty() != Node.Duty.REMOVED;
+  private static boolean isMember(Node node) {
+    return node.adminState() != Node.AdminState.REMOVED;
   }
 
   public Optional<PlacementGroup> placementGroup(int id) {
@@ -211,7 +211,7 @@ public final class RootGroupSnapshot {
   }
 
   /// Returns all metadata servers, ordered by name. Empty until the initial peers are recorded.
-  public List<Peer> peersEver() {
+  public List<Peer> peersIncludingRemoved() {
     return peers;
   }
 
@@ -221,29 +221,29 @@ public final class RootGroupSnapshot {
   }
 
   /// Returns the redeemed join tokens of servers that have never sent a heartbeat.
-  public List<Token> unreported() {
-    return unreported;
+  public List<Token> unregisteredTokens() {
+    return unregisteredTokens;
   }
 
   /// Returns the desired configuration of the root group or a data group.
-  public MetadataGroup metadataGroup(int number) {
-    return metadataGroups.getOrDefault(number, MetadataGroup.usual(number));
+  public MetadataGroup metadataGroup(int groupId) {
+    return metadataGroups.getOrDefault(groupId, MetadataGroup.withDefaults(groupId));
   }
 
   /// Returns whether the group was created after bootstrap or has ever had custom voters.
-  public boolean special(int number) {
-    return metadataGroups.containsKey(number);
+  public boolean hasCustomConfig(int groupId) {
+    return metadataGroups.containsKey(groupId);
   }
 
   /// Returns the highest metadata group ID, or 0 before bootstrap.
   public int lastGroup() {
-    return cluster.map(it -> MetadataGroup.last(it, metadataGroups.values())).orElse(0);
+    return cluster.map(it -> MetadataGroup.highestNumber(it, metadataGroups.values())).orElse(0);
   }
 
   /// Returns whether the peer has its desired Raft role, voter or learner, in the group.
-  public boolean seated(Peer peer, GroupReplica group) {
-    boolean votes = metadataGroup(group.group()).votes(peer);
-    return (votes ? group.members() : group.learners()).contains(peer.address());
+  public boolean hasDesiredRole(Peer peer, GroupReplica group) {
+    boolean votes = metadataGroup(group.group()).isVoter(peer);
+    return (votes ? group.voters() : group.learners()).contains(peer.address());
   }
 
   /// Returns the backups that retain data, oldest first.
@@ -257,8 +257,8 @@ public final class RootGroupSnapshot {
   }
 
   /// Returns the namespace keys that are being retired or have been destroyed.
-  public List<RetiredKey> formerKeys() {
-    return formerKeys;
+  public List<RetiredKey> retiredKeys() {
+    return retiredKeys;
   }
 
   /// Returns the active master key. Empty until the first rotation.
@@ -267,20 +267,20 @@ public final class RootGroupSnapshot {
   }
 
   /// Returns the wrapped private key of the cluster CA.
-  public Optional<Secret> authorityKey() {
-    return authorityKey;
+  public Optional<Secret> caKey() {
+    return caKey;
   }
 
-  public Optional<Secret> authorityCertificate() {
-    return authorityCertificate;
+  public Optional<Secret> caCertificate() {
+    return caCertificate;
   }
 
   public int masterVersion() {
-    return masterKey.map(ActiveMasterKey::version).orElse(ActiveMasterKey.FIRST);
+    return masterKey.map(ActiveMasterKey::version).orElse(ActiveMasterKey.INITIAL_VERSION);
   }
 
   /// Returns the remaining pause of a background job, or zero if it is not paused.
-  public Duration pause(Job job, long nowMillis) {
+  public Duration remainingPause(Job job, long nowMillis) {
     return pauses.stream()
         .filter(pause -> pause.job() == job && pause.untilMillis() > nowMillis)
         .map(pause -> Duration.ofMillis(pause.untilMillis() - nowMillis))
@@ -291,6 +291,6 @@ public final class RootGroupSnapshot {
   /// Returns the distribution of the given nodes over sites.
   public SiteReplicas sitesOf(List<Integer> ids) {
     return new SiteReplicas(
-        ids.stream().flatMap(id -> node(id).stream()).map(node -> node.place().site()).toList());
+        ids.stream().flatMap(id -> node(id).stream()).map(node -> node.location().site()).toList());
   }
 }

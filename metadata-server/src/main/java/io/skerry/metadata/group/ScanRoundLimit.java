@@ -16,12 +16,12 @@ public final class ScanRoundLimit {
     if (++steps < maxSteps) {
       return false;
     }
-    ended();
+    endRound();
     return true;
   }
 
   /// Ends the round. Called when the scan reaches the last row.
-  public synchronized void ended() {
+  public synchronized void endRound() {
     maxSteps = Math.max(MIN_STEPS, 2 * steps);
     steps = 0;
   }

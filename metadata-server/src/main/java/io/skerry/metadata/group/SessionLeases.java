@@ -17,58 +17,58 @@ import java.util.function.LongSupplier;
 /// Tracks the session leases of one metadata group in the leader's memory.
 ///
 /// An idle session without locks blocks no other client, so it gets a much longer idle lease (ADR
-/// 0075). A session that is new to this leader gets a full lease, or an idle lease if it is
+/// 0011). A session that is new to this leader gets a full lease, or an idle lease if it is
 /// eligible.
 public final class SessionLeases {
   /// Duration of an idle lease and (below) its renewal interval, as multiples of the normal lease.
-  private static final int RESTING_LEASES = 35;
+  private static final int IDLE_LEASE_FACTOR = 35;
 
-  private static final int SILENT_LEASES = 30;
+  private static final int IDLE_RENEWAL_FACTOR = 30;
 
   /// Delay between full scans, per session row. Reading a row takes a few microseconds.
-  private static final long PAUSE_NANOS = 10_000_000;
+  private static final long SCAN_DELAY_NANOS_PER_ROW = 10_000_000;
 
-  private static final int MAX_PAUSE_LEASES = 5;
+  private static final int MAX_SCAN_DELAY_LEASES = 5;
 
   /// Limit per principal and group: five times the design target for all principals together.
   static final int MAX_SESSIONS = 50_000;
 
   private final Duration lease;
   private final LongSupplier nanoClock;
-  private final Map<Long, Heard> heard = new ConcurrentHashMap<>();
+  private final Map<Long, Renewal> renewals = new ConcurrentHashMap<>();
 
   /// Sessions per principal at the last scan, plus those requested since.
-  private volatile Map<String, Integer> opened = new ConcurrentHashMap<>();
+  private volatile Map<String, Integer> sessionCounts = new ConcurrentHashMap<>();
 
   /// Raft term in which the leases were recorded. Responses from an earlier term may arrive late.
   private long term = -1;
 
-  private long nextLookNanos;
+  private long nextScanNanos;
 
   private enum State {
-    AWAKE,
-    RESTING,
+    ACTIVE,
+    IDLE,
     /// Cannot be renewed; ends when the current lease expires.
-    DISMISSED,
+    REVOKED,
     /// Is being ended and cannot be renewed.
     ENDING
   }
 
   /// @param timeoutNanos the client's request timeout
-  private record Heard(long nanos, State state, long timeoutNanos) {
-    Heard(long nanos, State state) {
+  private record Renewal(long nanos, State state, long timeoutNanos) {
+    Renewal(long nanos, State state) {
       this(nanos, state, 0);
     }
 
-    boolean closed() {
-      return state == State.DISMISSED || state == State.ENDING;
+    boolean isClosed() {
+      return state == State.REVOKED || state == State.ENDING;
     }
   }
 
   SessionLeases(Duration lease, LongSupplier nanoClock) {
     this.lease = lease;
     this.nanoClock = nanoClock;
-    this.nextLookNanos = nanoClock.getAsLong();
+    this.nextScanNanos = nanoClock.getAsLong();
   }
 
   /// Creates a tracker for each local metadata group.
@@ -78,7 +78,7 @@ public final class SessionLeases {
         replica -> {
           SessionLeases leases =
               new SessionLeases(Duration.ofMillis(leaseMillis), PauseAwareClock::nanos);
-          replica.onFollowing(leases.heard::clear);
+          replica.onFollowing(leases.renewals::clear);
           return leases;
         });
   }
@@ -88,102 +88,102 @@ public final class SessionLeases {
   }
 
   /// Returns the renewal interval for idle sessions.
-  public int restMillis() {
-    return SILENT_LEASES * leaseMillis();
+  public int idleRenewalMillis() {
+    return IDLE_RENEWAL_FACTOR * leaseMillis();
   }
 
   /// Returns whether the session is eligible for an idle lease. A session with an empty principal
   /// has already ended.
-  public static boolean mayRest(Session session) {
+  public static boolean canIdle(Session session) {
     return session.locks() == 0 && !session.principal().isEmpty();
   }
 
   /// Counts a session that is about to be opened. Returns false if the principal is over the limit.
   public boolean admit(String principal) {
-    return opened.merge(principal, 1, Integer::sum) <= MAX_SESSIONS;
+    return sessionCounts.merge(principal, 1, Integer::sum) <= MAX_SESSIONS;
   }
 
   /// Renews the lease.
   ///
   /// @return false if the session can no longer be renewed
   public boolean renew(long session) {
-    return note(session, State.AWAKE);
+    return update(session, State.ACTIVE);
   }
 
   /// Like [#renew], but grants an idle lease.
-  public boolean rest(long session) {
-    return note(session, State.RESTING);
+  public boolean renewIdle(long session) {
+    return update(session, State.IDLE);
   }
 
-  private boolean note(long session, State state) {
-    Heard now = new Heard(nanoClock.getAsLong(), state);
-    Heard noted =
-        heard.merge(
+  private boolean update(long session, State state) {
+    Renewal now = new Renewal(nanoClock.getAsLong(), state);
+    Renewal stored =
+        renewals.merge(
             session,
             now,
-            (old, _) -> old.closed() ? old : new Heard(now.nanos(), state, old.timeoutNanos()));
-    return noted.state() == state && noted.nanos() == now.nanos();
+            (old, _) -> old.isClosed() ? old : new Renewal(now.nanos(), state, old.timeoutNanos()));
+    return stored.state() == state && stored.nanos() == now.nanos();
   }
 
   /// Extends a just-renewed lease by the client's request timeout, up to the length of an idle
-  /// lease. The extension applies only while the session holds no locks (ADR 0131).
-  public void bearWith(long session, Duration timeout) {
-    long nanos = Math.clamp(timeout.toNanos(), 0, (RESTING_LEASES - 1) * lease.toNanos());
-    heard.computeIfPresent(session, (_, old) -> new Heard(old.nanos(), old.state(), nanos));
+  /// lease. The extension applies only while the session holds no locks (ADR 0011).
+  public void extendByRequestTimeout(long session, Duration timeout) {
+    long nanos = Math.clamp(timeout.toNanos(), 0, (IDLE_LEASE_FACTOR - 1) * lease.toNanos());
+    renewals.computeIfPresent(session, (_, old) -> new Renewal(old.nanos(), old.state(), nanos));
   }
 
   /// Blocks further renewals. The session does not end immediately, because the client relies on
   /// its current lease.
   ///
   /// @return false if renewals were already blocked
-  public boolean dismiss(long session) {
-    return note(session, State.DISMISSED);
+  public boolean revoke(long session) {
+    return update(session, State.REVOKED);
   }
 
   /// Marks the session as ending if its lease is still expired, which blocks renewals. Returns
   /// whether the session must be ended.
-  public boolean ends(Session session) {
+  public boolean tryExpire(Session session) {
     long now = nanoClock.getAsLong();
-    Heard last =
-        heard.computeIfPresent(
+    Renewal last =
+        renewals.computeIfPresent(
             session.id(),
-            (id, old) -> over(session, old, now) ? new Heard(now, State.ENDING) : old);
+            (id, old) -> isExpired(session, old, now) ? new Renewal(now, State.ENDING) : old);
     return last != null && last.state() == State.ENDING;
   }
 
-  private boolean over(Session session, Heard last, long now) {
-    boolean patient = last.state() == State.AWAKE && mayRest(session);
-    return ranOut(last, patient ? now - last.timeoutNanos() : now);
+  private boolean isExpired(Session session, Renewal last, long now) {
+    boolean extended = last.state() == State.ACTIVE && canIdle(session);
+    return isLeaseExpired(last, extended ? now - last.timeoutNanos() : now);
   }
 
-  private boolean ranOut(Heard last, long now) {
+  private boolean isLeaseExpired(Renewal last, long now) {
     return switch (last.state()) {
-      case AWAKE, DISMISSED -> now - last.nanos() > lease.toNanos();
-      case RESTING -> now - last.nanos() > RESTING_LEASES * lease.toNanos();
+      case ACTIVE, REVOKED -> now - last.nanos() > lease.toNanos();
+      case IDLE -> now - last.nanos() > IDLE_LEASE_FACTOR * lease.toNanos();
       case ENDING -> true;
     };
   }
 
   /// Returns the sessions with expired leases and drops entries of ended sessions. Must not be
   /// called concurrently.
-  public List<Session> expired(long inTerm, StateReader rows) {
+  public List<Session> expired(long currentTerm, StateReader rows) {
     long now = nanoClock.getAsLong();
-    if (term != inTerm) {
-      heard.clear();
-      term = inTerm;
-      nextLookNanos = now;
+    if (term != currentTerm) {
+      renewals.clear();
+      term = currentTerm;
+      nextScanNanos = now;
     }
-    if (now - nextLookNanos >= 0) {
-      compare(rows.scan(Session.all(), Integer.MAX_VALUE), now);
+    if (now - nextScanNanos >= 0) {
+      reconcile(rows.scan(Session.all(), Integer.MAX_VALUE), now);
     }
     List<Session> expired = new ArrayList<>();
-    heard.forEach(
+    renewals.forEach(
         (id, last) -> {
-          if (ranOut(last, now)) {
+          if (isLeaseExpired(last, now)) {
             Optional<Session> row = rows.get(Session.key(id));
             if (row.isEmpty()) {
-              heard.remove(id);
-            } else if (over(row.get(), last, now)) {
+              renewals.remove(id);
+            } else if (isExpired(row.get(), last, now)) {
               expired.add(row.get());
             }
           }
@@ -194,21 +194,24 @@ public final class SessionLeases {
   /// Adds sessions unknown to this leader, and moves idle sessions that hold a lock back to a
   /// normal lease. The lock command may have overtaken the idle renewal, or its own renewal may
   /// still be pending.
-  private void compare(List<Session> sessions, long now) {
-    nextLookNanos =
-        now + Math.min(PAUSE_NANOS * sessions.size(), MAX_PAUSE_LEASES * lease.toNanos());
-    sessions.forEach(session -> seen(session, now));
-    opened =
+  private void reconcile(List<Session> sessions, long now) {
+    nextScanNanos =
+        now
+            + Math.min(
+                SCAN_DELAY_NANOS_PER_ROW * sessions.size(),
+                MAX_SCAN_DELAY_LEASES * lease.toNanos());
+    sessions.forEach(session -> track(session, now));
+    sessionCounts =
         sessions.stream()
             .collect(
                 toConcurrentMap(it -> Caller.principalOf(it.principal()), it -> 1, Integer::sum));
   }
 
-  private void seen(Session session, long now) {
-    Heard first = new Heard(now, mayRest(session) ? State.RESTING : State.AWAKE);
-    heard.merge(
+  private void track(Session session, long now) {
+    Renewal first = new Renewal(now, canIdle(session) ? State.IDLE : State.ACTIVE);
+    renewals.merge(
         session.id(),
         first,
-        (old, fresh) -> old.state() == State.RESTING && fresh.state() == State.AWAKE ? fresh : old);
+        (old, fresh) -> old.state() == State.IDLE && fresh.state() == State.ACTIVE ? fresh : old);
   }
 }

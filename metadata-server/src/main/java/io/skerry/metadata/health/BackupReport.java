@@ -17,56 +17,60 @@ public final class BackupReport {
   private BackupReport() {}
 
   /// Returns the total size of the chunks referenced only by backups. Each chunk is counted once.
-  public static long heldBytes(List<GroupReplica> data) {
+  public static long retainedBytes(List<GroupReplica> data) {
     long bytes = 0;
     for (GroupReplica replica : data) {
       try (View view = replica.appliedView()) {
-        bytes += view.get(Counter.key(Counter.Kind.HELD_BYTES, 0)).map(Counter::last).orElse(0L);
+        bytes +=
+            view.get(Counter.key(Counter.Kind.RETAINED_BYTES, 0)).map(Counter::value).orElse(0L);
       }
     }
     return bytes;
   }
 
   /// Describes the data retained for backups, if any.
-  static Optional<String> held(RootGroupSnapshot rows, List<GroupReplica> data) {
-    long bytes = heldBytes(data);
-    if (bytes == 0 || rows.backups().isEmpty()) {
+  static Optional<String> describeRetention(RootGroupSnapshot snapshot, List<GroupReplica> data) {
+    long bytes = retainedBytes(data);
+    if (bytes == 0 || snapshot.backups().isEmpty()) {
       return Optional.empty();
     }
-    Backup oldest = rows.backups().get(0);
+    Backup oldest = snapshot.backups().get(0);
     return Optional.of(
         "%d MiB of deleted data retained for %d backup(s); the oldest is backup %d (created %s, expires %s)"
             .formatted(
                 (bytes + (1 << 20) - 1) >> 20,
-                rows.backups().size(),
+                snapshot.backups().size(),
                 oldest.id(),
-                time(oldest.atMillis()),
-                time(oldest.expiresAtMillis())));
+                formatTime(oldest.createdAtMillis()),
+                formatTime(oldest.expiresAtMillis())));
   }
 
   /// Reports retained data as a problem. Used when storage nodes are low on space.
-  static HealthProblem shortage(String held) {
+  static HealthProblem lowSpaceProblem(String retention) {
     return new HealthProblem(
         "backups",
-        held + "; storage nodes are low on space",
+        retention + "; storage nodes are low on space",
         "the data is deleted once no backup references it",
         "release unneeded backups: skerry backup list, skerry backup release ID");
   }
 
   /// Reports a restore that the operator has not finalized.
-  static Optional<HealthProblem> restored(RootGroupSnapshot rows) {
-    return rows.cluster()
-        .filter(cluster -> cluster.older() == ClusterIdentity.Older.KEPT)
+  static Optional<HealthProblem> restoreProblem(RootGroupSnapshot snapshot) {
+    return snapshot
+        .cluster()
+        .filter(cluster -> cluster.orphanPolicy() == ClusterIdentity.OrphanPolicy.RETAIN)
         .map(
             cluster ->
                 new HealthProblem(
                     "restore",
-                    "restore from backup is not finalized; chunks written after the backup remain unreferenced on the storage nodes",
+                    "restore from backup is not finalized; chunks written after the backup remain"
+                        + " unreferenced on the storage nodes",
                     "verifying the chunks on each storage node; unreferenced chunks are retained",
-                    "verify your files, then allow deletion of unreferenced chunks: skerry backup finalize-restore"));
+                    "verify your files, then allow deletion of unreferenced chunks: skerry backup"
+                        + " finalize-restore"));
   }
 
-  private static String time(long millis) {
+  private static String formatTime(long millis) {
     return Instant.ofEpochMilli(millis).truncatedTo(ChronoUnit.SECONDS).toString();
   }
 }

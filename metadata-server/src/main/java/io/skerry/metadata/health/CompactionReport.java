@@ -17,24 +17,24 @@ public final class CompactionReport {
   private static final int MAX_COUNTED = 10_000;
 
   /// Number of pending ranges at which the lack of a worker is reported.
-  private static final int AREAS_NOTABLE = 64;
+  private static final int RANGE_THRESHOLD = 64;
 
   /// Number of extents added to a single range at which the lack of a worker is reported.
-  private static final int PIECES_NOTABLE = 5_000;
+  private static final int EXTENT_THRESHOLD = 5_000;
 
-  private final List<CompactionCandidate> areas;
+  private final List<CompactionCandidate> ranges;
 
-  private CompactionReport(List<CompactionCandidate> areas) {
-    this.areas = areas;
+  private CompactionReport(List<CompactionCandidate> ranges) {
+    this.ranges = ranges;
   }
 
   static CompactionReport of(List<GroupReplica> data) {
-    List<CompactionCandidate> areas = new ArrayList<>();
-    data.forEach(replica -> areas.addAll(waiting(replica)));
-    return new CompactionReport(areas);
+    List<CompactionCandidate> ranges = new ArrayList<>();
+    data.forEach(replica -> ranges.addAll(pendingRanges(replica)));
+    return new CompactionReport(ranges);
   }
 
-  private static List<CompactionCandidate> waiting(GroupReplica replica) {
+  private static List<CompactionCandidate> pendingRanges(GroupReplica replica) {
     try (View view = replica.appliedView()) {
       return view.scan(CompactionCandidate.all(), MAX_COUNTED);
     }
@@ -42,25 +42,25 @@ public final class CompactionReport {
 
   /// Returns the number of pending ranges in one group, capped at 10,000.
   public static int count(GroupReplica replica) {
-    return waiting(replica).size();
+    return pendingRanges(replica).size();
   }
 
   /// Describes the backlog, if any.
   Optional<String> activity() {
-    return areas.isEmpty()
+    return ranges.isEmpty()
         ? Optional.empty()
         : Optional.of(
             "%d fragmented file range(s) of up to 64 MiB pending compaction"
-                .formatted(areas.size()));
+                .formatted(ranges.size()));
   }
 
   /// Reports a significant backlog when no worker is up.
-  Optional<HealthProblem> problem(RootGroupSnapshot rows) {
-    boolean worker = rows.nodes().stream().anyMatch(CompactionReport::works);
-    boolean notable =
-        areas.size() >= AREAS_NOTABLE
-            || areas.stream().anyMatch(area -> area.pieces() >= PIECES_NOTABLE);
-    return worker || !notable
+  Optional<HealthProblem> problem(RootGroupSnapshot snapshot) {
+    boolean workerUp = snapshot.nodes().stream().anyMatch(CompactionReport::isLiveWorker);
+    boolean significant =
+        ranges.size() >= RANGE_THRESHOLD
+            || ranges.stream().anyMatch(range -> range.newExtents() >= EXTENT_THRESHOLD);
+    return workerUp || !significant
         ? Optional.empty()
         : Optional.of(
             new HealthProblem(
@@ -70,7 +70,7 @@ public final class CompactionReport {
                 "start a worker: skerry server worker --config FILE"));
   }
 
-  private static boolean works(Node node) {
+  private static boolean isLiveWorker(Node node) {
     return node.role() == Role.WORKER && node.up();
   }
 }

@@ -19,25 +19,27 @@ import java.util.stream.Stream;
 /// Health messages about erasure coding: whether data can be encoded, and whether encoded data is
 /// at risk.
 public final class ErasureCodingReport {
-  private static final int MAX_NAMED = 8;
+  private static final int MAX_LISTED = 8;
 
-  private final RootGroupSnapshot rows;
-  private final List<Namespace> coding;
+  private final RootGroupSnapshot snapshot;
+  private final List<Namespace> codedNamespaces;
 
-  public ErasureCodingReport(RootGroupSnapshot rows) {
-    this.rows = rows;
-    this.coding =
-        rows.namespaces().stream()
-            .filter(namespace -> namespace.policy().coding().isPresent() && !namespace.erased())
+  public ErasureCodingReport(RootGroupSnapshot snapshot) {
+    this.snapshot = snapshot;
+    this.codedNamespaces =
+        snapshot.namespaces().stream()
+            .filter(
+                namespace -> namespace.policy().erasureRule().isPresent() && !namespace.isErased())
             .toList();
   }
 
   List<HealthProblem> problems() {
     List<HealthProblem> problems = new ArrayList<>();
-    for (Namespace namespace : coding) {
+    for (Namespace namespace : codedNamespaces) {
       Namespace.Policy policy = namespace.policy();
-      Stripes.Kind kind = Stripes.Kind.of(policy.coding().orElseThrow().coding(), policy.sites());
-      if (Stripes.asGroups(rows.placementGroups(), kind).isEmpty()) {
+      Stripes.Kind kind =
+          Stripes.Kind.of(policy.erasureRule().orElseThrow().scheme(), policy.sites());
+      if (Stripes.asGroups(snapshot.placementGroups(), kind).isEmpty()) {
         problems.add(
             new HealthProblem(
                 "namespace " + namespace.name(),
@@ -47,9 +49,9 @@ public final class ErasureCodingReport {
                     .formatted(namespace.name())));
       }
     }
-    boolean worker =
-        rows.nodes().stream().anyMatch(node -> node.role() == Role.WORKER && node.up());
-    if (!coding.isEmpty() && !worker) {
+    boolean workerUp =
+        snapshot.nodes().stream().anyMatch(node -> node.role() == Role.WORKER && node.up());
+    if (!codedNamespaces.isEmpty() && !workerUp) {
       problems.add(
           new HealthProblem(
               "files",
@@ -57,12 +59,12 @@ public final class ErasureCodingReport {
               "data stays replicated, which is equally durable but uses more space",
               "start a worker: skerry server worker --config FILE"));
     }
-    List<Integer> risky = risky();
-    if (!risky.isEmpty()) {
+    List<Integer> atRisk = stripesAtRisk();
+    if (!atRisk.isEmpty()) {
       problems.add(
           new HealthProblem(
               "placement groups",
-              "at risk, cannot tolerate the loss of another shard: " + named(risky),
+              "at risk, cannot tolerate the loss of another shard: " + formatStripes(atRisk),
               "missing shards are rebuilt from the remaining shards if target nodes are available",
               "start the storage nodes that are down: skerry node list"));
     }
@@ -70,92 +72,97 @@ public final class ErasureCodingReport {
   }
 
   private String tooFewNodes(Stripes.Kind kind) {
-    SiteReplicas shares = kind.shares();
-    List<Node> up = rows.nodes().stream().filter(node -> node.takesData() && node.up()).toList();
-    String wanted =
-        "erasure coding requires %d storage nodes, one per shard"
-            .formatted(kind.shards());
-    if (shares.anywhere()) {
-      return "%s; %d are up".formatted(wanted, up.size());
+    SiteReplicas shares = kind.shardsPerSite();
+    List<Node> up =
+        snapshot.nodes().stream().filter(node -> node.acceptsData() && node.up()).toList();
+    String requirement =
+        "erasure coding requires %d storage nodes, one per shard".formatted(kind.shards());
+    if (shares.isUnconstrained()) {
+      return "%s; %d are up".formatted(requirement, up.size());
     }
-    String there =
+    String perSite =
         shares.names().stream()
             .map(
                 site ->
-                    site + "=" + up.stream().filter(it -> it.place().site().equals(site)).count())
+                    site
+                        + "="
+                        + up.stream().filter(it -> it.location().site().equals(site)).count())
             .collect(Collectors.joining(","));
-    return "%s, at %s; %s are up".formatted(wanted, shares, there);
+    return "%s, at %s; %s are up".formatted(requirement, shares, perSite);
   }
 
   /// Returns informational messages that do not affect the health status.
   public List<String> activities() {
-    List<List<PlacementGroup>> stripes = List.copyOf(Stripes.of(rows.placementGroups()));
+    List<List<PlacementGroup>> stripes = List.copyOf(Stripes.of(snapshot.placementGroups()));
     List<String> lines = new ArrayList<>();
     List<Integer> closed = ids(stripes.stream().filter(stripe -> stripe.getFirst().closed()));
     if (!closed.isEmpty()) {
       lines.add(
-          ("%d stripe(s) use an obsolete erasure scheme and will be removed once their shards are deleted or transcoded (skerry namespace transcode): %s")
-              .formatted(closed.size(), named(closed)));
+          ("%d stripe(s) use an obsolete erasure scheme and will be removed once their shards are"
+               + " deleted or transcoded (skerry namespace transcode): %s")
+              .formatted(closed.size(), formatStripes(closed)));
     }
-    List<Integer> weak = ids(stripes.stream().filter(this::lostWithOneOfItsSites));
-    if (!weak.isEmpty()) {
+    List<Integer> vulnerable = ids(stripes.stream().filter(this::isVulnerableToSiteLoss));
+    if (!vulnerable.isEmpty()) {
       lines.add(
-          ("%d stripe(s) may not survive a site failure; add sites or parity (rs-3-3 for two sites, rs-4-2 for three): %s")
-              .formatted(weak.size(), named(weak)));
+          ("%d stripe(s) may not survive a site failure; add sites or parity (rs-3-3 for two sites,"
+               + " rs-4-2 for three): %s")
+              .formatted(vulnerable.size(), formatStripes(vulnerable)));
     }
     return lines;
   }
 
-  private boolean lostWithOneOfItsSites(List<PlacementGroup> stripe) {
-    if (stripe.getFirst().closed() && stripe.getFirst().bound().isEmpty()) {
+  private boolean isVulnerableToSiteLoss(List<PlacementGroup> stripe) {
+    if (stripe.getFirst().closed() && stripe.getFirst().stripeConstraint().isEmpty()) {
       return false; // the parity count is no longer known
     }
-    SiteReplicas there =
-        rows.sitesOf(stripe.stream().flatMap(it -> it.writers().stream().limit(1)).toList());
+    SiteReplicas perSite =
+        snapshot.sitesOf(stripe.stream().flatMap(it -> it.writers().stream().limit(1)).toList());
     int parity = parity(stripe);
-    return there.names().size() > 1 && there.names().stream().anyMatch(it -> there.at(it) > parity);
+    return perSite.names().size() > 1
+        && perSite.names().stream().anyMatch(it -> perSite.replicasAt(it) > parity);
   }
 
   private static List<Integer> ids(Stream<List<PlacementGroup>> stripes) {
     return stripes.map(stripe -> stripe.getFirst().stripe()).toList();
   }
 
-  private static String named(List<Integer> stripes) {
+  private static String formatStripes(List<Integer> stripes) {
     return stripes.stream()
-        .limit(MAX_NAMED)
+        .limit(MAX_LISTED)
         .map(stripe -> "stripe of pg/" + stripe)
         .collect(Collectors.joining(", "));
   }
 
   /// Returns the stripes with no redundancy left.
-  private List<Integer> risky() {
+  private List<Integer> stripesAtRisk() {
     return ids(
-        Stripes.of(rows.placementGroups()).stream()
+        Stripes.of(snapshot.placementGroups()).stream()
             .filter(
                 stripe ->
-                    stripe.stream().filter(group -> !readable(group)).count() >= parity(stripe)));
+                    stripe.stream().filter(group -> !isReadable(group)).count() >= parity(stripe)));
   }
 
-  private boolean readable(PlacementGroup group) {
+  private boolean isReadable(PlacementGroup group) {
     return group.members().stream()
         .filter(
             member ->
-                member.state() != PlacementGroup.State.FILLING
+                member.state() != PlacementGroup.State.BACKFILLING
                     && member.state() != PlacementGroup.State.SURPLUS)
-        .anyMatch(member -> rows.node(member.node()).filter(Node::up).isPresent());
+        .anyMatch(member -> snapshot.node(member.node()).filter(Node::up).isPresent());
   }
 
   /// Returns the number of shard losses a stripe tolerates. If namespaces with different schemes of
   /// the same width may share the stripe, returns the smallest parity among them.
   private int parity(List<PlacementGroup> stripe) {
-    Optional<SiteErasureCoding> bound = stripe.getFirst().bound();
-    if (bound.isPresent()) {
-      return bound.get().coding().parity();
+    Optional<SiteErasureCoding> constraint = stripe.getFirst().stripeConstraint();
+    if (constraint.isPresent()) {
+      return constraint.get().scheme().parity();
     }
-    return coding.stream()
-        .filter(namespace -> namespace.policy().sites().anywhere())
-        .map(namespace -> namespace.policy().coding().orElseThrow().coding())
-        .filter(wanted -> wanted.shards() == stripe.size())
+    return codedNamespaces.stream()
+        .filter(namespace -> namespace.policy().sites().isUnconstrained())
+        .map(namespace -> namespace.policy().erasureRule().orElseThrow().scheme())
+        .filter(scheme -> scheme.shards() == stripe.size())
         .mapToInt(ErasureScheme::parity)
         .min()
         .orElse(1);

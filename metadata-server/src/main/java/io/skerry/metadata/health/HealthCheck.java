@@ -27,22 +27,25 @@ import java.util.stream.Stream;
 /// what the cluster does automatically, and what the operator should do.
 public final class HealthCheck {
   /// A node is low on space when less than its capacity divided by this value is free.
-  private static final int LOW_SPACE_PARTS = 20;
+  private static final int LOW_SPACE_DIVISOR = 20;
 
   /// Limit per metadata group.
   private static final int MAX_MISSING_REPLICAS_COUNTED = 100_000;
 
   private final LocalGroups groups;
-  private final RootGroupCache directory;
-  private final HeartbeatTracker ledger;
+  private final RootGroupCache rootCache;
+  private final HeartbeatTracker heartbeats;
   private final InstantSource clock;
   private final RepairProgress progress = new RepairProgress();
 
   public HealthCheck(
-      LocalGroups groups, RootGroupCache directory, HeartbeatTracker ledger, InstantSource clock) {
+      LocalGroups groups,
+      RootGroupCache rootCache,
+      HeartbeatTracker heartbeats,
+      InstantSource clock) {
     this.groups = groups;
-    this.directory = directory;
-    this.ledger = ledger;
+    this.rootCache = rootCache;
+    this.heartbeats = heartbeats;
     this.clock = clock;
   }
 
@@ -79,48 +82,53 @@ public final class HealthCheck {
   }
 
   /// Samples repair progress. Called periodically, never concurrently.
-  public void measure() {
-    RootGroupSnapshot rows = directory.current();
-    List<PlacementGroup> all = groups.root().leading() ? rows.placementGroups() : List.of();
-    RepairBacklog backlog = new RepairBacklog(all, new RepairReport(groups, rows, ledger)::sound);
-    if (backlog.filling()) {
-      progress.note(RepairState.of(groups.data(), backlog::replicas), System.nanoTime());
+  public void sampleRepairProgress() {
+    RootGroupSnapshot snapshot = rootCache.current();
+    List<PlacementGroup> all = groups.root().isLeader() ? snapshot.placementGroups() : List.of();
+    RepairBacklog backlog =
+        new RepairBacklog(all, new RepairReport(groups, snapshot, heartbeats)::isInService);
+    if (backlog.isBackfilling()) {
+      progress.update(RepairState.of(groups.data(), backlog::estimateReplicas), System.nanoTime());
     } else {
-      progress.rest();
+      progress.markIdle();
     }
   }
 
   /// Runs all checks against the current state.
   public Report report() {
-    RootGroupSnapshot rows = directory.current();
+    RootGroupSnapshot snapshot = rootCache.current();
     List<HealthProblem> problems = new ArrayList<>();
-    List<Node> storage = rows.nodes().stream().filter(node -> node.role() == Role.STORAGE).toList();
-    new PeerHealth(groups, ledger).addProblems(rows, problems);
-    new KeyHealth(rows).addProblems(ledger.voters(), problems);
-    boolean led = addGroupProblems(problems);
-    new ServerHealth(ledger).addProblems(rows.nodes(), problems);
-    RepairReport repair = new RepairReport(groups, rows, ledger);
+    List<Node> storage =
+        snapshot.nodes().stream().filter(node -> node.role() == Role.STORAGE).toList();
+    new PeerHealth(groups, heartbeats).addProblems(snapshot, problems);
+    new KeyHealth(snapshot).addProblems(heartbeats.voters(), problems);
+    boolean allHaveLeaders = addGroupProblems(problems);
+    new ServerHealth(heartbeats).addProblems(snapshot.nodes(), problems);
+    RepairReport repair = new RepairReport(groups, snapshot, heartbeats);
     storage.forEach(node -> addNodeProblems(node, repair, problems));
     problems.addAll(repair.groupProblems());
-    long inconsistent = addInconsistencies(rows, problems);
-    addWorkerProblems(rows, problems);
+    long inconsistent = addInconsistencies(snapshot, problems);
+    addWorkerProblems(snapshot, problems);
     CompactionReport compaction = CompactionReport.of(groups.data());
-    compaction.problem(rows).ifPresent(problems::add);
-    problems.addAll(new ErasureCodingReport(rows).problems());
-    BackupReport.restored(rows).ifPresent(problems::add);
-    Optional<String> held = BackupReport.held(rows, groups.data());
-    held.filter(it -> storage.stream().anyMatch(this::low))
-        .map(BackupReport::shortage)
+    compaction.problem(snapshot).ifPresent(problems::add);
+    problems.addAll(new ErasureCodingReport(snapshot).problems());
+    BackupReport.restoreProblem(snapshot).ifPresent(problems::add);
+    Optional<String> retention = BackupReport.describeRetention(snapshot, groups.data());
+    retention
+        .filter(it -> storage.stream().anyMatch(this::isLowOnSpace))
+        .map(BackupReport::lowSpaceProblem)
         .ifPresent(problems::add);
-    PauseReport pauses = PauseReport.of(directory);
+    PauseReport pauses = PauseReport.of(rootCache);
     problems.addAll(pauses.problems());
-    boolean writable = addPlacementProblems(rows, storage, problems) && led;
+    boolean writable = addPlacementProblems(snapshot, storage, problems) && allHaveLeaders;
     List<MissingReplica> missingReplicas = missingReplicas();
-    addLacking(
-        missingReplicas.stream().filter(missingReplica -> !repair.moves(missingReplica)).count(),
+    addMissingReplicas(
+        missingReplicas.stream()
+            .filter(missingReplica -> !repair.isRebalancing(missingReplica))
+            .count(),
         problems);
     Status status = problems.isEmpty() ? Status.OK : Status.DEGRADED;
-    writable &= !ServerHealth.allFull(ledger.voters()) && !repair.anyOutOfReach();
+    writable &= !ServerHealth.allFull(heartbeats.voters()) && !repair.hasUnavailableGroup();
     return new Report(
         writable ? status : Status.FAILED,
         problems,
@@ -128,36 +136,40 @@ public final class HealthCheck {
         inconsistent,
         Stream.of(
                 pauses.activities().stream(),
-                progress.words().filter(it -> !problems.isEmpty()).stream(),
-                repair.movement().stream(),
-                repair.awaited().stream(),
-                RepairReport.crowding(rows).stream(),
-                new ErasureCodingReport(rows).activities().stream(),
-                held.stream(),
+                progress.describe().filter(it -> !problems.isEmpty()).stream(),
+                repair.describeRebalance().stream(),
+                repair.describeBlockingWriters().stream(),
+                RepairReport.describePoorSpread(snapshot).stream(),
+                new ErasureCodingReport(snapshot).activities().stream(),
+                retention.stream(),
                 compaction.activity().stream(),
-                NamespaceActivityReport.of(rows, groups.data(), clock.instant())
+                NamespaceActivityReport.of(snapshot, groups.data(), clock.instant())
                     .activities()
                     .stream(),
-                rows.unreported().stream().map(HealthCheck::unreported).distinct(),
-                NamespaceKeys.activities(rows, groups).stream())
+                snapshot.unregisteredTokens().stream()
+                    .map(HealthCheck::describeUnregistered)
+                    .distinct(),
+                NamespaceKeys.activities(snapshot, groups).stream())
             .flatMap(lines -> lines)
             .toList(),
-        warnings(rows));
+        warnings(snapshot));
   }
 
-  private List<String> warnings(RootGroupSnapshot rows) {
+  private List<String> warnings(RootGroupSnapshot snapshot) {
     List<String> warnings = new ArrayList<>();
-    if (groups.root().members().size() == 1) {
+    if (groups.root().voters().size() == 1) {
       warnings.add("metadata has one replica; add two metadata servers to survive the loss of one");
     }
-    for (var namespace : rows.namespaces()) {
+    for (var namespace : snapshot.namespaces()) {
       if (namespace.policy().replicas() == 1) {
         warnings.add(
             "namespace %s has one replica; add nodes, then run: skerry namespace set %s %s"
                 .formatted(
                     namespace.name(),
                     namespace.name(),
-                    namespace.policy().sites().anywhere() ? "replicas=3" : "sites=SITE=N,..."));
+                    namespace.policy().sites().isUnconstrained()
+                        ? "replicas=3"
+                        : "sites=SITE=N,..."));
       } else if (namespace.policy().minReplicas() == 1) {
         warnings.add("namespace " + namespace.name() + " acknowledges writes after one replica");
       }
@@ -165,35 +177,36 @@ public final class HealthCheck {
     return warnings;
   }
 
-  private static void addLacking(long lacking, List<HealthProblem> problems) {
-    if (lacking > 0) {
+  private static void addMissingReplicas(long count, List<HealthProblem> problems) {
+    if (count > 0) {
       problems.add(
           new HealthProblem(
               "replicas",
-              lacking + (lacking == 1 ? " replica is" : " replicas are") + " missing",
+              count + (count == 1 ? " replica is" : " replicas are") + " missing",
               "the assigned nodes fetch missing replicas once they are up",
               ""));
     }
   }
 
-  private static String unreported(Token token) {
+  private static String describeUnregistered(Token token) {
     return "%s %s was issued a certificate but has never sent a heartbeat; start it, or run: skerry node revoke %s"
-        .formatted(token.role().word(), token.name(), token.name());
+        .formatted(token.role().label(), token.name(), token.name());
   }
 
-  private long addInconsistencies(RootGroupSnapshot rows, List<HealthProblem> problems) {
+  private long addInconsistencies(RootGroupSnapshot snapshot, List<HealthProblem> problems) {
     return RepairState.of(
         groups.data(),
-        facts -> new InconsistencyReport(facts.groups(), rows).addProblems(problems));
+        repairState ->
+            new InconsistencyReport(repairState.groups(), snapshot).addProblems(problems));
   }
 
   /// Returns whether every data group has a leader. The root group has one, since this check runs
   /// on it.
   private boolean addGroupProblems(List<HealthProblem> problems) {
-    boolean led = true;
+    boolean allHaveLeaders = true;
     for (GroupReplica replica : groups.data()) {
-      if (replica.leaderAddress().isEmpty() || outvoted(replica)) {
-        led = false;
+      if (replica.leaderAddress().isEmpty() || hasLostQuorum(replica)) {
+        allHaveLeaders = false;
         problems.add(
             new HealthProblem(
                 "metadata group " + replica.group(),
@@ -202,25 +215,28 @@ public final class HealthCheck {
                 "start the metadata servers that are down: skerry node list"));
       }
     }
-    return led;
+    return allHaveLeaders;
   }
 
   /// Returns whether at least half of the voters are down. Needed because a learner never detects
   /// the loss of its leader.
-  private boolean outvoted(GroupReplica replica) {
-    List<String> members = replica.members();
+  private boolean hasLostQuorum(GroupReplica replica) {
+    List<String> members = replica.voters();
     long down =
-        ledger.voters().stream().filter(it -> !it.up() && members.contains(it.address())).count();
-    return !replica.leading() && 2 * down >= Math.max(1, members.size());
+        heartbeats.voters().stream()
+            .filter(it -> !it.up() && members.contains(it.address()))
+            .count();
+    return !replica.isLeader() && 2 * down >= Math.max(1, members.size());
   }
 
-  private void addWorkerProblems(RootGroupSnapshot rows, List<HealthProblem> problems) {
-    for (Node node : rows.nodes()) {
+  private void addWorkerProblems(RootGroupSnapshot snapshot, List<HealthProblem> problems) {
+    for (Node node : snapshot.nodes()) {
       if (node.role() == Role.WORKER && !node.up()) {
         problems.add(
             new HealthProblem(
                 "worker " + node.name(),
-                "down, last heartbeat %d s ago".formatted(ledger.silence(node.id()).toSeconds()),
+                "down, last heartbeat %d s ago"
+                    .formatted(heartbeats.heartbeatAge(node.id()).toSeconds()),
                 "no requests are blocked",
                 "start it on its host: skerry server worker --config FILE"));
       }
@@ -229,17 +245,18 @@ public final class HealthCheck {
 
   private void addNodeProblems(Node node, RepairReport repair, List<HealthProblem> problems) {
     String subject = "storage node " + node.name();
-    if (!node.up() && !repair.replaced(node)) {
+    if (!node.up() && !repair.isReplaced(node)) {
       problems.add(
           new HealthProblem(
               subject,
-              "down, last heartbeat %d s ago".formatted(ledger.silence(node.id()).toSeconds()),
-              repair.doingAbout(node),
+              "down, last heartbeat %d s ago"
+                  .formatted(heartbeats.heartbeatAge(node.id()).toSeconds()),
+              repair.automaticActionFor(node),
               "start the node, or check connectivity to " + node.address()));
     }
     repair.drainProblem(node).ifPresent(problems::add);
     Node.Space space = space(node);
-    if (node.up() && space.full()) {
+    if (node.up() && space.isFull()) {
       problems.add(
           new HealthProblem(
               subject,
@@ -247,7 +264,7 @@ public final class HealthCheck {
                   .formatted(node.name(), mebibytes(space.capacityBytes())),
               "new chunks go to other nodes; reads and deletes continue",
               "delete files, free space on its disk or add storage nodes"));
-    } else if (low(node)) {
+    } else if (isLowOnSpace(node)) {
       problems.add(
           new HealthProblem(
               subject,
@@ -258,37 +275,42 @@ public final class HealthCheck {
     }
   }
 
-  private boolean low(Node node) {
+  private boolean isLowOnSpace(Node node) {
     Node.Space space = space(node);
-    return node.up() && space.freeBytes() < space.capacityBytes() / LOW_SPACE_PARTS;
+    return node.up() && space.freeBytes() < space.capacityBytes() / LOW_SPACE_DIVISOR;
   }
 
   private Node.Space space(Node node) {
-    return ledger.space(node.id()).orElse(node.space());
+    return heartbeats.space(node.id()).orElse(node.space());
   }
 
   /// Returns whether every namespace is writable.
   private boolean addPlacementProblems(
-      RootGroupSnapshot rows, List<Node> storage, List<HealthProblem> problems) {
+      RootGroupSnapshot snapshot, List<Node> storage, List<HealthProblem> problems) {
     boolean writable = true;
-    for (var namespace : rows.namespaces()) {
+    for (var namespace : snapshot.namespaces()) {
       int replicas = namespace.policy().replicas();
       SiteReplicas sites = namespace.policy().sites();
       List<Node> up =
-          storage.stream().filter(node -> node.up() && sites.allows(node.place().site())).toList();
-      List<Node> roomy = up.stream().filter(node -> !space(node).full()).toList();
+          storage.stream()
+              .filter(node -> node.up() && sites.allows(node.location().site()))
+              .toList();
+      List<Node> notFull = up.stream().filter(node -> !space(node).isFull()).toList();
       boolean placed =
-          rows.placementGroups().stream().anyMatch(group -> group.keeps(replicas, sites));
-      Optional<String> lacking =
-          sites.names().stream().filter(site -> at(up, site) < sites.at(site)).findFirst();
-      if (lacking.isPresent()) {
+          snapshot.placementGroups().stream()
+              .anyMatch(group -> group.matchesPolicy(replicas, sites));
+      Optional<String> undersizedSite =
+          sites.names().stream()
+              .filter(site -> countAtSite(up, site) < sites.replicasAt(site))
+              .findFirst();
+      if (undersizedSite.isPresent()) {
         problems.add(
             new HealthProblem(
                 "namespace " + namespace.name(),
                 "site constraint %s is not met: %d storage node(s) up at %s"
-                    .formatted(sites, at(up, lacking.get()), lacking.get()),
+                    .formatted(sites, countAtSite(up, undersizedSite.get()), undersizedSite.get()),
                 "replicas assigned to that site are not placed at other sites",
-                "start or add storage nodes at " + lacking.get()));
+                "start or add storage nodes at " + undersizedSite.get()));
       } else if (!placed) {
         problems.add(
             new HealthProblem(
@@ -298,20 +320,22 @@ public final class HealthCheck {
                 "placement groups are created as soon as enough nodes are up",
                 "ensure that at least %d storage node(s) are up".formatted(replicas)));
       }
-      writable &= placed && replicasOn(roomy, sites) >= namespace.policy().minReplicas();
+      writable &= placed && replicasOn(notFull, sites) >= namespace.policy().minReplicas();
     }
     return writable;
   }
 
   /// Returns how many replicas of one chunk the nodes can hold under the site constraint.
   private static long replicasOn(List<Node> nodes, SiteReplicas sites) {
-    return sites.anywhere()
+    return sites.isUnconstrained()
         ? nodes.size()
-        : sites.names().stream().mapToLong(site -> Math.min(sites.at(site), at(nodes, site))).sum();
+        : sites.names().stream()
+            .mapToLong(site -> Math.min(sites.replicasAt(site), countAtSite(nodes, site)))
+            .sum();
   }
 
-  private static long at(List<Node> nodes, String site) {
-    return nodes.stream().filter(node -> node.place().site().equals(site)).count();
+  private static long countAtSite(List<Node> nodes, String site) {
+    return nodes.stream().filter(node -> node.location().site().equals(site)).count();
   }
 
   private List<MissingReplica> missingReplicas() {

@@ -11,10 +11,10 @@ import java.util.Optional;
 /// Reports master key problems on metadata servers. An affected server keeps running on the keys in
 /// memory, so the problem would otherwise surface only at its next restart.
 final class KeyHealth {
-  private final RootGroupSnapshot rows;
+  private final RootGroupSnapshot snapshot;
 
-  KeyHealth(RootGroupSnapshot rows) {
-    this.rows = rows;
+  KeyHealth(RootGroupSnapshot snapshot) {
+    this.snapshot = snapshot;
   }
 
   void addProblems(List<HeartbeatTracker.Voter> servers, List<HealthProblem> problems) {
@@ -22,27 +22,30 @@ final class KeyHealth {
       server
           .report()
           .map(HeartbeatTracker.Report::keys)
-          .filter(held -> server.up())
-          .flatMap(held -> problem(server.name(), held))
+          .filter(available -> server.up())
+          .flatMap(available -> problem(server.name(), available))
           .ifPresent(problems::add);
     }
   }
 
-  private Optional<HealthProblem> problem(String server, AvailableMasterKeys held) {
+  private Optional<HealthProblem> problem(String server, AvailableMasterKeys available) {
     String subject = "metadata server " + server;
-    if (!held.problem().isEmpty()) {
+    if (!available.problem().isEmpty()) {
       return Optional.of(
           new HealthProblem(
               subject,
-              "cannot use its master key: " + held.problem(),
-              "the server runs on keys cached in memory; restarts, backups, namespace creation and key rotation are blocked",
+              "cannot use its master key: " + available.problem(),
+              "the server runs on keys cached in memory; restarts, backups, namespace creation and"
+                  + " key rotation are blocked",
               "restore access to the master key before restarting the server"));
     }
-    Optional<String> lacks =
-        rows.masterKey()
+    Optional<String> missingKey =
+        snapshot
+            .masterKey()
             .map(ActiveMasterKey::name)
-            .filter(name -> !held.masters().isEmpty() && !held.masters().contains(name));
-    return lacks.map(
+            .filter(
+                name -> !available.keyNames().isEmpty() && !available.keyNames().contains(name));
+    return missingKey.map(
         name ->
             new HealthProblem(
                 subject,

@@ -26,72 +26,79 @@ public final class NamespaceActivityReport {
 
   /// Number of namespaces whose trash has only unexpired entries. This is the normal state, so they
   /// share one line.
-  private int waiting;
+  private int namespacesWithTrash;
 
   public NamespaceActivityReport(Instant now) {
     this.now = now;
   }
 
   /// Builds the report from the local replicas.
-  static NamespaceActivityReport of(RootGroupSnapshot rows, List<GroupReplica> data, Instant now) {
-    NamespaceActivityReport work = new NamespaceActivityReport(now);
+  static NamespaceActivityReport of(
+      RootGroupSnapshot snapshot, List<GroupReplica> data, Instant now) {
+    NamespaceActivityReport report = new NamespaceActivityReport(now);
     for (GroupReplica replica : data) {
       try (View view = replica.appliedView()) {
-        rows.namespaces().stream()
+        snapshot.namespaces().stream()
             .filter(namespace -> namespace.group() == replica.group())
-            .forEach(namespace -> work.add(view, namespace));
+            .forEach(namespace -> report.add(view, namespace));
       }
     }
-    return work;
+    return report;
   }
 
   /// @param state reader of the namespace's metadata group
   public void add(StateReader state, Namespace namespace) {
     if (QuotaScanWalk.scannedDirectory(state, namespace.id()) != 0) {
-      say(namespace, "is running an initial quota scan of a large directory; usage is approximate until it completes");
+      addLine(
+          namespace,
+          "is running an initial quota scan of a large directory; usage is approximate until it"
+              + " completes");
     }
     addTranscode(state, namespace);
     ExpireTrash.oldest(state, namespace.id()).ifPresent(row -> addTrash(state, namespace, row));
   }
 
   private void addTranscode(StateReader state, Namespace namespace) {
-    long left = Transcode.of(namespace).bytesLeft(state);
-    if (left == 0) {
+    long remainingBytes = Transcode.of(namespace).bytesLeft(state);
+    if (remainingBytes == 0) {
       return;
     }
-    String line = "has up to %d MiB left to transcode".formatted(Math.ceilDiv(left, 1 << 20));
+    String line =
+        "has up to %d MiB left to transcode".formatted(Math.ceilDiv(remainingBytes, 1 << 20));
     ClusterMap map = ClusterMap.of(state);
     if (map.nodes().stream().noneMatch(node -> node.role() == Role.WORKER && node.up())) {
       line += "; waiting for a worker: skerry server worker --config FILE";
-    } else if (!BackgroundWriteHeadroom.suffices(map, namespace.policy())) {
+    } else if (!BackgroundWriteHeadroom.isSufficient(map, namespace.policy())) {
       line += "; waiting for storage nodes that are up and have 10% free space: skerry node list";
     }
-    say(namespace, line);
+    addLine(namespace, line);
   }
 
   private void addTrash(StateReader state, Namespace namespace, TrashedInode oldest) {
-    Instant due = Instant.ofEpochSecond(namespace.trashSeconds(), oldest.removedNanos());
-    if (TrashEviction.lacking(state, namespace)) {
-      say(namespace, "is low on quota; evicting the oldest trash entries early");
-    } else if (due.isBefore(now)) {
-      long seconds = Duration.between(due, now).toSeconds();
-      say(namespace, "is purging expired trash entries; the oldest expired " + seconds + " s ago");
+    Instant expiry = Instant.ofEpochSecond(namespace.trashSeconds(), oldest.removedNanos());
+    if (TrashEviction.needsEviction(state, namespace)) {
+      addLine(namespace, "is low on quota; evicting the oldest trash entries early");
+    } else if (expiry.isBefore(now)) {
+      long seconds = Duration.between(expiry, now).toSeconds();
+      addLine(
+          namespace, "is purging expired trash entries; the oldest expired " + seconds + " s ago");
     } else {
-      waiting++;
+      namespacesWithTrash++;
     }
   }
 
   /// `skerry explain` relies on the `/NAME ` prefix to find the lines of a namespace.
-  private void say(Namespace namespace, String what) {
-    lines.add("/" + namespace.name() + ' ' + what);
+  private void addLine(Namespace namespace, String message) {
+    lines.add("/" + namespace.name() + ' ' + message);
   }
 
   public List<String> activities() {
     List<String> all = new ArrayList<>(lines);
-    if (waiting > 0) {
+    if (namespacesWithTrash > 0) {
       all.add(
           "unexpired trash entries in %d %s"
-              .formatted(waiting, waiting == 1 ? "namespace" : "namespaces"));
+              .formatted(
+                  namespacesWithTrash, namespacesWithTrash == 1 ? "namespace" : "namespaces"));
     }
     return all;
   }

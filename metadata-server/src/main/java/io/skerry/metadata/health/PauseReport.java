@@ -13,49 +13,54 @@ import java.util.TreeMap;
 /// pauses are informational.
 ///
 /// @param remaining remaining pause of each paused job
-record PauseReport(Map<Job, Duration> left) {
-  private static final Map<Job, String> MISSED =
+record PauseReport(Map<Job, Duration> remaining) {
+  private static final Map<Job, String> IMPACT =
       Map.of(
           Job.REPAIR, "missing replicas are not restored",
-          Job.COMPARE, "replica loss goes undetected, and moved replicas are not deleted from their old nodes");
+          Job.ANTI_ENTROPY,
+              "replica loss goes undetected, and moved replicas are not deleted from their old"
+                  + " nodes");
 
-  static PauseReport of(RootGroupCache directory) {
-    Map<Job, Duration> left = new TreeMap<>();
+  static PauseReport of(RootGroupCache rootCache) {
+    Map<Job, Duration> remaining = new TreeMap<>();
     for (Job job : Job.values()) {
-      Duration pause = directory.pause(job);
+      Duration pause = rootCache.remainingPause(job);
       if (!pause.isZero()) {
-        left.put(job, pause);
+        remaining.put(job, pause);
       }
     }
-    return new PauseReport(left);
+    return new PauseReport(remaining);
   }
 
   List<HealthProblem> problems() {
-    return left.entrySet().stream()
-        .filter(entry -> MISSED.containsKey(entry.getKey()))
+    return remaining.entrySet().stream()
+        .filter(entry -> IMPACT.containsKey(entry.getKey()))
         .map(
             entry ->
                 new HealthProblem(
-                    entry.getKey().word(),
+                    entry.getKey().label(),
                     "paused for another %s: %s"
-                        .formatted(words(entry.getValue()), MISSED.get(entry.getKey())),
+                        .formatted(formatDuration(entry.getValue()), IMPACT.get(entry.getKey())),
                     "",
-                    "resume the job as soon as possible: skerry job resume " + entry.getKey().word()))
+                    "resume the job as soon as possible: skerry job resume "
+                        + entry.getKey().label()))
         .toList();
   }
 
   List<String> activities() {
-    return left.entrySet().stream()
-        .filter(entry -> !MISSED.containsKey(entry.getKey()))
+    return remaining.entrySet().stream()
+        .filter(entry -> !IMPACT.containsKey(entry.getKey()))
         .map(
             entry ->
                 "%s is paused for another %s; to resume: skerry job resume %s"
                     .formatted(
-                        entry.getKey().word(), words(entry.getValue()), entry.getKey().word()))
+                        entry.getKey().label(),
+                        formatDuration(entry.getValue()),
+                        entry.getKey().label()))
         .toList();
   }
 
-  private static String words(Duration pause) {
+  private static String formatDuration(Duration pause) {
     long minutes = pause.plusMinutes(1).toMinutes();
     return minutes < 120 ? minutes + " min" : minutes / 60 + " h";
   }

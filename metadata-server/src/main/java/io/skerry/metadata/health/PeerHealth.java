@@ -15,45 +15,49 @@ import java.util.stream.Collectors;
 /// links between them, and an unsuitable number of voters.
 final class PeerHealth {
   /// Number of voters needed to survive one failure.
-  private static final int FEW = 3;
+  private static final int MIN_VOTERS = 3;
 
   private final LocalGroups groups;
-  private final HeartbeatTracker ledger;
+  private final HeartbeatTracker heartbeats;
 
-  PeerHealth(LocalGroups groups, HeartbeatTracker ledger) {
+  PeerHealth(LocalGroups groups, HeartbeatTracker heartbeats) {
     this.groups = groups;
-    this.ledger = ledger;
+    this.heartbeats = heartbeats;
   }
 
-  void addProblems(RootGroupSnapshot rows, List<HealthProblem> problems) {
-    List<HeartbeatTracker.Voter> servers = ledger.voters();
+  void addProblems(RootGroupSnapshot snapshot, List<HealthProblem> problems) {
+    List<HeartbeatTracker.Voter> servers = heartbeats.voters();
     List<HeartbeatTracker.Voter> voters =
-        servers.stream().filter(server -> !server.peer().learns()).toList();
+        servers.stream().filter(server -> !server.peer().isLearner()).toList();
     long up = voters.stream().filter(HeartbeatTracker.Voter::up).count();
     for (HeartbeatTracker.Voter voter : servers) {
       boolean leaving = voter.peer().state() == Peer.State.LEAVING;
       if (leaving) {
-        problems.add(leaving(voter));
+        problems.add(leavingProblem(voter));
       } else if (!voter.up()) {
-        problems.add(down(voter, goingOn(rows, voter.peer(), up, voters.size())));
+        problems.add(
+            downProblem(voter, describeQuorumImpact(snapshot, voter.peer(), up, voters.size())));
       } else if (voter.report().isEmpty()) {
         problems.add(
             new HealthProblem(
-                subject(voter), "stopped, or no heartbeat received by the current leader yet", "", todo(voter)));
+                subject(voter),
+                "stopped, or no heartbeat received by the current leader yet",
+                "",
+                operatorAction(voter)));
       } else {
-        addJoining(rows, voter, problems);
+        addJoining(snapshot, voter, problems);
       }
     }
-    addLines(servers, problems);
-    addNumber(rows.peersEver(), problems);
+    addLinkProblems(servers, problems);
+    addVoterCountProblem(snapshot.peersIncludingRemoved(), problems);
   }
 
-  private void addLines(List<HeartbeatTracker.Voter> servers, List<HealthProblem> problems) {
-    LinkHealth lines = ledger.lines();
+  private void addLinkProblems(List<HeartbeatTracker.Voter> servers, List<HealthProblem> problems) {
+    LinkHealth links = heartbeats.links();
     for (HeartbeatTracker.Voter from : servers) {
-      List<String> beyond = lines.beyond(from.address());
+      List<String> unreachable = links.unreachableFrom(from.address());
       for (HeartbeatTracker.Voter to : servers) {
-        if (beyond.contains(to.address())) {
+        if (unreachable.contains(to.address())) {
           problems.add(
               new HealthProblem(
                   subject(from),
@@ -66,83 +70,93 @@ final class PeerHealth {
     }
   }
 
-  private static HealthProblem down(HeartbeatTracker.Voter voter, String doing) {
+  private static HealthProblem downProblem(HeartbeatTracker.Voter voter, String automaticAction) {
     return new HealthProblem(
         subject(voter),
-        "down, last heartbeat %d s ago".formatted(voter.silence().toSeconds()),
-        doing,
-        todo(voter));
+        "down, last heartbeat %d s ago".formatted(voter.heartbeatAge().toSeconds()),
+        automaticAction,
+        operatorAction(voter));
   }
 
-  private static String todo(HeartbeatTracker.Voter silent) {
+  private static String operatorAction(HeartbeatTracker.Voter server) {
     return "start the server, or check connectivity to %s; if it is permanently lost: skerry node remove %s --lost"
-        .formatted(silent.address(), silent.name());
+        .formatted(server.address(), server.name());
   }
 
-  private String goingOn(RootGroupSnapshot rows, Peer down, long up, int all) {
-    if (down.votes()) {
-      return "continuing with %d voter(s); quorum is %d of %d".formatted(up, all / 2 + 1, all);
+  private String describeQuorumImpact(
+      RootGroupSnapshot snapshot, Peer down, long up, int voterCount) {
+    if (down.isVoter()) {
+      return "continuing with %d voter(s); quorum is %d of %d"
+          .formatted(up, voterCount / 2 + 1, voterCount);
     }
-    String where = names(groups(group -> rows.metadataGroup(group.group()).votes(down)));
-    return where.isEmpty()
+    String groupNames = names(groups(group -> snapshot.metadataGroup(group.group()).isVoter(down)));
+    return groupNames.isEmpty()
         ? "quorum is unaffected; the server is not a voter"
-        : "running with one voter fewer in " + where;
+        : "running with one voter fewer in " + groupNames;
   }
 
-  private HealthProblem leaving(HeartbeatTracker.Voter voter) {
-    String where = names(groups(group -> group.has(voter.address())));
+  private HealthProblem leavingProblem(HeartbeatTracker.Voter voter) {
+    String groupNames = names(groups(group -> group.hasMember(voter.address())));
     return new HealthProblem(
         subject(voter),
-        where.isEmpty() ? "leaving: removed from all metadata groups" : "leaving: still a member of " + where,
+        groupNames.isEmpty()
+            ? "leaving: removed from all metadata groups"
+            : "leaving: still a member of " + groupNames,
         "each group leader removes it once a quorum of the remaining voters is reachable",
         "");
   }
 
   private void addJoining(
-      RootGroupSnapshot rows, HeartbeatTracker.Voter voter, List<HealthProblem> problems) {
-    String missing = names(groups(group -> !rows.seated(voter.peer(), group)));
+      RootGroupSnapshot snapshot, HeartbeatTracker.Voter voter, List<HealthProblem> problems) {
+    String missing = names(groups(group -> !snapshot.hasDesiredRole(voter.peer(), group)));
     if (!missing.isEmpty()) {
       problems.add(
           new HealthProblem(
               subject(voter),
               "joining: does not yet have its assigned role (voter or learner) in " + missing,
-              "the server is catching up; each group leader then adds it, starting with the root group",
+              "the server is catching up; each group leader then adds it, starting with the root"
+                  + " group",
               ""));
     }
   }
 
-  private List<Integer> groups(Predicate<GroupReplica> which) {
+  private List<Integer> groups(Predicate<GroupReplica> filter) {
     return groups.all().stream()
-        .filter(group -> !group.members().isEmpty())
-        .filter(which)
+        .filter(group -> !group.voters().isEmpty())
+        .filter(filter)
         .map(GroupReplica::group)
         .toList();
   }
 
-  private static String names(List<Integer> numbers) {
-    return numbers.stream().map(number -> "group " + number).collect(Collectors.joining(", "));
+  private static String names(List<Integer> groupIds) {
+    return groupIds.stream().map(groupId -> "group " + groupId).collect(Collectors.joining(", "));
   }
 
   /// Reports too few voters or an even number. A cluster that never had three servers is assumed to
   /// be small on purpose.
-  static void addNumber(List<Peer> peersEver, List<HealthProblem> problems) {
-    long wanted = peersEver.stream().filter(Peer::votes).count();
-    long ever = peersEver.stream().filter(peer -> !peer.address().isEmpty()).count();
-    if (ever < FEW || (wanted >= FEW && wanted % 2 == 1)) {
+  static void addVoterCountProblem(List<Peer> allPeers, List<HealthProblem> problems) {
+    long voterCount = allPeers.stream().filter(Peer::isVoter).count();
+    long everJoined = allPeers.stream().filter(peer -> !peer.address().isEmpty()).count();
+    if (everJoined < MIN_VOTERS || (voterCount >= MIN_VOTERS && voterCount % 2 == 1)) {
       return;
     }
-    String what =
-        wanted < FEW
-            ? "only %d voter(s) left; one failure makes the cluster unavailable".formatted(wanted)
+    String description =
+        voterCount < MIN_VOTERS
+            ? "only %d voter(s) left; one failure makes the cluster unavailable"
+                .formatted(voterCount)
             : "even number of voters: %d tolerate %d failure(s), the same as %d"
-                .formatted(wanted, (wanted - 1) / 2, wanted - 1);
-    String more =
-        peersEver.stream().anyMatch(Peer::learns)
+                .formatted(voterCount, (voterCount - 1) / 2, voterCount - 1);
+    String growAdvice =
+        allPeers.stream().anyMatch(Peer::isLearner)
             ? "promote a learner (skerry node voter NAME)"
             : "add a metadata server (skerry token create metadata NAME, then skerry join)";
-    String fewer = ", or remove or demote a voter (skerry node remove, skerry node learner)";
+    String shrinkAdvice = ", or remove or demote a voter (skerry node remove, skerry node learner)";
     problems.add(
-        new HealthProblem("metadata servers", what, "", wanted < FEW ? more : more + fewer));
+        new HealthProblem(
+            "metadata servers",
+            description,
+            "",
+            voterCount < MIN_VOTERS ? growAdvice : growAdvice + shrinkAdvice));
   }
 
   private static String subject(HeartbeatTracker.Voter voter) {

@@ -24,153 +24,169 @@ import java.util.stream.Collectors;
 /// Health messages about placement groups that are degraded, backfilling, draining or rebalancing.
 final class RepairReport {
   /// Maximum number of items listed in one message.
-  private static final int MAX_NAMED = 8;
+  private static final int MAX_LISTED = 8;
 
   /// Maximum number of missing replicas counted per member.
   private static final int MAX_COUNTED = 100_000;
 
   private final LocalGroups groups;
-  private final RootGroupSnapshot rows;
-  private final HeartbeatTracker ledger;
+  private final RootGroupSnapshot snapshot;
+  private final HeartbeatTracker heartbeats;
 
-  RepairReport(LocalGroups groups, RootGroupSnapshot rows, HeartbeatTracker ledger) {
+  RepairReport(LocalGroups groups, RootGroupSnapshot snapshot, HeartbeatTracker heartbeats) {
     this.groups = groups;
-    this.rows = rows;
-    this.ledger = ledger;
+    this.snapshot = snapshot;
+    this.heartbeats = heartbeats;
   }
 
   /// Returns whether the node is out and all its data has been re-replicated, so that it no longer
   /// affects health.
-  boolean replaced(Node node) {
-    return ledger.out(node.id()) && !groupsOf(node).isEmpty() && !needs(node);
+  boolean isReplaced(Node node) {
+    return heartbeats.isOut(node.id()) && !groupsOf(node).isEmpty() && !isStillNeeded(node);
   }
 
   /// Describes how the cluster is handling a node that is down.
-  String doingAbout(Node node) {
-    int left = needing(node).size();
-    Duration absence = ledger.absence(node.id());
-    if (!absence.isZero()) {
+  String automaticActionFor(Node node) {
+    int remaining = groupsNeeding(node).size();
+    Duration maintenance = heartbeats.remainingMaintenance(node.id());
+    if (!maintenance.isZero()) {
       return "in maintenance for another %d s; the other members of its placement groups serve requests"
-          .formatted(absence.toSeconds());
+          .formatted(maintenance.toSeconds());
     }
-    if (!ledger.out(node.id())) {
-      return "reads and writes go to the other members of its placement groups; its data is re-replicated after %d s of downtime".formatted(ledger.nodeOut().toSeconds());
+    if (!heartbeats.isOut(node.id())) {
+      return "reads and writes go to the other members of its placement groups; its data is re-replicated after %d s of downtime"
+          .formatted(heartbeats.nodeOutTimeout().toSeconds());
     }
-    if (left > 0) {
+    if (remaining > 0) {
       return "re-replicating its data to other nodes, where available: %d placement group(s) remaining"
-          .formatted(left);
+          .formatted(remaining);
     }
-    return needs(node) ? "verifying that all its data exists on other nodes" : "the node holds no data";
+    return isStillNeeded(node)
+        ? "verifying that all its data exists on other nodes"
+        : "the node holds no data";
   }
 
   /// Reports the remaining work for a draining node, if any.
   Optional<HealthProblem> drainProblem(Node node) {
-    if (node.duty() != Node.Duty.DRAINING || !needs(node)) {
+    if (node.adminState() != Node.AdminState.DRAINING || !isStillNeeded(node)) {
       return Optional.empty();
     }
-    List<PlacementGroup> left = needing(node);
-    String what =
+    List<PlacementGroup> remaining = groupsNeeding(node);
+    String description =
         "draining: member of %d placement group(s), %d replica(s) left to move"
-            .formatted(groupsOf(node).size(), replacements(left));
-    HealthProblem problem = drain(node, what, left, this::sound);
+            .formatted(groupsOf(node).size(), countBackfillReplicas(remaining));
+    HealthProblem problem = describeDrain(node, description, remaining, this::isInService);
     return Optional.of(
-        awaited(left)
-            .filter(writers -> problem.todo().isEmpty())
+        describeBlockingWriters(remaining)
+            .filter(writers -> problem.operatorAction().isEmpty())
             .map(
                 writers ->
                     new HealthProblem(
                         problem.subject(),
-                        what,
-                        problem.doing() + "; " + writers,
-                        "to finish sooner, close those files, or stop the node (their writes will fail)"))
+                        description,
+                        problem.automaticAction() + "; " + writers,
+                        "to finish sooner, close those files, or stop the node (their writes will"
+                            + " fail)"))
             .orElse(problem));
   }
 
   /// Describes leaving or moving members that are blocked by open writers, if any.
-  Optional<String> awaited() {
-    return awaited(rows.placementGroups());
+  Optional<String> describeBlockingWriters() {
+    return describeBlockingWriters(snapshot.placementGroups());
   }
 
-  private Optional<String> awaited(List<PlacementGroup> of) {
-    return RepairState.of(groups.data(), facts -> awaited(of, new AwaitedWriters(facts)));
+  private Optional<String> describeBlockingWriters(List<PlacementGroup> placementGroups) {
+    return RepairState.of(
+        groups.data(),
+        repairState -> describeBlockingWriters(placementGroups, new AwaitedWriters(repairState)));
   }
 
-  private Optional<String> awaited(List<PlacementGroup> of, AwaitedWriters writers) {
+  private Optional<String> describeBlockingWriters(
+      List<PlacementGroup> placementGroups, AwaitedWriters writers) {
     List<PlacementGroup> waiting =
-        of.stream().filter(this::mayWait).filter(group -> !writers.in(group).isEmpty()).toList();
+        placementGroups.stream()
+            .filter(this::mayWait)
+            .filter(group -> !writers.principalsIn(group).isEmpty())
+            .toList();
     if (waiting.isEmpty()) {
       return Optional.empty();
     }
-    String who =
+    String principals =
         waiting.stream()
-            .flatMap(group -> writers.in(group).stream())
+            .flatMap(group -> writers.principalsIn(group).stream())
             .distinct()
-            .limit(MAX_NAMED)
+            .limit(MAX_LISTED)
             .collect(Collectors.joining(", "));
     return Optional.of(
         "members leaving %s are waiting up to one day for open files of %s to be committed"
-            .formatted(named(waiting), who));
+            .formatted(formatGroups(waiting), principals));
   }
 
   /// A node that is out never waits for writers.
   private boolean mayWait(PlacementGroup group) {
     return group.holders().stream()
-        .anyMatch(node -> !group.writers().contains(node) && !ledger.out(node));
+        .anyMatch(node -> !group.writers().contains(node) && !heartbeats.isOut(node));
   }
 
   /// @param remaining the placement groups in which the node has not been replaced yet
-  static HealthProblem drain(
-      Node node, String what, List<PlacementGroup> left, IntPredicate sound) {
+  static HealthProblem describeDrain(
+      Node node, String description, List<PlacementGroup> remaining, IntPredicate inService) {
     String subject = "storage node " + node.name();
-    if (left.isEmpty() || left.stream().anyMatch(group -> !group.in(State.FILLING).isEmpty())) {
-      return new HealthProblem(subject, what, "copying its replicas to other nodes", "");
+    if (remaining.isEmpty()
+        || remaining.stream().anyMatch(group -> !group.in(State.BACKFILLING).isEmpty())) {
+      return new HealthProblem(subject, description, "copying its replicas to other nodes", "");
     }
-    if (left.stream().anyMatch(group -> whole(group, sound))) {
+    if (remaining.stream().anyMatch(group -> isFullyReplicated(group, inService))) {
       return new HealthProblem(
-          subject, what, "waiting for the replacement nodes to be up and for open writes to finish", "");
+          subject,
+          description,
+          "waiting for the replacement nodes to be up and for open writes to finish",
+          "");
     }
     return new HealthProblem(
         subject,
-        what,
+        description,
         "waiting for nodes that can accept its replicas",
         "if this persists, add a storage node or free space on the others");
   }
 
-  private static boolean whole(PlacementGroup group, IntPredicate sound) {
-    return group.full().stream().filter(sound::test).count() >= group.replicas();
+  private static boolean isFullyReplicated(PlacementGroup group, IntPredicate inService) {
+    return group.fullNodes().stream().filter(inService::test).count() >= group.replicas();
   }
 
   /// Returns whether the node is neither out nor draining.
-  boolean sound(int node) {
-    return rows.node(node).filter(Node::takesData).isPresent() && !ledger.out(node);
+  boolean isInService(int node) {
+    return snapshot.node(node).filter(Node::acceptsData).isPresent() && !heartbeats.isOut(node);
   }
 
-  private long replacements(List<PlacementGroup> of) {
+  private long countBackfillReplicas(List<PlacementGroup> placementGroups) {
     return RepairState.of(
         groups.data(),
-        facts ->
-            of.stream()
+        repairState ->
+            placementGroups.stream()
                 .mapToLong(
                     group ->
-                        group.in(State.FILLING).stream()
-                            .mapToLong(node -> facts.owed(node, group.id(), MAX_COUNTED))
+                        group.in(State.BACKFILLING).stream()
+                            .mapToLong(
+                                node -> repairState.countMissing(node, group.id(), MAX_COUNTED))
                             .sum())
                 .sum());
   }
 
   /// Returns whether the node holds data that is not yet confirmed to exist elsewhere.
-  private boolean needs(Node node) {
-    return RepairState.of(groups.data(), facts -> !facts.unneeded(node.id(), groupsOf(node)));
+  private boolean isStillNeeded(Node node) {
+    return RepairState.of(
+        groups.data(), repairState -> !repairState.isUnneeded(node.id(), groupsOf(node)));
   }
 
   private List<PlacementGroup> groupsOf(Node node) {
-    return rows.placementGroups().stream()
+    return snapshot.placementGroups().stream()
         .filter(group -> group.member(node.id()).isPresent())
         .toList();
   }
 
   /// Returns the placement groups in which the node has not been replaced yet.
-  private List<PlacementGroup> needing(Node node) {
+  private List<PlacementGroup> groupsNeeding(Node node) {
     return groupsOf(node).stream()
         .filter(
             group ->
@@ -184,65 +200,68 @@ final class RepairReport {
   /// Reports placement groups that are at risk, backfilling, undersized or misplaced.
   List<HealthProblem> groupProblems() {
     List<HealthProblem> problems = new ArrayList<>();
-    List<PlacementGroup> risky =
-        rows.placementGroups().stream().filter(group -> group.atRisk(this::up)).toList();
-    if (!risky.isEmpty()) {
+    List<PlacementGroup> atRisk =
+        snapshot.placementGroups().stream().filter(group -> group.isAtRisk(this::isUp)).toList();
+    if (!atRisk.isEmpty()) {
       problems.add(
           new HealthProblem(
               "placement groups",
-              "at risk, at most one complete replica is available: " + named(risky),
+              "at risk, at most one complete replica is available: " + formatGroups(atRisk),
               "these groups are backfilled first, from the members that are up",
-              "start the storage nodes that are down: skerry node list; to list unreadable files: skerry fsck --data"));
+              "start the storage nodes that are down: skerry node list; to list unreadable files:"
+                  + " skerry fsck --data"));
     }
-    List<PlacementGroup> filling =
-        rows.placementGroups().stream()
-            .filter(group -> !group.in(State.FILLING).isEmpty())
-            .filter(group -> group.full().size() < group.replicas() && !group.moving())
+    List<PlacementGroup> backfilling =
+        snapshot.placementGroups().stream()
+            .filter(group -> !group.in(State.BACKFILLING).isEmpty())
+            .filter(group -> group.fullNodes().size() < group.replicas() && !group.isRebalancing())
             .toList();
-    if (!filling.isEmpty()) {
+    if (!backfilling.isEmpty()) {
       problems.add(
           new HealthProblem(
               "placement groups",
               "%d of %d backfilling, %d replica(s) left to copy: %s"
                   .formatted(
-                      filling.size(),
-                      rows.placementGroups().size(),
-                      replacements(filling),
-                      named(filling)),
+                      backfilling.size(),
+                      snapshot.placementGroups().size(),
+                      countBackfillReplicas(backfilling),
+                      formatGroups(backfilling)),
               "the new members are fetching chunks from the existing members",
               ""));
     }
-    lacking().ifPresent(problems::add);
+    undersizedProblem().ifPresent(problems::add);
     misplaced().ifPresent(problems::add);
     return problems;
   }
 
   /// Returns whether any replicated placement group has no live member. Backfilling members do not
   /// count.
-  boolean anyOutOfReach() {
-    return rows.placementGroups().stream()
-        .filter(group -> !group.striped() && !group.nodes().isEmpty())
+  boolean hasUnavailableGroup() {
+    return snapshot.placementGroups().stream()
+        .filter(group -> !group.isStriped() && !group.nodes().isEmpty())
         .anyMatch(
             group ->
                 group.nodes().stream()
-                    .filter(node -> !group.in(State.FILLING).contains(node))
-                    .noneMatch(this::up));
+                    .filter(node -> !group.in(State.BACKFILLING).contains(node))
+                    .noneMatch(this::isUp));
   }
 
   /// Reports placement groups that lost a member when no replacement was available.
-  private Optional<HealthProblem> lacking() {
-    List<PlacementGroup> lacking =
-        rows.placementGroups().stream()
-            .filter(group -> group.sites().anywhere() && group.holders().size() < group.replicas())
+  private Optional<HealthProblem> undersizedProblem() {
+    List<PlacementGroup> undersized =
+        snapshot.placementGroups().stream()
+            .filter(
+                group ->
+                    group.sites().isUnconstrained() && group.holders().size() < group.replicas())
             .toList();
-    if (lacking.isEmpty()) {
+    if (undersized.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
         new HealthProblem(
             "placement groups",
             "%d undersized, missing a replica or shard: %s"
-                .formatted(lacking.size(), named(lacking)),
+                .formatted(undersized.size(), formatGroups(undersized)),
             "waiting for an eligible storage node",
             "if this persists, add a storage node or free space on the others"));
   }
@@ -250,7 +269,8 @@ final class RepairReport {
   /// Reports placement groups whose site constraint changed, until their replicas are at exactly
   /// the required sites.
   private Optional<HealthProblem> misplaced() {
-    List<PlacementGroup> moving = rows.placementGroups().stream().filter(this::misplaced).toList();
+    List<PlacementGroup> moving =
+        snapshot.placementGroups().stream().filter(this::misplaced).toList();
     if (moving.isEmpty()) {
       return Optional.empty();
     }
@@ -258,86 +278,93 @@ final class RepairReport {
         new HealthProblem(
             "placement groups",
             "%d misplaced (site constraint not yet met), %d replica(s) left to copy: %s"
-                .formatted(moving.size(), replacements(moving), named(moving)),
+                .formatted(moving.size(), countBackfillReplicas(moving), formatGroups(moving)),
             "copying replicas to the required sites, then deleting them from other sites",
-            "if this persists, free space at the required sites, and start or remove nodes that are down"));
+            "if this persists, free space at the required sites, and start or remove nodes that are"
+                + " down"));
   }
 
   private boolean misplaced(PlacementGroup group) {
-    if (group.sites().anywhere()) {
+    if (group.sites().isUnconstrained()) {
       return false;
     }
-    SiteReplicas members = rows.sitesOf(group.nodes());
+    SiteReplicas members = snapshot.sitesOf(group.nodes());
     SiteReplicas filled =
-        rows.sitesOf(
+        snapshot.sitesOf(
             group.members().stream()
-                .filter(member -> member.state() != State.FILLING)
+                .filter(member -> member.state() != State.BACKFILLING)
                 .map(PlacementGroup.Member::node)
                 .toList());
     return !members.names().stream().allMatch(group.sites()::allows)
         || !filled.covers(group.sites());
   }
 
-  private boolean up(int node) {
-    return rows.node(node).filter(Node::up).isPresent();
+  private boolean isUp(int node) {
+    return snapshot.node(node).filter(Node::up).isPresent();
   }
 
   /// Describes the rebalancing in progress, if any.
-  Optional<String> movement() {
+  Optional<String> describeRebalance() {
     List<PlacementGroup> moving =
-        rows.placementGroups().stream().filter(PlacementGroup::moving).toList();
+        snapshot.placementGroups().stream().filter(PlacementGroup::isRebalancing).toList();
     if (moving.isEmpty()) {
       return Optional.empty();
     }
     LongSummaryStatistics used =
-        rows.nodes().stream()
-            .filter(node -> node.takesData() && node.up())
-            .map(node -> ledger.space(node.id()).orElse(node.space()))
+        snapshot.nodes().stream()
+            .filter(node -> node.acceptsData() && node.up())
+            .map(node -> heartbeats.space(node.id()).orElse(node.space()))
             .mapToLong(Node.Space::usedPercent)
             .summaryStatistics();
     return Optional.of(
-        ("rebalancing to even out utilization (%d%% to %d%%) or spread across sites and racks: %d of %d placement groups, %d replica(s) left to copy")
+        ("rebalancing to even out utilization (%d%% to %d%%) or spread across sites and racks: %d"
+             + " of %d placement groups, %d replica(s) left to copy")
             .formatted(
                 used.getMin(),
                 used.getMax(),
                 moving.size(),
-                rows.placementGroups().size(),
-                replacements(moving)));
+                snapshot.placementGroups().size(),
+                countBackfillReplicas(moving)));
   }
 
   /// Describes placement groups and stripes that could span more failure domains.
-  static List<String> crowding(RootGroupSnapshot rows) {
-    List<PlacementGroup> crowded = SpreadPlanner.crowdedOf(rows.nodes(), rows.placementGroups());
-    List<PlacementGroup> replicas = crowded.stream().filter(group -> !group.striped()).toList();
-    List<PlacementGroup> shards = crowded.stream().filter(PlacementGroup::striped).toList();
+  static List<String> describePoorSpread(RootGroupSnapshot snapshot) {
+    List<PlacementGroup> poorlySpread =
+        SpreadPlanner.poorlySpreadGroups(snapshot.nodes(), snapshot.placementGroups());
+    List<PlacementGroup> replicas =
+        poorlySpread.stream().filter(group -> !group.isStriped()).toList();
+    List<PlacementGroup> shards = poorlySpread.stream().filter(PlacementGroup::isStriped).toList();
     List<String> lines = new ArrayList<>();
     if (!replicas.isEmpty()) {
       lines.add(
-          ("%d placement group(s) span fewer sites or racks than possible; waiting for rebalancing to find free space: %s")
-              .formatted(replicas.size(), named(replicas)));
+          ("%d placement group(s) span fewer sites or racks than possible; waiting for rebalancing"
+               + " to find free space: %s")
+              .formatted(replicas.size(), formatGroups(replicas)));
     }
     if (!shards.isEmpty()) {
       lines.add(
-          ("%d stripe(s) have more shards in one site or rack than necessary; waiting for rebalancing to find free space: %s")
-              .formatted(Stripes.of(shards).size(), named(shards)));
+          ("%d stripe(s) have more shards in one site or rack than necessary; waiting for"
+               + " rebalancing to find free space: %s")
+              .formatted(Stripes.of(shards).size(), formatGroups(shards)));
     }
     return lines;
   }
 
   /// Returns whether the replica is missing only because it is being rebalanced.
-  boolean moves(MissingReplica missingReplica) {
-    return rows.placementGroup(missingReplica.pg())
-        .filter(PlacementGroup::moving)
-        .filter(group -> group.in(State.FILLING).contains(missingReplica.node()))
+  boolean isRebalancing(MissingReplica missingReplica) {
+    return snapshot
+        .placementGroup(missingReplica.pg())
+        .filter(PlacementGroup::isRebalancing)
+        .filter(group -> group.in(State.BACKFILLING).contains(missingReplica.node()))
         .isPresent();
   }
 
-  private static String named(List<PlacementGroup> groups) {
+  private static String formatGroups(List<PlacementGroup> groups) {
     String names =
         groups.stream()
-            .limit(MAX_NAMED)
+            .limit(MAX_LISTED)
             .map(group -> "pg/" + group.id())
             .collect(Collectors.joining(", "));
-    return groups.size() > MAX_NAMED ? names + ", ..." : names;
+    return groups.size() > MAX_LISTED ? names + ", ..." : names;
   }
 }

@@ -46,18 +46,18 @@ public final class BackgroundTasks {
   private static final Duration TEN_SECONDS = Duration.ofSeconds(10);
 
   private final LocalGroups groups;
-  private final RootGroupCache directory;
-  private final PeriodicTaskRunner housekeeping;
+  private final RootGroupCache rootCache;
+  private final PeriodicTaskRunner runner;
   private final InstantSource clock;
 
   public BackgroundTasks(
       LocalGroups groups,
-      RootGroupCache directory,
-      PeriodicTaskRunner housekeeping,
+      RootGroupCache rootCache,
+      PeriodicTaskRunner runner,
       InstantSource clock) {
     this.groups = groups;
-    this.directory = directory;
-    this.housekeeping = housekeeping;
+    this.rootCache = rootCache;
+    this.runner = runner;
     this.clock = clock;
   }
 
@@ -69,29 +69,31 @@ public final class BackgroundTasks {
       RepairMonitor repair,
       PeerMonitor peers,
       Optional<BootstrapMaterial> material,
-      Runnable founded) {
-    housekeeping.every(RootGroupCache.PROBE, "root group probe", directory::confirmed);
-    housekeeping.every(SECOND, "node leases", monitor::expire);
-    housekeeping.every(HALF_SECOND, "placement", monitor::plan);
-    housekeeping.every(HALF_SECOND, "repair", repair::repair);
-    housekeeping.every(SECOND, "stripes", new StripeMonitor(groups, directory)::step);
-    follow(groups.root(), housekeeping.onNews("metadata servers", peers::step));
+      Runnable onBootstrapped) {
+    runner.every(RootGroupCache.PROBE_INTERVAL, "root group probe", rootCache::readLinearizable);
+    runner.every(SECOND, "node leases", monitor::expire);
+    runner.every(HALF_SECOND, "placement", monitor::plan);
+    runner.every(HALF_SECOND, "repair", repair::repair);
+    runner.every(SECOND, "stripes", new StripeMonitor(groups, rootCache)::step);
+    triggerOnChange(groups.root(), runner.onTrigger("metadata servers", peers::step));
     material.ifPresent(
-        found ->
-            follow(
+        bootstrapMaterial ->
+            triggerOnChange(
                 groups.root(),
-                housekeeping.onNews("bootstrap", () -> bootstrap(groups.root(), found, founded))));
+                runner.onTrigger(
+                    "bootstrap",
+                    () -> bootstrap(groups.root(), bootstrapMaterial, onBootstrapped))));
   }
 
   /// Starts peer heartbeats and the disk monitor.
-  public void startReports(PeerHeartbeatSender reports, PeriodicTaskRunner.Step disk) {
-    housekeeping.every(SECOND, "peer heartbeat", reports::step);
-    housekeeping.every(SECOND, "disk monitor", disk);
+  public void startHeartbeats(PeerHeartbeatSender sender, PeriodicTaskRunner.Step disk) {
+    runner.every(SECOND, "peer heartbeat", sender::step);
+    runner.every(SECOND, "disk monitor", disk);
   }
 
   /// Starts the periodic revalidation of the certificates of active calls.
-  public void startCertificates(Consumer<RootGroupSnapshot> sweep) {
-    housekeeping.every(SECOND, "certificate revalidation", () -> sweep.accept(directory.current()));
+  public void startCertificateChecks(Consumer<RootGroupSnapshot> sweep) {
+    runner.every(SECOND, "certificate revalidation", () -> sweep.accept(rootCache.current()));
   }
 
   /// Starts voter reconciliation for every metadata group.
@@ -101,102 +103,104 @@ public final class BackgroundTasks {
     return new PerGroup<>(
         groups,
         replica -> {
-          VoterReconciler steps = new VoterReconciler(self, replica, groups, directory);
-          Runnable news = housekeeping.onNews("voters of group " + replica.group(), steps::step);
-          steps.onEnd(news);
-          follow(replica, news);
-          return steps;
+          VoterReconciler reconciler = new VoterReconciler(self, replica, groups, rootCache);
+          Runnable trigger =
+              runner.onTrigger("voters of group " + replica.group(), reconciler::step);
+          reconciler.onChangeDone(trigger);
+          triggerOnChange(replica, trigger);
+          return reconciler;
         });
   }
 
   /// Triggers a task whenever the root group changes or this server becomes the leader of
   /// `replica`.
-  private void follow(GroupReplica replica, Runnable news) {
-    groups.root().onApplied(index -> news.run());
-    replica.onLeading(term -> news.run());
+  private void triggerOnChange(GroupReplica replica, Runnable trigger) {
+    groups.root().onApplied(index -> trigger.run());
+    replica.onLeading(term -> trigger.run());
   }
 
   /// Starts the tasks that refresh cached namespace keys and complete key rotations.
   public void startKeys(KeyRing keys) {
-    NamespaceKeys namespaces = new NamespaceKeys(groups, directory, keys);
-    follow(groups.root(), housekeeping.onNews("keys", namespaces::follow));
-    housekeeping.every(SECOND, "retired keys", namespaces::drop);
-    groups.prepareData(
+    NamespaceKeys namespaces = new NamespaceKeys(groups, rootCache, keys);
+    triggerOnChange(groups.root(), runner.onTrigger("keys", namespaces::refresh));
+    runner.every(SECOND, "retired keys", namespaces::dropRetiredKeys);
+    groups.addDataGroupInitializer(
         replica ->
-            housekeeping.every(
+            runner.every(
                 HALF_SECOND,
                 "file keys of group " + replica.group(),
-                new FileKeyRewrapper(replica, directory, keys)::run));
+                new FileKeyRewrapper(replica, rootCache, keys)::run));
   }
 
   /// Starts anti-entropy for every data group.
-  public void startConvergence(AntiEntropyGroups convergences) {
-    groups.prepareData(
+  public void startAntiEntropy(AntiEntropyGroups antiEntropy) {
+    groups.addDataGroupInitializer(
         replica ->
-            housekeeping.every(
+            runner.every(
                 HALF_SECOND,
                 "anti-entropy of group " + replica.group(),
-                convergences.group(replica.group()).orElseThrow()::step));
+                antiEntropy.group(replica.group()).orElseThrow()::step));
   }
 
   /// Creates the health check and starts sampling repair progress for it.
-  public HealthCheck startHealth(HeartbeatTracker ledger) {
-    HealthCheck health = new HealthCheck(groups, directory, ledger, clock);
-    housekeeping.every(TEN_SECONDS, "repair progress", health::measure);
+  public HealthCheck startHealth(HeartbeatTracker heartbeats) {
+    HealthCheck health = new HealthCheck(groups, rootCache, heartbeats, clock);
+    runner.every(TEN_SECONDS, "repair progress", health::sampleRepairProgress);
     return health;
   }
 
   /// Starts scrubbing the local metadata store.
   public void startScrub(MetadataScrubber scrub) {
-    housekeeping.every(SECOND, "metadata scrub", scrub::step);
+    runner.every(SECOND, "metadata scrub", scrub::step);
   }
 
   /// Starts the per-group tasks.
   ///
   /// @param retention change feed retention limits
   public void startGroups(PerGroup<SessionLeases> leases, FeedRetention retention) {
-    groups.prepare(replica -> startGroup(replica, leases.of(replica), retention));
+    groups.addInitializer(replica -> startGroup(replica, leases.of(replica), retention));
   }
 
-  private void startGroup(GroupReplica replica, SessionLeases own, FeedRetention retention) {
-    GroupLeaderTasks steps = new GroupLeaderTasks(replica, directory, own, clock);
+  private void startGroup(GroupReplica replica, SessionLeases leases, FeedRetention retention) {
+    GroupLeaderTasks tasks = new GroupLeaderTasks(replica, rootCache, leases, clock);
     String name = " of group " + replica.group();
-    housekeeping.every(SECOND, "session expiry" + name, steps::expireSessions);
+    runner.every(SECOND, "session expiry" + name, tasks::expireSessions);
     if (replica.group() == groups.root().group()) {
-      housekeeping.every(TEN_SECONDS, "backup expiry", steps.backups()::expire);
+      runner.every(TEN_SECONDS, "backup expiry", tasks.backups()::expire);
     } else {
-      housekeeping.every(TEN_SECONDS, "unauthorized locks" + name, steps::dismissForfeited);
+      runner.every(TEN_SECONDS, "unauthorized locks" + name, tasks::revokeUnauthorizedSessions);
       InodePurger purge = new InodePurger(replica, clock);
-      housekeeping.every(HALF_SECOND, "purge" + name, unlessPaused(Job.RECLAIM, purge::run));
-      housekeeping.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);
-      housekeeping.every(SECOND, "quota scan" + name, unlessPaused(Job.RECOUNT, steps::quotaScan));
-      housekeeping.every(SECOND, "transcode progress" + name, steps::countTranscode);
-      housekeeping.every(TEN_SECONDS, "open-file leases" + name, replica.holds()::sweep);
-      housekeeping.every(TEN_SECONDS, "delegations" + name, replica.delegations()::sweep);
-      housekeeping.every(
+      runner.every(HALF_SECOND, "purge" + name, unlessPaused(Job.GC, purge::run));
+      runner.every(SECOND, "trash" + name, new TrashExpiry(replica, clock)::run);
+      runner.every(SECOND, "quota scan" + name, unlessPaused(Job.QUOTA_SCAN, tasks::quotaScan));
+      runner.every(SECOND, "transcode progress" + name, tasks::recordTranscodeProgress);
+      runner.every(TEN_SECONDS, "open-file leases" + name, replica.openFiles()::sweep);
+      runner.every(TEN_SECONDS, "delegations" + name, replica.delegations()::sweep);
+      runner.every(
           TEN_SECONDS, "change feeds" + name, new FeedTrimmer(replica, retention, clock)::run);
-      follow(replica, housekeeping.onNews("cluster map import" + name, steps::adopt));
-      housekeeping.every(HALF_SECOND, "sweep" + name, unlessPaused(Job.REPAIR, steps::sweep));
-      housekeeping.every(SECOND, "retained chunks" + name, steps.backups()::release);
-      housekeeping.every(SECOND, "removed nodes" + name, steps::forgetRemoved);
+      triggerOnChange(
+          replica, runner.onTrigger("cluster map import" + name, tasks::importFromRoot));
+      runner.every(HALF_SECOND, "sweep" + name, unlessPaused(Job.REPAIR, tasks::sweep));
+      runner.every(SECOND, "retained chunks" + name, tasks.backups()::release);
+      runner.every(SECOND, "removed nodes" + name, tasks::purgeRemovedNodes);
     }
   }
 
   private PeriodicTaskRunner.Step unlessPaused(Job job, PeriodicTaskRunner.Step step) {
     return () -> {
-      if (!directory.paused(job)) {
+      if (!rootCache.isPaused(job)) {
         step.run();
       }
     };
   }
 
-  private void bootstrap(GroupReplica root, BootstrapMaterial material, Runnable founded)
+  private void bootstrap(GroupReplica root, BootstrapMaterial material, Runnable onBootstrapped)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (directory.current().cluster().isPresent()) {
-      founded.run();
+    if (rootCache.current().cluster().isPresent()) {
+      onBootstrapped.run();
       return;
     }
-    if (!root.leading()) {
+    if (!root.isLeader()) {
       return;
     }
     ServiceCommands.submit(

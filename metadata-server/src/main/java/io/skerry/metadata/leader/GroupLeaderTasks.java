@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 /// members.
 public final class GroupLeaderTasks {
   private static final Logger LOG = LoggerFactory.getLogger(GroupLeaderTasks.class);
-  private static final int FORGOTTEN_ROWS = 4_000;
+  private static final int PURGE_PAGE_ROWS = 4_000;
 
   /// Maximum number of steps per run, so that other tasks are not starved.
   private static final int MAX_STEPS = 64;
@@ -66,42 +66,42 @@ public final class GroupLeaderTasks {
   /// The sweep schedules no more replicas for a node whose backlog has reached this size.
   private static final int MAX_MISSING_REPLICAS = 20_000;
 
-  private static final long PASS_PAUSE_NANOS = 2_000_000_000L;
+  private static final long PASS_DELAY_NANOS = 2_000_000_000L;
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   private final GroupReplica replica;
-  private final RootGroupCache directory;
+  private final RootGroupCache rootCache;
   private final SessionLeases leases;
   private final InstantSource clock;
   private final BackupExpiry backups;
   private final TranscodeBacklog transcode = new TranscodeBacklog();
-  private final Set<Integer> forgotten = new HashSet<>();
+  private final Set<Integer> purgedNodes = new HashSet<>();
 
   /// Last garbage row scanned, per removed node.
-  private final Map<Integer, RowKey<Garbage>> forgottenUpTo = new HashMap<>();
+  private final Map<Integer, RowKey<Garbage>> purgeCursors = new HashMap<>();
 
   /// Removed nodes for which the current pass found rows. They need another pass, because rows may
   /// have been added behind the cursor.
   private final Set<Integer> foundInPass = new HashSet<>();
 
   private long sweptAtNanos = System.nanoTime();
-  private long passPauseNanos;
+  private long passDelayNanos;
 
   /// Latest applied index at which no sweep was needed.
-  private long restingIndex = -1;
+  private long sweepIdleIndex = -1;
 
   public GroupLeaderTasks(
-      GroupReplica replica, RootGroupCache directory, SessionLeases leases, InstantSource clock) {
+      GroupReplica replica, RootGroupCache rootCache, SessionLeases leases, InstantSource clock) {
     this.replica = replica;
-    this.directory = directory;
+    this.rootCache = rootCache;
     this.leases = leases;
     this.clock = clock;
-    this.backups = new BackupExpiry(replica, directory, clock);
+    this.backups = new BackupExpiry(replica, rootCache, clock);
   }
 
   /// Ends the sessions whose lease has expired.
   void expireSessions() throws InterruptedException, ExecutionException, TimeoutException {
-    if (!replica.leading()) {
+    if (!replica.isLeader()) {
       return;
     }
     List<Session> expired;
@@ -109,7 +109,7 @@ public final class GroupLeaderTasks {
       expired = leases.expired(replica.term(), view);
     }
     for (Session session : expired) {
-      if (!leases.ends(session)) {
+      if (!leases.tryExpire(session)) {
         continue; // renewed in the meantime
       }
       LOG.atInfo()
@@ -117,40 +117,43 @@ public final class GroupLeaderTasks {
           .addKeyValue("session", session.id())
           .addKeyValue("principal", session.principal())
           .log("session expired");
-      end(session.id());
+      endSession(session.id());
     }
   }
 
   /// Blocks renewal of sessions that hold locks their user's role no longer permits.
-  void dismissForfeited() {
-    if (!replica.leading() || !directory.fresh()) {
+  void revokeUnauthorizedSessions() {
+    if (!replica.isLeader() || !rootCache.isFresh()) {
       return;
     }
-    RootGroupSnapshot rows = directory.current();
-    String users = Role.USER.word() + '/';
+    RootGroupSnapshot snapshot = rootCache.current();
+    String userPrefix = Role.USER.label() + '/';
     Map<Integer, Namespace> namespaces =
-        rows.namespaces().stream().collect(Collectors.toMap(Namespace::id, Function.identity()));
+        snapshot.namespaces().stream()
+            .collect(Collectors.toMap(Namespace::id, Function.identity()));
     UnauthorizedLocks query =
         new UnauthorizedLocks(
             principal ->
-                principal.startsWith(users)
-                    ? rows.user(principal.substring(users.length()))
+                principal.startsWith(userPrefix)
+                    ? snapshot.user(principal.substring(userPrefix.length()))
                     : Optional.empty(),
             id -> Optional.ofNullable(namespaces.get(id)));
     try (View view = replica.appliedView()) {
-      for (long session : query.answer(view)) {
-        if (leases.dismiss(session)) {
+      for (long session : query.execute(view)) {
+        if (leases.revoke(session)) {
           LOG.atInfo()
               .addKeyValue("group", replica.group())
               .addKeyValue("session", session)
-              .log("session renewal blocked: it holds locks that the user's role no longer permits");
+              .log(
+                  "session renewal blocked: it holds locks that the user's role no longer permits");
         }
       }
     }
   }
 
-  private void end(long session) throws InterruptedException, ExecutionException, TimeoutException {
-    for (int step = 0; step < MAX_STEPS && replica.leading(); step++) {
+  private void endSession(long session)
+      throws InterruptedException, ExecutionException, TimeoutException {
+    for (int step = 0; step < MAX_STEPS && replica.isLeader(); step++) {
       EndSession command = new EndSession(Caller.SERVICE, session, clock.millis());
       if (ServiceCommands.submit(replica, command).ids().get(0) == 0) {
         return;
@@ -159,25 +162,27 @@ public final class GroupLeaderTasks {
   }
 
   /// Imports changes from the root group into this group's log.
-  void adopt() throws InterruptedException, ExecutionException, TimeoutException {
-    if (!replica.leading()) {
+  void importFromRoot() throws InterruptedException, ExecutionException, TimeoutException {
+    if (!replica.isLeader()) {
       return;
     }
-    RootGroupSnapshot rows = directory.current();
-    if (rows.cluster().isPresent()) {
-      adoptMap(rows, rows.cluster().get());
-      backups.adopt(rows);
+    RootGroupSnapshot snapshot = rootCache.current();
+    if (snapshot.cluster().isPresent()) {
+      importClusterMap(snapshot, snapshot.cluster().get());
+      backups.importBackups(snapshot);
     }
   }
 
-  private void adoptMap(RootGroupSnapshot rows, ClusterIdentity cluster)
+  private void importClusterMap(RootGroupSnapshot snapshot, ClusterIdentity cluster)
       throws InterruptedException, ExecutionException, TimeoutException {
     List<Namespace> changed;
     try (View view = replica.appliedView()) {
-      changed = changedNamespaces(rows, view);
-      long adopted = view.get(MapVersion.only()).map(MapVersion::version).orElse(0L);
+      changed = changedNamespaces(snapshot, view);
+      long importedVersion =
+          view.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
       // The local root group replica may lag behind what this group has already imported.
-      if (adopted > rows.mapVersion() || (changed.isEmpty() && adopted == rows.mapVersion())) {
+      if (importedVersion > snapshot.mapVersion()
+          || (changed.isEmpty() && importedVersion == snapshot.mapVersion())) {
         return;
       }
     }
@@ -187,23 +192,23 @@ public final class GroupLeaderTasks {
             nowNanos(),
             replica.group(),
             cluster,
-            rows.mapVersion(),
-            rows.nodesEver(),
-            rows.placementGroups(),
+            snapshot.mapVersion(),
+            snapshot.nodesIncludingRemoved(),
+            snapshot.placementGroups(),
             changed));
   }
 
   /// Computes the usage of large directories that were given a quota for the first time.
   void quotaScan() throws InterruptedException, ExecutionException, TimeoutException {
-    for (Namespace namespace : directory.current().namespaces()) {
-      for (int step = 0; step < QUOTA_SCAN_STEPS && counting(namespace); step++) {
+    for (Namespace namespace : rootCache.current().namespaces()) {
+      for (int step = 0; step < QUOTA_SCAN_STEPS && isQuotaScanPending(namespace); step++) {
         ServiceCommands.submit(replica, new QuotaScanStep(namespace.id(), QUOTA_SCAN_ROWS));
       }
     }
   }
 
-  private boolean counting(Namespace namespace) {
-    if (namespace.group() != replica.group() || !replica.leading()) {
+  private boolean isQuotaScanPending(Namespace namespace) {
+    if (namespace.group() != replica.group() || !replica.isLeader()) {
       return false;
     }
     try (View view = replica.appliedView()) {
@@ -212,18 +217,20 @@ public final class GroupLeaderTasks {
   }
 
   /// Records the bytes left to transcode, and completes the transcode when none remain.
-  void countTranscode() throws InterruptedException, ExecutionException, TimeoutException {
-    if (!replica.leading() || directory.paused(Job.CODING)) {
-      transcode.forget();
+  void recordTranscodeProgress() throws InterruptedException, ExecutionException, TimeoutException {
+    if (!replica.isLeader() || rootCache.isPaused(Job.ERASURE_CODING)) {
+      transcode.reset();
       return;
     }
-    List<RecordTranscodeProgress> news;
+    List<RecordTranscodeProgress> updates;
     try (View view = replica.appliedView()) {
-      news = transcode.step(view);
+      updates = transcode.step(view);
     }
-    for (RecordTranscodeProgress note : news) {
-      if (ServiceCommands.submit(replica, note).ids().get(0) == 1 && note.bytesLeft() == 0) {
-        LOG.atInfo().addKeyValue("namespace", note.counted().namespace()).log("transcode completed");
+    for (RecordTranscodeProgress update : updates) {
+      if (ServiceCommands.submit(replica, update).ids().get(0) == 1 && update.bytesLeft() == 0) {
+        LOG.atInfo()
+            .addKeyValue("namespace", update.transcode().namespace())
+            .log("transcode completed");
       }
     }
   }
@@ -235,50 +242,50 @@ public final class GroupLeaderTasks {
   /// Sweeps chunks for joining and leaving placement group members. Backs off while nodes have a
   /// full fetch backlog, and between passes that leave work unfinished.
   void sweep() throws InterruptedException, ExecutionException, TimeoutException {
-    if (!replica.leading() || System.nanoTime() - sweptAtNanos < passPauseNanos || !sweepDue()) {
+    if (!replica.isLeader() || System.nanoTime() - sweptAtNanos < passDelayNanos || !isSweepDue()) {
       return;
     }
-    for (int step = 0; step < MAX_STEPS && replica.leading(); step++) {
-      SweepStep command = new SweepStep(clock.millis(), SWEEP_CHUNKS, busy());
+    for (int step = 0; step < MAX_STEPS && replica.isLeader(); step++) {
+      SweepStep command = new SweepStep(clock.millis(), SWEEP_CHUNKS, throttledSweeps());
       boolean passEnded = ServiceCommands.submit(replica, command).ids().get(0) == 0;
       if (passEnded) {
         sweptAtNanos = System.nanoTime();
-        passPauseNanos = sweepDue() ? PASS_PAUSE_NANOS : 0;
+        passDelayNanos = isSweepDue() ? PASS_DELAY_NANOS : 0;
         return;
       }
     }
   }
 
-  private boolean sweepDue() {
-    if (replica.appliedIndex() == restingIndex) {
+  private boolean isSweepDue() {
+    if (replica.appliedIndex() == sweepIdleIndex) {
       return false;
     }
     try (View view = replica.appliedView()) {
       boolean due =
-          SweepStep.due(
+          SweepStep.isDue(
               view.scan(PlacementGroup.all(), Integer.MAX_VALUE),
               view.scan(Sweep.all(), Integer.MAX_VALUE));
       if (!due) {
-        restingIndex = view.index();
+        sweepIdleIndex = view.index();
       }
       return due;
     }
   }
 
-  private List<RowKey<Sweep>> busy() {
+  private List<RowKey<Sweep>> throttledSweeps() {
     try (View view = replica.appliedView()) {
       return SweepStep.busy(view, MAX_MISSING_REPLICAS);
     }
   }
 
   /// Drops the missing replicas and pending deletions of removed nodes.
-  void forgetRemoved() throws InterruptedException, ExecutionException, TimeoutException {
-    if (!replica.leading()) {
+  void purgeRemovedNodes() throws InterruptedException, ExecutionException, TimeoutException {
+    if (!replica.isLeader()) {
       return;
     }
     for (Node node : removedNodes()) {
-      if (!forgotten.contains(node.id()) && forget(node.id())) {
-        forgotten.add(node.id());
+      if (!purgedNodes.contains(node.id()) && purgeNode(node.id())) {
+        purgedNodes.add(node.id());
       }
     }
   }
@@ -286,35 +293,35 @@ public final class GroupLeaderTasks {
   private List<Node> removedNodes() {
     try (View view = replica.appliedView()) {
       return view.scan(Node.all(), Integer.MAX_VALUE).stream()
-          .filter(node -> node.duty() == Node.Duty.REMOVED)
+          .filter(node -> node.adminState() == Node.AdminState.REMOVED)
           .toList();
     }
   }
 
   /// Returns true once a full pass finds nothing for the node. There may be millions of garbage
   /// rows, so each call scans a limited number of pages.
-  private boolean forget(int node)
+  private boolean purgeNode(int node)
       throws InterruptedException, ExecutionException, TimeoutException {
     for (int pages = 0; pages < MAX_STEPS; pages++) {
       RowRange<Garbage> all = Garbage.all();
-      RowRange<Garbage> rest =
-          Optional.ofNullable(forgottenUpTo.get(node)).map(all::after).orElse(all);
+      RowRange<Garbage> remaining =
+          Optional.ofNullable(purgeCursors.get(node)).map(all::after).orElse(all);
       List<Garbage> page;
-      boolean owes;
+      boolean hasMissingReplicas;
       try (View view = replica.appliedView()) {
-        owes = !view.scan(MissingReplica.of(node), 1).isEmpty();
-        page = view.scan(rest, FORGOTTEN_ROWS);
+        hasMissingReplicas = !view.scan(MissingReplica.of(node), 1).isEmpty();
+        page = view.scan(remaining, PURGE_PAGE_ROWS);
       }
       List<Garbage> garbage = page.stream().filter(row -> row.nodes().contains(node)).toList();
-      if (owes || !garbage.isEmpty()) {
-        ServiceCommands.submit(replica, new PurgeNode(node, garbage, FORGOTTEN_ROWS));
+      if (hasMissingReplicas || !garbage.isEmpty()) {
+        ServiceCommands.submit(replica, new PurgeNode(node, garbage, PURGE_PAGE_ROWS));
         foundInPass.add(node);
       }
-      if (page.size() == FORGOTTEN_ROWS) {
-        forgottenUpTo.put(node, page.get(page.size() - 1).key());
+      if (page.size() == PURGE_PAGE_ROWS) {
+        purgeCursors.put(node, page.get(page.size() - 1).key());
         continue;
       }
-      forgottenUpTo.remove(node);
+      purgeCursors.remove(node);
       if (!foundInPass.remove(node)) {
         return true;
       }
@@ -322,8 +329,8 @@ public final class GroupLeaderTasks {
     return false;
   }
 
-  private List<Namespace> changedNamespaces(RootGroupSnapshot rows, View view) {
-    return rows.namespaces().stream()
+  private List<Namespace> changedNamespaces(RootGroupSnapshot snapshot, View view) {
+    return snapshot.namespaces().stream()
         .filter(row -> row.group() == replica.group())
         .filter(row -> view.get(Namespace.key(row.id())).filter(row::equals).isEmpty())
         .toList();

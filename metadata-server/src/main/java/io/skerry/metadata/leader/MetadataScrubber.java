@@ -19,22 +19,22 @@ public final class MetadataScrubber {
   private static final Logger LOG = LoggerFactory.getLogger(MetadataScrubber.class);
 
   /// Delay between the end of one pass and the start of the next.
-  private static final Duration REST = Duration.ofDays(7);
+  private static final Duration PASS_INTERVAL = Duration.ofDays(7);
 
   /// One step runs per second.
-  private static final long BYTES = 4 << 20;
+  private static final long BYTES_PER_STEP = 4 << 20;
 
-  private static final byte[] BEGINNING = {};
+  private static final byte[] START_KEY = {};
 
-  private final Supplier<List<Rows>> groups;
+  private final Supplier<List<Target>> groups;
   private final BooleanSupplier paused;
-  private int at;
-  private byte[] after = BEGINNING;
-  private long endedAtNanos = System.nanoTime() - REST.toNanos();
-  private volatile Optional<String> damage = Optional.empty();
+  private int groupIndex;
+  private byte[] after = START_KEY;
+  private long endedAtNanos = System.nanoTime() - PASS_INTERVAL.toNanos();
+  private volatile Optional<String> corruption = Optional.empty();
 
   /// The local store of one metadata group.
-  record Rows(int group, Reader reader) {}
+  record Target(int group, Reader reader) {}
 
   /// Verifies a range of rows. Implemented by a replica or its store.
   @FunctionalInterface
@@ -42,48 +42,51 @@ public final class MetadataScrubber {
     Optional<byte[]> verify(byte[] after, long bytes);
   }
 
-  MetadataScrubber(Supplier<List<Rows>> groups, BooleanSupplier paused) {
+  MetadataScrubber(Supplier<List<Target>> groups, BooleanSupplier paused) {
     this.groups = groups;
     this.paused = paused;
   }
 
   /// Creates a scrubber for all local groups.
-  public static MetadataScrubber of(LocalGroups groups, RootGroupCache directory) {
-    Supplier<List<Rows>> all =
-        () -> groups.all().stream().map(one -> new Rows(one.group(), one::verify)).toList();
-    return new MetadataScrubber(all, () -> directory.paused(Job.SCRUB));
+  public static MetadataScrubber of(LocalGroups groups, RootGroupCache rootCache) {
+    Supplier<List<Target>> all =
+        () ->
+            groups.all().stream()
+                .map(replica -> new Target(replica.group(), replica::verify))
+                .toList();
+    return new MetadataScrubber(all, () -> rootCache.isPaused(Job.SCRUB));
   }
 
   /// Describes the corruption found, or returns an empty string. It is cleared only by a restart,
   /// which repairing the disk requires anyway.
-  public String damage() {
-    return damage.orElse("");
+  public String corruption() {
+    return corruption.orElse("");
   }
 
   void step() {
-    boolean resting = at == 0 && after.length == 0 && restsStill();
-    if (resting || damage.isPresent() || paused.getAsBoolean()) {
+    boolean idle = groupIndex == 0 && after.length == 0 && isWithinPassInterval();
+    if (idle || corruption.isPresent() || paused.getAsBoolean()) {
       return;
     }
-    List<Rows> all = groups.get();
-    Rows rows = all.get(at);
+    List<Target> all = groups.get();
+    Target target = all.get(groupIndex);
     try {
-      Optional<byte[]> next = rows.reader().verify(after, BYTES);
-      after = next.orElse(BEGINNING);
+      Optional<byte[]> next = target.reader().verify(after, BYTES_PER_STEP);
+      after = next.orElse(START_KEY);
       if (next.isEmpty()) {
-        at = (at + 1) % all.size();
+        groupIndex = (groupIndex + 1) % all.size();
         endedAtNanos = System.nanoTime();
       }
     } catch (StoreFailedException e) {
-      if (ResourceExhaustion.ofDescriptors(e.getMessage())) {
+      if (ResourceExhaustion.isOutOfFileDescriptors(e.getMessage())) {
         return; // the next step retries the same range
       }
-      damage = Optional.of("group " + rows.group() + ": " + e.getMessage());
+      corruption = Optional.of("group " + target.group() + ": " + e.getMessage());
       LOG.atError().addKeyValue("error", e.getMessage()).log("corrupt metadata rows detected");
     }
   }
 
-  private boolean restsStill() {
-    return System.nanoTime() - endedAtNanos < REST.toNanos();
+  private boolean isWithinPassInterval() {
+    return System.nanoTime() - endedAtNanos < PASS_INTERVAL.toNanos();
   }
 }

@@ -21,15 +21,15 @@ import org.slf4j.spi.LoggingEventBuilder;
 public final class PeriodicTaskRunner implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicTaskRunner.class);
   private static final int THREADS = 4;
-  private static final Duration TIMEOUT_AT_CLOSE = Duration.ofSeconds(2);
+  private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
 
   /// Retry delay for a triggered task that failed.
-  private static final Duration SOON = Duration.ofMillis(100);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   /// Interval at which a triggered task runs even without a trigger.
-  private static final Duration WITHOUT_NEWS = Duration.ofSeconds(1);
+  private static final Duration FALLBACK_INTERVAL = Duration.ofSeconds(1);
 
-  private final long beginNanos = System.nanoTime();
+  private final long startNanos = System.nanoTime();
   private final ScheduledThreadPoolExecutor executor;
 
   public PeriodicTaskRunner() {
@@ -38,7 +38,7 @@ public final class PeriodicTaskRunner implements AutoCloseable {
             THREADS,
             Thread.ofPlatform().name("background-task-", 0).daemon().factory(),
             // tasks are rejected only during shutdown
-            new ThreadPoolExecutor.DiscardPolicy()); 
+            new ThreadPoolExecutor.DiscardPolicy());
     executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     executor.setRemoveOnCancelPolicy(true);
   }
@@ -50,25 +50,25 @@ public final class PeriodicTaskRunner implements AutoCloseable {
   }
 
   /// Runs the step repeatedly, at approximately the given interval.
-  public void every(Duration pause, String name, Step step) {
-    new Runner(name, step, pause, pause).begin();
+  public void every(Duration interval, String name, Step step) {
+    new Runner(name, step, interval, interval).start();
   }
 
   /// Runs the step immediately when triggered, shortly after a failure, and otherwise once per
   /// second.
   ///
   /// @return the trigger, which any thread may call
-  public Runnable onNews(String name, Step step) {
-    Runner runner = new Runner(name, step, WITHOUT_NEWS, SOON);
-    runner.begin();
-    return runner::news;
+  public Runnable onTrigger(String name, Step step) {
+    Runner runner = new Runner(name, step, FALLBACK_INTERVAL, RETRY_DELAY);
+    runner.start();
+    return runner::trigger;
   }
 
   @Override
   public void close() {
     executor.shutdownNow();
     try {
-      if (!executor.awaitTermination(TIMEOUT_AT_CLOSE.toMillis(), TimeUnit.MILLISECONDS)) {
+      if (!executor.awaitTermination(SHUTDOWN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
         LOG.warn("background task did not stop before the shutdown timeout");
       }
     } catch (InterruptedException e) {
@@ -80,26 +80,26 @@ public final class PeriodicTaskRunner implements AutoCloseable {
   private final class Runner implements Runnable {
     private final String name;
     private final Step step;
-    private final Duration pause;
-    private final Duration pauseAfterFailure;
+    private final Duration interval;
+    private final Duration retryDelay;
     private Optional<String> lastFailure = Optional.empty();
     private Optional<Future<?>> next = Optional.empty();
     private boolean running;
-    private boolean news;
+    private boolean triggered;
 
-    Runner(String name, Step step, Duration pause, Duration pauseAfterFailure) {
+    Runner(String name, Step step, Duration interval, Duration retryDelay) {
       this.name = name;
       this.step = step;
-      this.pause = pause;
-      this.pauseAfterFailure = pauseAfterFailure;
+      this.interval = interval;
+      this.retryDelay = retryDelay;
     }
 
-    synchronized void begin() {
-      schedule(untilNext(pause));
+    synchronized void start() {
+      schedule(nanosUntilNextTick(interval));
     }
 
-    synchronized void news() {
-      news = true;
+    synchronized void trigger() {
+      triggered = true;
       if (!running) {
         schedule(0);
       }
@@ -117,15 +117,15 @@ public final class PeriodicTaskRunner implements AutoCloseable {
           return; // this run started just as the task was rescheduled
         }
         running = true;
-        news = false;
+        triggered = false;
       }
-      boolean done = false;
+      boolean succeeded = false;
       try {
-        done = attempt();
+        succeeded = attempt();
       } finally {
         synchronized (this) {
           running = false;
-          schedule(news ? 0 : untilNext(done ? pause : pauseAfterFailure));
+          schedule(triggered ? 0 : nanosUntilNextTick(succeeded ? interval : retryDelay));
         }
       }
     }
@@ -138,33 +138,33 @@ public final class PeriodicTaskRunner implements AutoCloseable {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } catch (Exception e) {
-        report(e);
+        logFailure(e);
       }
       return false;
     }
 
-    private void report(Exception e) {
+    private void logFailure(Exception e) {
       String failure = e instanceof StatusRuntimeException ? ErrorTrailer.reason(e) : e.toString();
       if (lastFailure.equals(Optional.of(failure))) {
         return;
       }
       lastFailure = Optional.of(failure);
-      LoggingEventBuilder line = LOG.atWarn().addKeyValue("task", name);
+      LoggingEventBuilder event = LOG.atWarn().addKeyValue("task", name);
       if (e.getCause() instanceof RefusedException refused) {
-        line.addKeyValue("reason", refused.getMessage()).log("background task rejected");
+        event.addKeyValue("reason", refused.getMessage()).log("background task rejected");
       } else if (e instanceof StatusRuntimeException) {
-        line.addKeyValue("error", failure).log("background task failed");
+        event.addKeyValue("error", failure).log("background task failed");
       } else {
-        line.setCause(e).log("background task failed");
+        event.setCause(e).log("background task failed");
       }
     }
   }
 
   /// Returns the delay until the next tick shared by all tasks with this interval, at least half an
   /// interval away.
-  private long untilNext(Duration pause) {
-    long now = System.nanoTime() - beginNanos;
-    long nanos = pause.toNanos();
+  private long nanosUntilNextTick(Duration interval) {
+    long now = System.nanoTime() - startNanos;
+    long nanos = interval.toNanos();
     return (now + nanos / 2) / nanos * nanos + nanos - now;
   }
 }

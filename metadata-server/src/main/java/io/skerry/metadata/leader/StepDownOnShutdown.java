@@ -24,7 +24,7 @@ public final class StepDownOnShutdown implements AutoCloseable {
   /// Keeps the port open so that in-flight requests are redirected instead of failing to connect.
   private static final Duration LINGER = Duration.ofMillis(300);
 
-  private static final Duration POLL = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final String self;
   private final List<GroupReplica> replicas = new CopyOnWriteArrayList<>();
@@ -32,7 +32,7 @@ public final class StepDownOnShutdown implements AutoCloseable {
   /// @param self address of this server
   public StepDownOnShutdown(LocalGroups groups, String self) {
     this.self = self;
-    groups.prepare(replicas::add);
+    groups.addInitializer(replicas::add);
   }
 
   @Override
@@ -40,32 +40,33 @@ public final class StepDownOnShutdown implements AutoCloseable {
     // Transfer the root group first and separately. File operations do not wait for it, and the
     // data group elections then have the CPU to themselves.
     List<GroupReplica> all = List.copyOf(replicas);
-    boolean led = all.stream().anyMatch(GroupReplica::leading);
-    handOver(all.subList(0, 1));
-    handOver(all.subList(1, all.size()));
-    if (led && all.stream().allMatch(this::follows)) {
+    boolean wasLeader = all.stream().anyMatch(GroupReplica::isLeader);
+    transferLeadership(all.subList(0, 1));
+    transferLeadership(all.subList(1, all.size()));
+    if (wasLeader && all.stream().allMatch(this::hasOtherLeader)) {
       LockSupport.parkNanos(LINGER.toNanos());
     }
   }
 
-  private void handOver(List<GroupReplica> groups) {
-    List<GroupReplica> changing = new ArrayList<>();
-    List<CompletableFuture<Void>> asked = new ArrayList<>();
+  private void transferLeadership(List<GroupReplica> groups) {
+    List<GroupReplica> transferring = new ArrayList<>();
+    List<CompletableFuture<Void>> requests = new ArrayList<>();
     for (GroupReplica replica : groups) {
       successor(replica)
           .ifPresent(
               address -> {
-                asked.add(replica.succession().handOver(address));
-                changing.add(replica);
+                requests.add(replica.leadership().transferTo(address));
+                transferring.add(replica);
               });
     }
-    asked.forEach(CompletableFuture::join);
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (!changing.stream().allMatch(this::follows) && System.nanoTime() - end < 0) {
-      LockSupport.parkNanos(POLL.toNanos());
+    requests.forEach(CompletableFuture::join);
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (!transferring.stream().allMatch(this::hasOtherLeader)
+        && System.nanoTime() - deadline < 0) {
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     }
-    for (GroupReplica replica : changing) {
-      if (follows(replica)) {
+    for (GroupReplica replica : transferring) {
+      if (hasOtherLeader(replica)) {
         LOG.info("group {}: leadership transferred before shutdown", replica.group());
       } else {
         LOG.warn("group {}: leadership transfer not confirmed before shutdown", replica.group());
@@ -76,15 +77,16 @@ public final class StepDownOnShutdown implements AutoCloseable {
   /// Returns empty unless this server is the leader and a quorum remains without it. Chooses the
   /// most up-to-date voter only if all voters are reachable, since it might be down otherwise.
   private Optional<String> successor(GroupReplica replica) {
-    List<String> others = replica.reachable().stream().filter(it -> !it.equals(self)).toList();
-    int voters = replica.members().size();
+    List<String> others =
+        replica.reachableVoters().stream().filter(it -> !it.equals(self)).toList();
+    int voters = replica.voters().size();
     return others.size() <= voters / 2
         ? Optional.empty()
         : Optional.of(
-            others.size() == voters - 1 ? LeadershipTransfer.FURTHEST : others.getFirst());
+            others.size() == voters - 1 ? LeadershipTransfer.MOST_UP_TO_DATE : others.getFirst());
   }
 
-  private boolean follows(GroupReplica replica) {
+  private boolean hasOtherLeader(GroupReplica replica) {
     return replica.leaderAddress().filter(leader -> !leader.equals(self)).isPresent();
   }
 }

@@ -8,10 +8,10 @@ import java.util.List;
 /// wrong.
 public final class ClockSkewDetector {
   /// Skew above which `health` reports a problem. NTP keeps clocks within milliseconds.
-  public static final Duration NOTABLE = Duration.ofSeconds(10);
+  public static final Duration WARNING_SKEW = Duration.ofSeconds(10);
 
   /// A server with more skew should not be leader.
-  static final Duration UNFIT = Duration.ofSeconds(30);
+  static final Duration MAX_LEADER_SKEW = Duration.ofSeconds(30);
 
   private ClockSkewDetector() {}
 
@@ -20,7 +20,7 @@ public final class ClockSkewDetector {
   ///
   /// @param skews known skews in milliseconds, including the leader's own zero
   /// @param voters total number of metadata servers
-  static long rightMillis(List<Long> skews, int voters) {
+  static long referenceSkewMillis(List<Long> skews, int voters) {
     List<Long> sorted = skews.stream().sorted().toList();
     if (sorted.size() < voters / 2 + 1) {
       return 0; // too few to outvote the leader
@@ -31,22 +31,22 @@ public final class ClockSkewDetector {
   }
 
   /// Returns whether the absolute skew exceeds the limit.
-  public static boolean beyond(Duration limit, long differenceMillis) {
+  public static boolean exceeds(Duration limit, long differenceMillis) {
     return Math.abs(differenceMillis) > limit.toMillis();
   }
 
   /// Formats a skew, for example "1 h 4 min ahead".
-  public static String words(long differenceMillis) {
-    Duration by = Duration.ofMillis(Math.abs(differenceMillis));
+  public static String format(long differenceMillis) {
+    Duration skew = Duration.ofMillis(Math.abs(differenceMillis));
     String amount;
-    if (by.toHours() >= 48) {
-      amount = by.toDays() + " days";
-    } else if (by.toHours() >= 1) {
-      amount = by.toHours() + " h " + by.toMinutesPart() + " min";
-    } else if (by.toMinutes() >= 2) {
-      amount = by.toMinutes() + " min " + by.toSecondsPart() + " s";
+    if (skew.toHours() >= 48) {
+      amount = skew.toDays() + " days";
+    } else if (skew.toHours() >= 1) {
+      amount = skew.toHours() + " h " + skew.toMinutesPart() + " min";
+    } else if (skew.toMinutes() >= 2) {
+      amount = skew.toMinutes() + " min " + skew.toSecondsPart() + " s";
     } else {
-      amount = by.toSeconds() + " s";
+      amount = skew.toSeconds() + " s";
     }
     return amount + (differenceMillis > 0 ? " ahead" : " behind");
   }

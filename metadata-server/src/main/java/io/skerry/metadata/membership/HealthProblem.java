@@ -4,4 +4,5 @@ package io.skerry.metadata.membership;
 ///
 /// @param automaticAction what the cluster does about it automatically
 /// @param operatorAction what the operator should do; empty if nothing
-public record HealthProblem(String subject, String what, String doing, String todo) {}
+public record HealthProblem(
+    String subject, String description, String automaticAction, String operatorAction) {}

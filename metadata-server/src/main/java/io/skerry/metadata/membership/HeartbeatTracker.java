@@ -24,28 +24,29 @@ import java.util.stream.Collectors;
 /// persisted: a new leader measures every timeout from the start of its own term. Thread-safe.
 public final class HeartbeatTracker {
   /// Older reachability reports are ignored.
-  private static final Duration REACH_LASTS = Duration.ofSeconds(3);
+  private static final Duration REACHABILITY_TTL = Duration.ofSeconds(3);
 
-  private final Map<Integer, Heard> heard = new ConcurrentHashMap<>();
-  private final Map<String, Long> votersHeardNanos = new ConcurrentHashMap<>();
-  private final Map<String, Report> voterReports = new ConcurrentHashMap<>();
-  private final Map<String, Told> reaches = new ConcurrentHashMap<>();
+  private final Map<Integer, LastHeartbeat> lastHeartbeats = new ConcurrentHashMap<>();
+  private final Map<String, Long> peerContactNanos = new ConcurrentHashMap<>();
+  private final Map<String, Report> peerReports = new ConcurrentHashMap<>();
+  private final Map<String, ReachabilityReport> reachabilityReports = new ConcurrentHashMap<>();
   private final Set<String> stopped = ConcurrentHashMap.newKeySet();
-  private final DuplicateIdentityDetector twins = new DuplicateIdentityDetector(System::nanoTime);
+  private final DuplicateIdentityDetector duplicates =
+      new DuplicateIdentityDetector(System::nanoTime);
   private final NodeProbes probes = new NodeProbes(System::nanoTime);
   private final LongSupplier rootTerm;
   private final Supplier<List<Peer>> peers;
   private final Duration lease;
-  private final Duration nodeOut;
-  private final IntFunction<Duration> absence;
-  private volatile long beginNanos = PauseAwareClock.nanos();
+  private final Duration nodeOutTimeout;
+  private final IntFunction<Duration> maintenance;
+  private volatile long termStartNanos = PauseAwareClock.nanos();
   private volatile long term;
   private volatile long lastNewNodeNanos = PauseAwareClock.nanos();
 
   /// The last heartbeat of one node.
-  private record Heard(long atNanos, Report report) {}
+  private record LastHeartbeat(long atNanos, Report report) {}
 
-  private record Told(long atNanos, PeerReachability reach) {}
+  private record ReachabilityReport(long atNanos, PeerReachability reachability) {}
 
   /// The status that a server reports in its heartbeat.
   ///
@@ -59,17 +60,17 @@ public final class HeartbeatTracker {
   public record Report(
       Node.Space space,
       long skewMillis,
-      Optional<Duration> certificateLeft,
+      Optional<Duration> certificateTtl,
       AvailableMasterKeys keys,
-      String damage,
-      String lostDisks,
+      String corruption,
+      String failedDisks,
       int formatLevel) {
     /// Creates a report without master keys, corruption or failed disks.
-    public Report(Node.Space space, long skewMillis, Optional<Duration> certificateLeft) {
+    public Report(Node.Space space, long skewMillis, Optional<Duration> certificateTtl) {
       this(
           space,
           skewMillis,
-          certificateLeft,
+          certificateTtl,
           AvailableMasterKeys.UNKNOWN,
           "",
           "",
@@ -78,7 +79,7 @@ public final class HeartbeatTracker {
   }
 
   /// The status of a metadata server, voter or learner, as seen by the root group leader.
-  public record Voter(Peer peer, boolean up, Duration silence, Optional<Report> report) {
+  public record Voter(Peer peer, boolean up, Duration heartbeatAge, Optional<Report> report) {
     public String name() {
       return peer.name();
     }
@@ -97,29 +98,29 @@ public final class HeartbeatTracker {
       LongSupplier rootTerm,
       Supplier<List<Peer>> peers,
       Duration lease,
-      Duration nodeOut,
-      IntFunction<Duration> absence) {
+      Duration nodeOutTimeout,
+      IntFunction<Duration> maintenance) {
     this.rootTerm = rootTerm;
     this.peers = peers;
     this.lease = lease;
-    this.nodeOut = nodeOut;
-    this.absence = absence;
+    this.nodeOutTimeout = nodeOutTimeout;
+    this.maintenance = maintenance;
   }
 
   /// Discards all state from earlier terms.
-  synchronized void begin() {
+  synchronized void resetIfNewTerm() {
     long newTerm = rootTerm.getAsLong();
     if (newTerm == term) {
       return;
     }
-    heard.clear();
-    votersHeardNanos.clear();
-    voterReports.clear();
-    reaches.clear();
+    lastHeartbeats.clear();
+    peerContactNanos.clear();
+    peerReports.clear();
+    reachabilityReports.clear();
     stopped.clear();
     probes.clear();
-    beginNanos = PauseAwareClock.nanos();
-    lastNewNodeNanos = beginNanos;
+    termStartNanos = PauseAwareClock.nanos();
+    lastNewNodeNanos = termStartNanos;
     term = newTerm;
   }
 
@@ -129,100 +130,101 @@ public final class HeartbeatTracker {
   }
 
   /// Records that a node has registered or come back up.
-  public void arrived() {
+  public void recordArrival() {
     lastNewNodeNanos = PauseAwareClock.nanos();
   }
 
-  public void heard(int node, Report report) {
-    heard.put(node, new Heard(PauseAwareClock.nanos(), report));
+  public void recordHeartbeat(int node, Report report) {
+    lastHeartbeats.put(node, new LastHeartbeat(PauseAwareClock.nanos(), report));
   }
 
   /// Returns whether the node's lease may still be valid, including one granted by the previous
   /// leader.
-  public boolean leased(int node, Duration lease) {
-    begin();
-    return silence(node).compareTo(lease) < 0;
+  public boolean hasLease(int node, Duration lease) {
+    resetIfNewTerm();
+    return heartbeatAge(node).compareTo(lease) < 0;
   }
 
-  public Duration silence(int node) {
-    Heard last = heard.get(node);
-    return since(last == null ? beginNanos : last.atNanos());
+  public Duration heartbeatAge(int node) {
+    LastHeartbeat last = lastHeartbeats.get(node);
+    return since(last == null ? termStartNanos : last.atNanos());
   }
 
   /// Records a metadata server's heartbeat.
   ///
   /// @return false if no metadata server has this name
-  public boolean voterReported(String name, Report report, PeerReachability reach) {
-    begin();
+  public boolean recordPeerHeartbeat(String name, Report report, PeerReachability reachability) {
+    resetIfNewTerm();
     Optional<Peer> known = peers.get().stream().filter(it -> it.name().equals(name)).findFirst();
     known.ifPresent(
         peer -> {
-          voterReports.put(name, report);
-          reaches.put(peer.address(), new Told(PauseAwareClock.nanos(), reach));
+          peerReports.put(name, report);
+          reachabilityReports.put(
+              peer.address(), new ReachabilityReport(PauseAwareClock.nanos(), reachability));
           stopped.remove(name);
-          voterHeard(peer.address());
+          recordPeerContact(peer.address());
         });
     return known.isPresent();
   }
 
-  public DuplicateIdentityDetector twins() {
-    return twins;
+  public DuplicateIdentityDetector duplicates() {
+    return duplicates;
   }
 
   public NodeProbes probes() {
     return probes;
   }
 
-  public LinkHealth lines() {
+  public LinkHealth links() {
     return new LinkHealth(
-        reaches.entrySet().stream()
-            .filter(it -> since(it.getValue().atNanos()).compareTo(REACH_LASTS) < 0)
-            .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().reach())));
+        reachabilityReports.entrySet().stream()
+            .filter(it -> since(it.getValue().atNanos()).compareTo(REACHABILITY_TTL) < 0)
+            .collect(Collectors.toMap(Map.Entry::getKey, it -> it.getValue().reachability())));
   }
 
   /// Records that a metadata server is shutting down, and discards its report.
-  public void voterStopped(String name) {
-    voterReports.remove(name);
+  public void recordPeerShutdown(String name) {
+    peerReports.remove(name);
     stopped.add(name);
   }
 
   /// Returns whether the server is up and has not announced a shutdown.
-  public boolean running(Voter voter) {
+  public boolean isRunning(Voter voter) {
     return voter.up() && !stopped.contains(voter.name());
   }
 
   /// Returns the time without a heartbeat after which a storage node is out.
-  public Duration nodeOut() {
-    return nodeOut;
+  public Duration nodeOutTimeout() {
+    return nodeOutTimeout;
   }
 
   /// Returns whether the node is *out*: down for so long that its data is re-replicated.
-  public boolean out(int node) {
-    return silence(node).compareTo(nodeOut) >= 0 && absence(node).isZero();
+  public boolean isOut(int node) {
+    return heartbeatAge(node).compareTo(nodeOutTimeout) >= 0 && remainingMaintenance(node).isZero();
   }
 
   /// Returns the time left in the node's maintenance window, during which it is not marked out.
-  public Duration absence(int node) {
-    return absence.apply(node);
+  public Duration remainingMaintenance(int node) {
+    return maintenance.apply(node);
   }
 
   /// Records that a metadata server has responded.
-  void voterHeard(String address) {
-    votersHeardNanos.put(address, PauseAwareClock.nanos());
+  void recordPeerContact(String address) {
+    peerContactNanos.put(address, PauseAwareClock.nanos());
   }
 
   /// Returns all metadata servers, ordered by name.
   public List<Voter> voters() {
-    begin();
-    List<Voter> seen = new ArrayList<>();
+    resetIfNewTerm();
+    List<Voter> result = new ArrayList<>();
     for (Peer peer : peers.get()) {
-      Duration silence = since(votersHeardNanos.getOrDefault(peer.address(), beginNanos));
-      boolean up = silence.compareTo(lease) <= 0;
-      Optional<Report> report = Optional.ofNullable(voterReports.get(peer.name()));
-      seen.add(new Voter(peer, up, silence, report));
+      Duration heartbeatAge = since(peerContactNanos.getOrDefault(peer.address(), termStartNanos));
+      boolean up = heartbeatAge.compareTo(lease) <= 0;
+      Optional<Report> report = Optional.ofNullable(peerReports.get(peer.name()));
+      result.add(new Voter(peer, up, heartbeatAge, report));
     }
-    seen.sort(Comparator.comparing(Voter::name));
-    return List.copyOf(seen);
+    result.sort(Comparator.comparing(Voter::name));
+    return List.copyOf(result);
   }
 
   private static Duration since(long nanos) {
@@ -231,12 +233,12 @@ public final class HeartbeatTracker {
 
   /// Returns the disk space in the node's last heartbeat, if any.
   public Optional<Node.Space> space(int node) {
-    return Optional.ofNullable(heard.get(node)).map(last -> last.report().space());
+    return Optional.ofNullable(lastHeartbeats.get(node)).map(last -> last.report().space());
   }
 
   /// Returns the node's last report, if any.
   public Optional<Report> report(int node) {
-    return Optional.ofNullable(heard.get(node)).map(Heard::report);
+    return Optional.ofNullable(lastHeartbeats.get(node)).map(LastHeartbeat::report);
   }
 
   /// Returns each server's highest supported format level, keyed by `ROLE/NAME`. An unresponsive
@@ -253,7 +255,7 @@ public final class HeartbeatTracker {
   }
 
   /// Returns whether no node has arrived within the quiet period.
-  boolean settled(Duration quiet) {
-    return PauseAwareClock.nanos() - lastNewNodeNanos >= quiet.toNanos();
+  boolean isSettled(Duration quietPeriod) {
+    return PauseAwareClock.nanos() - lastNewNodeNanos >= quietPeriod.toNanos();
   }
 }

@@ -20,136 +20,146 @@ public final class LeaderEligibility {
   private static final Logger LOG = LoggerFactory.getLogger(LeaderEligibility.class);
 
   /// Minimum interval between transfers, which gives the new leader time to stabilize.
-  private static final Duration PAUSE = Duration.ofSeconds(10);
+  private static final Duration MIN_TRANSFER_INTERVAL = Duration.ofSeconds(10);
 
   /// Initial interval between transfers made only for site preference. It doubles each time,
   /// because a transfer to a lagging server stalls writes for an election timeout.
-  private static final Duration PAUSE_BEFORE_HOME = Duration.ofSeconds(20);
+  private static final Duration INITIAL_BACKOFF = Duration.ofSeconds(20);
 
-  private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(10);
 
   private final String self;
-  private final PreferredLeaderSites homes;
-  private final Map<Integer, HandedOver> last = new HashMap<>();
+  private final PreferredLeaderSites preferredSites;
+  private final Map<Integer, Transfer> lastTransfers = new HashMap<>();
 
   /// @param attempts number of transfers since the last long quiet period
-  private record HandedOver(long nanos, int times) {}
+  private record Transfer(long nanos, int attempts) {}
 
   /// @param self address of this server
-  public LeaderEligibility(String self, PreferredLeaderSites homes) {
+  public LeaderEligibility(String self, PreferredLeaderSites preferredSites) {
     this.self = self;
-    this.homes = homes;
+    this.preferredSites = preferredSites;
   }
 
   /// Returns the addresses of the servers that should not be leader, as seen by the root group
   /// leader.
-  public static Set<String> unfit(HeartbeatTracker ledger) {
-    List<HeartbeatTracker.Voter> servers = ledger.voters();
-    Set<String> unfit = new HashSet<>(unfit(servers));
-    List<String> fit =
+  public static Set<String> ineligible(HeartbeatTracker heartbeats) {
+    List<HeartbeatTracker.Voter> servers = heartbeats.voters();
+    Set<String> ineligible = new HashSet<>(ineligible(servers));
+    List<String> eligible =
         servers.stream()
-            .filter(server -> server.peer().votes() && !unfit.contains(server.address()))
+            .filter(server -> server.peer().isVoter() && !ineligible.contains(server.address()))
             .map(HeartbeatTracker.Voter::address)
             .toList();
     List<String> all = servers.stream().map(HeartbeatTracker.Voter::address).toList();
-    unfit.addAll(ledger.lines().badlyConnected(all, fit));
-    return unfit;
+    ineligible.addAll(heartbeats.links().badlyConnected(all, eligible));
+    return ineligible;
   }
 
   /// Returns the ineligible servers without considering link health.
-  static Set<String> unfit(List<HeartbeatTracker.Voter> voters) {
-    long right = rightMillis(voters);
+  static Set<String> ineligible(List<HeartbeatTracker.Voter> voters) {
+    long referenceSkew = referenceSkewMillis(voters);
     return Set.copyOf(
         voters.stream()
             .filter(
                 voter ->
-                    !voter.peer().wanted()
-                        || voter.report().filter(report -> unfit(report, right)).isPresent())
+                    !voter.peer().isActive()
+                        || voter
+                            .report()
+                            .filter(report -> ineligible(report, referenceSkew))
+                            .isPresent())
             .map(HeartbeatTracker.Voter::address)
             .toList());
   }
 
-  private static boolean unfit(HeartbeatTracker.Report report, long rightMillis) {
-    return report.space().full()
-        || !report.damage().isEmpty()
-        || ClockSkewDetector.beyond(ClockSkewDetector.UNFIT, report.skewMillis() - rightMillis);
+  private static boolean ineligible(HeartbeatTracker.Report report, long referenceSkew) {
+    return report.space().isFull()
+        || !report.corruption().isEmpty()
+        || ClockSkewDetector.exceeds(
+            ClockSkewDetector.MAX_LEADER_SKEW, report.skewMillis() - referenceSkew);
   }
 
-  public static long rightMillis(List<HeartbeatTracker.Voter> voters) {
+  public static long referenceSkewMillis(List<HeartbeatTracker.Voter> voters) {
     List<Long> skews =
         voters.stream()
             .flatMap(voter -> voter.report().stream())
             .map(HeartbeatTracker.Report::skewMillis)
             .toList();
-    return ClockSkewDetector.rightMillis(skews, voters.size());
+    return ClockSkewDetector.referenceSkewMillis(skews, voters.size());
   }
 
   /// Transfers leadership of each group that this server leads and for which a better candidate
   /// exists.
-  void step(List<GroupReplica> replicas, Set<String> unfit) {
+  void step(List<GroupReplica> replicas, Set<String> ineligible) {
     for (GroupReplica replica : replicas) {
-      if (!replica.leading()) {
+      if (!replica.isLeader()) {
         continue;
       }
-      Set<String> home = homes.servers(replica.group());
-      boolean wrong = unfit.contains(self);
+      Set<String> preferred = preferredSites.servers(replica.group());
+      boolean selfIneligible = ineligible.contains(self);
       long now = System.nanoTime();
-      Optional<HandedOver> before = Optional.ofNullable(last.get(replica.group()));
-      long rest = before.map(it -> now - it.nanos()).orElse(Long.MAX_VALUE);
-      int times = rest > 2 * MAX_PAUSE.toNanos() ? 0 : before.map(HandedOver::times).orElse(0);
-      if (rest < (wrong ? PAUSE : pauseBeforeHome(times)).toNanos()) {
+      Optional<Transfer> previous = Optional.ofNullable(lastTransfers.get(replica.group()));
+      long elapsedNanos = previous.map(it -> now - it.nanos()).orElse(Long.MAX_VALUE);
+      int attempts =
+          elapsedNanos > 2 * MAX_BACKOFF.toNanos() ? 0 : previous.map(Transfer::attempts).orElse(0);
+      if (elapsedNanos
+          < (selfIneligible ? MIN_TRANSFER_INTERVAL : preferredSiteBackoff(attempts)).toNanos()) {
         continue;
       }
-      Optional<String> better = successor(self, replica.reachable(), unfit, home);
-      if (better.isPresent()) {
-        last.put(replica.group(), new HandedOver(now, times + 1));
-        LOG.atLevel(wrong ? Level.WARN : Level.INFO)
+      Optional<String> target = successor(self, replica.reachableVoters(), ineligible, preferred);
+      if (target.isPresent()) {
+        lastTransfers.put(replica.group(), new Transfer(now, attempts + 1));
+        LOG.atLevel(selfIneligible ? Level.WARN : Level.INFO)
             .addKeyValue("group", replica.group())
-            .addKeyValue("to", better.get())
+            .addKeyValue("to", target.get())
             .log(
-                wrong
-                    ? "transferring leadership: this server is leaving, or has a full or corrupt disk, clock skew or a failed network link"
+                selfIneligible
+                    ? "transferring leadership: this server is leaving, or has a full or corrupt"
+                          + " disk, clock skew or a failed network link"
                     : "transferring leadership to the preferred leader site");
-        var _ = replica.succession().handOver(better.get());
+        var _ = replica.leadership().transferTo(target.get());
       }
     }
   }
 
   /// Transfers leadership when no eligibility information is available. The target is random, so
   /// that two servers do not pass leadership back and forth forever.
-  void giveUp(List<GroupReplica> replicas, String reason) {
+  void transferToRandomPeer(List<GroupReplica> replicas, String reason) {
     long now = System.nanoTime();
     for (GroupReplica replica : replicas) {
-      List<String> others = replica.reachable().stream().filter(it -> !it.equals(self)).toList();
-      HandedOver before = last.get(replica.group());
-      if (!others.isEmpty() && (before == null || now - before.nanos() >= PAUSE.toNanos())) {
-        last.put(replica.group(), new HandedOver(now, 1));
+      List<String> others =
+          replica.reachableVoters().stream().filter(it -> !it.equals(self)).toList();
+      Transfer previous = lastTransfers.get(replica.group());
+      if (!others.isEmpty()
+          && (previous == null || now - previous.nanos() >= MIN_TRANSFER_INTERVAL.toNanos())) {
+        lastTransfers.put(replica.group(), new Transfer(now, 1));
         String next = others.get(ThreadLocalRandom.current().nextInt(others.size()));
         LOG.atWarn()
             .addKeyValue("group", replica.group())
             .addKeyValue("to", next)
             .log("transferring leadership: {}", reason);
-        var _ = replica.succession().handOver(next);
+        var _ = replica.leadership().transferTo(next);
       }
     }
   }
 
   /// @param attempts number of recent transfers
-  static Duration pauseBeforeHome(int times) {
-    Duration doubled = PAUSE_BEFORE_HOME.multipliedBy(1L << Math.clamp(times - 1, 0, 10));
-    return doubled.compareTo(MAX_PAUSE) < 0 ? doubled : MAX_PAUSE;
+  static Duration preferredSiteBackoff(int attempts) {
+    Duration doubled = INITIAL_BACKOFF.multipliedBy(1L << Math.clamp(attempts - 1, 0, 10));
+    return doubled.compareTo(MAX_BACKOFF) < 0 ? doubled : MAX_BACKOFF;
   }
 
   /// Returns the server that should replace `leader`, if any.
   ///
   /// @param preferred the servers at the preferred leader site; empty if there is no preference
   static Optional<String> successor(
-      String leader, List<String> reachable, Set<String> unfit, Set<String> home) {
-    List<String> fit = reachable.stream().filter(voter -> !unfit.contains(voter)).toList();
-    Optional<String> atHome = fit.stream().filter(home::contains).findFirst();
-    if (unfit.contains(leader)) {
-      return atHome.or(() -> fit.stream().findFirst());
+      String leader, List<String> reachable, Set<String> ineligible, Set<String> preferred) {
+    List<String> eligible =
+        reachable.stream().filter(voter -> !ineligible.contains(voter)).toList();
+    Optional<String> atPreferredSite = eligible.stream().filter(preferred::contains).findFirst();
+    if (ineligible.contains(leader)) {
+      return atPreferredSite.or(() -> eligible.stream().findFirst());
     }
-    return home.contains(leader) ? Optional.empty() : atHome;
+    return preferred.contains(leader) ? Optional.empty() : atPreferredSite;
   }
 }

@@ -27,41 +27,41 @@ import org.slf4j.LoggerFactory;
 /// leader.
 public final class NodeMonitor {
   /// Default replica count of a namespace.
-  public static final int REPLICAS_DEFAULT = 3;
+  public static final int DEFAULT_REPLICAS = 3;
 
   private static final Logger LOG = LoggerFactory.getLogger(NodeMonitor.class);
 
   private final GroupReplica root;
-  private final RootGroupCache directory;
-  private final HeartbeatTracker ledger;
+  private final RootGroupCache rootCache;
+  private final HeartbeatTracker heartbeats;
   private final Rules rules;
 
   /// Latest root group index at which no placement group was missing.
-  private long wholeAtIndex = -1;
+  private long completeAtIndex = -1;
 
   /// @param lease time without a heartbeat after which a node is down
   /// @param settle delay between the last node arrival and placement planning
   public record Rules(Duration lease, Duration settle, int placementGroupsPerNode) {}
 
   public NodeMonitor(
-      GroupReplica root, RootGroupCache directory, HeartbeatTracker ledger, Rules rules) {
+      GroupReplica root, RootGroupCache rootCache, HeartbeatTracker heartbeats, Rules rules) {
     this.root = root;
-    this.directory = directory;
-    this.ledger = ledger;
+    this.rootCache = rootCache;
+    this.heartbeats = heartbeats;
     this.rules = rules;
   }
 
   /// Marks the nodes with expired leases as down.
   public void expire() throws InterruptedException, ExecutionException, TimeoutException {
-    if (!leadingSinceBefore()) {
+    if (!isEstablishedLeader()) {
       return;
     }
-    root.reachable().forEach(ledger::voterHeard);
-    for (Node node : directory.current().nodes()) {
-      if (node.up() && ledger.silence(node.id()).compareTo(rules.lease()) > 0) {
+    root.reachableVoters().forEach(heartbeats::recordPeerContact);
+    for (Node node : rootCache.current().nodes()) {
+      if (node.up() && heartbeats.heartbeatAge(node.id()).compareTo(rules.lease()) > 0) {
         LOG.atWarn()
             .addKeyValue("node", node.name())
-            .addKeyValue("heartbeatAgeMillis", ledger.silence(node.id()).toMillis())
+            .addKeyValue("heartbeatAgeMillis", heartbeats.heartbeatAge(node.id()).toMillis())
             .log("node is down");
         ServiceCommands.submit(
             root, new SetNodeState(node.id(), false, node.address(), node.space()));
@@ -71,77 +71,78 @@ public final class NodeMonitor {
 
   /// Creates missing placement groups once nodes have stopped arriving.
   public void plan() throws InterruptedException, ExecutionException, TimeoutException {
-    if (!leadingSinceBefore() || !ledger.settled(rules.settle())) {
+    if (!isEstablishedLeader() || !heartbeats.isSettled(rules.settle())) {
       return;
     }
-    RootGroupSnapshot rows = directory.current();
-    if (rows.cluster().isEmpty() || rows.index() == wholeAtIndex) {
+    RootGroupSnapshot snapshot = rootCache.current();
+    if (snapshot.cluster().isEmpty() || snapshot.index() == completeAtIndex) {
       return;
     }
-    boolean whole = true;
-    for (Kind kind : kindsWanted(rows)) {
+    boolean complete = true;
+    for (Kind kind : requiredKinds(snapshot)) {
       List<PlacementGroup> existing =
-          rows.placementGroups().stream()
-              .filter(pg -> pg.keeps(kind.replicas(), kind.sites()))
+          snapshot.placementGroups().stream()
+              .filter(pg -> pg.matchesPolicy(kind.replicas(), kind.sites()))
               .toList();
-      List<List<Integer>> missing = missing(rows, existing, kind.replicas(), kind.sites());
-      whole &= add(missing, new AddPlacementGroups(missing, kind.sites()));
+      List<List<Integer>> missing = missing(snapshot, existing, kind.replicas(), kind.sites());
+      complete &= add(missing, new AddPlacementGroups(missing, kind.sites()));
     }
-    for (Stripes.Kind kind : Stripes.wanted(rows.namespaces())) {
-      List<PlacementGroup> existing = Stripes.asGroups(rows.placementGroups(), kind);
-      List<List<Integer>> missing = missing(rows, existing, kind.shards(), kind.shares());
-      whole &= add(missing, new AddStripes(missing, kind.bound()));
+    for (Stripes.Kind kind : Stripes.requiredKinds(snapshot.namespaces())) {
+      List<PlacementGroup> existing = Stripes.asGroups(snapshot.placementGroups(), kind);
+      List<List<Integer>> missing =
+          missing(snapshot, existing, kind.shards(), kind.shardsPerSite());
+      complete &= add(missing, new AddStripes(missing, kind.siteConstraint()));
     }
-    if (whole) {
-      wholeAtIndex = rows.index();
+    if (complete) {
+      completeAtIndex = snapshot.index();
     }
   }
 
   /// Returns true if there was nothing to add.
-  private boolean add(List<List<Integer>> missing, Command adding)
+  private boolean add(List<List<Integer>> missing, Command command)
       throws InterruptedException, ExecutionException, TimeoutException {
     if (missing.isEmpty()) {
       return true;
     }
-    ServiceCommands.submit(root, adding);
+    ServiceCommands.submit(root, command);
     LOG.atInfo()
         .addKeyValue("added", missing.size())
         .addKeyValue("nodes", missing.getFirst().size())
-        .addKeyValue("striped", adding instanceof AddStripes)
+        .addKeyValue("striped", command instanceof AddStripes)
         .log("placement groups added");
     return false;
   }
 
   /// Returns whether this server is the leader and was already tracking heartbeats in this term.
   /// Resets the tracker in a new term.
-  private boolean leadingSinceBefore() {
-    if (!root.leading()) {
+  private boolean isEstablishedLeader() {
+    if (!root.isLeader()) {
       return false;
     }
-    boolean known = ledger.term() == root.term();
-    if (!known) {
-      ledger.begin();
+    boolean sameTerm = heartbeats.term() == root.term();
+    if (!sameTerm) {
+      heartbeats.resetIfNewTerm();
     }
-    return known;
+    return sameTerm;
   }
 
   /// The policy shared by namespaces that use the same placement groups.
   private record Kind(int replicas, SiteReplicas sites) {}
 
   private List<List<Integer>> missing(
-      RootGroupSnapshot rows, List<PlacementGroup> existing, int nodes, SiteReplicas sites) {
-    if (!existing.stream().allMatch(pg -> rows.sitesOf(pg.nodes()).covers(sites))) {
+      RootGroupSnapshot snapshot, List<PlacementGroup> existing, int nodes, SiteReplicas sites) {
+    if (!existing.stream().allMatch(pg -> snapshot.sitesOf(pg.nodes()).covers(sites))) {
       // existing groups are moving to a new site and will populate its nodes
-      return List.of(); 
+      return List.of();
     }
     return PlacementGroupPlanner.plan(
-        rows.nodes(), existing, nodes, sites, rules.placementGroupsPerNode());
+        snapshot.nodes(), existing, nodes, sites, rules.placementGroupsPerNode());
   }
 
-  private static Set<Kind> kindsWanted(RootGroupSnapshot rows) {
+  private static Set<Kind> requiredKinds(RootGroupSnapshot snapshot) {
     Set<Kind> kinds = new LinkedHashSet<>();
-    kinds.add(new Kind(REPLICAS_DEFAULT, SiteReplicas.ANYWHERE));
-    for (Namespace namespace : rows.namespaces()) {
+    kinds.add(new Kind(DEFAULT_REPLICAS, SiteReplicas.ANYWHERE));
+    for (Namespace namespace : snapshot.namespaces()) {
       kinds.add(new Kind(namespace.policy().replicas(), namespace.policy().sites()));
     }
     return kinds;

@@ -12,34 +12,34 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Schedules connectivity probes between storage nodes (ADR 0133). A node behind a firewall or with
+/// Schedules connectivity probes between storage nodes (ADR 0027). A node behind a firewall or with
 /// a wrong advertised address still sends heartbeats and fetches replicas, but cannot be read from.
 public final class NodeProbes {
-  private static final long REACHED_NANOS = TimeUnit.MINUTES.toNanos(5);
+  private static final long PROBE_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(5);
 
   /// Delay before the first probe and after a failed one.
-  private static final long AGAIN_NANOS = TimeUnit.SECONDS.toNanos(8);
+  private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(8);
 
   /// Extra delay before the same prober is reused, so that other probers are preferred.
-  private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long SAME_PROBER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /// This many failures take longer than a node lease, so a dead node is marked down first.
-  private static final int MISSES = 3;
+  private static final int FAILURE_THRESHOLD = 3;
 
   private final LongSupplier nanoClock;
-  private final Map<Integer, Probed> probed = new HashMap<>();
+  private final Map<Integer, Target> targets = new HashMap<>();
 
-  private static final class Probed {
+  private static final class Target {
     private final String address;
 
     /// The probers of the most recent consecutive failures.
-    private final Deque<String> missedBy = new ArrayDeque<>();
+    private final Deque<String> failedProbers = new ArrayDeque<>();
 
-    private String asked = "";
-    private boolean awaited;
+    private String lastProber = "";
+    private boolean pending;
     private long dueNanos;
 
-    Probed(String address, long dueNanos) {
+    Target(String address, long dueNanos) {
       this.address = address;
       this.dueNanos = dueNanos;
     }
@@ -53,16 +53,17 @@ public final class NodeProbes {
   public synchronized Optional<Node> next(String prober, List<Node> nodes) {
     long now = nanoClock.getAsLong();
     for (Node node : nodes) {
-      Probed it = probed.get(node.id());
+      Target target = targets.get(node.id());
       if (node.role() != Role.STORAGE || !node.up()) {
-        probed.remove(node.id());
-      } else if (it == null || !it.address.equals(node.address())) {
-        probed.put(node.id(), new Probed(node.address(), now + AGAIN_NANOS));
-      } else if (now - it.dueNanos >= (it.asked.equals(prober) ? TURN_NANOS : 0)
+        targets.remove(node.id());
+      } else if (target == null || !target.address.equals(node.address())) {
+        targets.put(node.id(), new Target(node.address(), now + RETRY_NANOS));
+      } else if (now - target.dueNanos
+              >= (target.lastProber.equals(prober) ? SAME_PROBER_DELAY_NANOS : 0)
           && !node.name().equals(prober)) {
-        it.asked = prober;
-        it.awaited = true;
-        it.dueNanos = now + AGAIN_NANOS;
+        target.lastProber = prober;
+        target.pending = true;
+        target.dueNanos = now + RETRY_NANOS;
         return Optional.of(node);
       }
     }
@@ -70,37 +71,39 @@ public final class NodeProbes {
   }
 
   /// Records a probe result. Unsolicited results are ignored.
-  public synchronized void told(String prober, int node, boolean reached) {
-    Probed it = probed.get(node);
-    if (it == null || !it.awaited || !it.asked.equals(prober)) {
+  public synchronized void recordResult(String prober, int node, boolean reached) {
+    Target target = targets.get(node);
+    if (target == null || !target.pending || !target.lastProber.equals(prober)) {
       return;
     }
-    it.awaited = false;
+    target.pending = false;
     if (reached) {
-      it.missedBy.clear();
-      it.dueNanos = nanoClock.getAsLong() + REACHED_NANOS;
+      target.failedProbers.clear();
+      target.dueNanos = nanoClock.getAsLong() + PROBE_INTERVAL_NANOS;
       return;
     }
-    it.missedBy.add(prober);
-    if (it.missedBy.size() > MISSES) {
-      it.missedBy.remove();
+    target.failedProbers.add(prober);
+    if (target.failedProbers.size() > FAILURE_THRESHOLD) {
+      target.failedProbers.remove();
     }
   }
 
   public synchronized Optional<HealthProblem> problem(Node node) {
-    return Optional.ofNullable(probed.get(node.id()))
-        .filter(it -> it.missedBy.size() == MISSES)
+    return Optional.ofNullable(targets.get(node.id()))
+        .filter(target -> target.failedProbers.size() == FAILURE_THRESHOLD)
         .map(
-            it ->
+            target ->
                 new HealthProblem(
                     "storage node " + node.name(),
                     "sends heartbeats, but %s cannot connect to it at %s"
-                        .formatted(String.join(", ", new TreeSet<>(it.missedBy)), it.address),
+                        .formatted(
+                            String.join(", ", new TreeSet<>(target.failedProbers)), target.address),
                     "its replicas still count as available, so do not drain other nodes",
-                    "open that port in the firewall, or correct advertise and listen in its storage.yaml"));
+                    "open that port in the firewall, or correct advertise and listen in its"
+                        + " storage.yaml"));
   }
 
   synchronized void clear() {
-    probed.clear();
+    targets.clear();
   }
 }

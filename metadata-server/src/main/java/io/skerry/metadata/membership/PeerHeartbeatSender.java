@@ -24,32 +24,33 @@ public final class PeerHeartbeatSender implements AutoCloseable {
 
   /// Short enough for one or two successors to try before the cached root group state becomes too
   /// stale for authorization.
-  private static final Duration MAX_UNHEARD = RootGroupCache.TRUSTED_FOR.dividedBy(3);
+  private static final Duration INITIAL_RESPONSE_TIMEOUT =
+      RootGroupCache.MAX_STALENESS.dividedBy(3);
 
   private final LocalGroups groups;
-  private final HeartbeatTracker ledger;
+  private final HeartbeatTracker heartbeats;
   private final LeaderClock clock;
-  private final LeaderEligibility fitness;
-  private final Line line;
+  private final LeaderEligibility eligibility;
+  private final Transport transport;
   private final PingTracker probes;
-  private final Self self;
-  private boolean keyFits;
+  private final LocalServer self;
+  private boolean keyVerified;
   private boolean member;
-  private boolean ended;
-  private Optional<String> hint = Optional.empty();
-  private int asked;
+  private boolean stopped;
+  private Optional<String> leaderHint = Optional.empty();
+  private int candidateIndex;
 
   /// Doubles until a response arrives, because a transfer does not help while the root group has no
   /// leader.
-  private Duration timeout = MAX_UNHEARD;
+  private Duration timeout = INITIAL_RESPONSE_TIMEOUT;
 
   /// Start of the period in which this server has led a group without getting a response.
-  private long unheardNanos = System.nanoTime();
+  private long noResponseSinceNanos = System.nanoTime();
 
   /// Sends a heartbeat to the leader.
   @FunctionalInterface
-  public interface Line {
-    Answer report(String leaderAddress, Report report) throws Exception;
+  public interface Transport {
+    Response report(String leaderAddress, Report report) throws Exception;
   }
 
   /// The heartbeat payload.
@@ -61,66 +62,66 @@ public final class PeerHeartbeatSender implements AutoCloseable {
   /// @param stopping whether this is the final heartbeat before shutdown
   public record Report(
       Node.Space disk,
-      boolean keyFits,
+      boolean keyVerified,
       boolean member,
       AvailableMasterKeys keys,
-      String damage,
-      PeerReachability reach,
+      String corruption,
+      PeerReachability reachability,
       boolean stopping) {}
 
   /// The leader's response.
-  public sealed interface Answer {
+  public sealed interface Response {
     /// The heartbeat was accepted.
     ///
     /// @param ineligible addresses of the servers that should not be leader
-    record Heard(long leaderMillis, Set<String> unfit) implements Answer {
-      public Heard {
-        unfit = Set.copyOf(unfit);
+    record Accepted(long leaderMillis, Set<String> ineligible) implements Response {
+      public Accepted {
+        ineligible = Set.copyOf(ineligible);
       }
     }
 
     /// The recipient is not the leader.
     ///
     /// @param leader the leader's address; empty if unknown
-    record Elsewhere(String leader) implements Answer {}
+    record NotLeader(String leader) implements Response {}
 
     /// This server is not a member yet and must first check that its master key unwraps `wrapped`.
     @SuppressWarnings("ArrayRecordComponent") // ownership is transferred
-    record ShowKey(byte[] wrapped) implements Answer {}
+    record KeyChallenge(byte[] wrapped) implements Response {}
 
     /// This server was removed from the cluster.
-    record Removed() implements Answer {}
+    record Removed() implements Response {}
 
     /// This server cannot join the cluster in its current state.
-    record Refused(String reason) implements Answer {}
+    record Rejected(String reason) implements Response {}
   }
 
   /// The local server's state and callbacks.
-  public interface Self {
+  public interface LocalServer {
     String name();
 
     String address();
 
     /// Returns whether the certificate is due for renewal. The new one arrives in a heartbeat
     /// response.
-    boolean certificateDue();
+    boolean isRenewalDue();
 
     /// Returns the remaining lifetime of the current certificate.
-    Duration certificateLeft();
+    Duration certificateTtl();
 
     AvailableMasterKeys keys();
 
     /// Describes corrupt local rows; empty if none are known.
-    String damage();
+    String corruption();
 
     /// Returns whether the local master key can unwrap the secret.
-    boolean unwraps(byte[] wrapped);
+    boolean canUnwrap(byte[] wrapped);
 
     /// Called when the server was removed from the cluster and must stop permanently.
-    void removed();
+    void onRemoved();
 
     /// Called when the server cannot join and must stop. `reason` is one line for the operator.
-    void refused(String reason);
+    void onRejected(String reason);
 
     /// Returns the addresses at which to look for the leader.
     List<String> candidates();
@@ -128,69 +129,76 @@ public final class PeerHeartbeatSender implements AutoCloseable {
 
   public PeerHeartbeatSender(
       LocalGroups groups,
-      HeartbeatTracker ledger,
+      HeartbeatTracker heartbeats,
       LeaderClock clock,
-      LeaderEligibility fitness,
-      Line line,
+      LeaderEligibility eligibility,
+      Transport transport,
       PingTracker probes,
-      Self self) {
+      LocalServer self) {
     this.groups = groups;
-    this.ledger = ledger;
+    this.heartbeats = heartbeats;
     this.clock = clock;
-    this.fitness = fitness;
-    this.line = line;
+    this.eligibility = eligibility;
+    this.transport = transport;
     this.probes = probes;
     this.self = self;
   }
 
   public synchronized void step() throws Exception {
     GroupReplica root = groups.root();
-    if (ended) {
+    if (stopped) {
       return;
     }
-    probes.include(root.members().contains(self.address()) ? root.learners() : List.of());
-    giveUpIfUnheard(root);
-    if (root.leading()) {
-      clock.leads();
+    probes.setLearners(root.voters().contains(self.address()) ? root.learners() : List.of());
+    stepDownIfIsolated(root);
+    if (root.isLeader()) {
+      clock.useLocalClock();
       HeartbeatTracker.Report report =
           new HeartbeatTracker.Report(
-              root.disk(),
+              root.diskSpace(),
               0,
-              Optional.of(self.certificateLeft()),
+              Optional.of(self.certificateTtl()),
               self.keys(),
-              self.damage(),
+              self.corruption(),
               "",
               FormatLevel.supported());
-      ledger.voterReported(self.name(), report, probes.reach());
-      fitness.step(groups.all(), LeaderEligibility.unfit(ledger));
-      if (self.certificateDue()) {
-        line.report(self.address(), report(root)); // renew through the same RPC as followers
+      heartbeats.recordPeerHeartbeat(self.name(), report, probes.reachability());
+      eligibility.step(groups.all(), LeaderEligibility.ineligible(heartbeats));
+      if (self.isRenewalDue()) {
+        transport.report(self.address(), report(root)); // renew through the same RPC as followers
       }
       return;
     }
-    Optional<String> leader = root.leaderAddress().or(() -> hint).or(this::candidate);
+    Optional<String> leader = root.leaderAddress().or(() -> leaderHint).or(this::nextCandidate);
     if (leader.isPresent()) {
-      hint = Optional.empty(); // try another server next, unless the response sets a hint
-      follow(line.report(leader.get(), report(root)), leader.get());
+      leaderHint = Optional.empty(); // try another server next, unless the response sets a hint
+      handleResponse(transport.report(leader.get(), report(root)), leader.get());
     }
   }
 
-  private void giveUpIfUnheard(GroupReplica root) {
+  private void stepDownIfIsolated(GroupReplica root) {
     long now = System.nanoTime();
-    if (root.leading() || groups.all().stream().noneMatch(GroupReplica::leading)) {
-      unheardNanos = now;
+    if (root.isLeader() || groups.all().stream().noneMatch(GroupReplica::isLeader)) {
+      noResponseSinceNanos = now;
     }
-    if (now - unheardNanos > timeout.toNanos()) {
+    if (now - noResponseSinceNanos > timeout.toNanos()) {
       timeout = timeout.multipliedBy(2);
-      fitness.giveUp(groups.all(), "the root group leader is not responding to this server");
-    } else if (probes.deafTo(root.members())) {
-      fitness.giveUp(groups.all(), "most peers cannot connect to this server");
+      eligibility.transferToRandomPeer(
+          groups.all(), "the root group leader is not responding to this server");
+    } else if (probes.isUnreachableFromMajority(root.voters())) {
+      eligibility.transferToRandomPeer(groups.all(), "most peers cannot connect to this server");
     }
   }
 
   private Report report(GroupReplica root) {
     return new Report(
-        root.disk(), keyFits, member, self.keys(), self.damage(), probes.reach(), ended);
+        root.diskSpace(),
+        keyVerified,
+        member,
+        self.keys(),
+        self.corruption(),
+        probes.reachability(),
+        stopped);
   }
 
   /// Announces the shutdown, so that an operator does not stop another server while this one still
@@ -199,11 +207,11 @@ public final class PeerHeartbeatSender implements AutoCloseable {
   public synchronized void close() {
     GroupReplica root = groups.root();
     Optional<String> leader =
-        root.leaderAddress().filter(it -> !ended && !it.equals(self.address()));
-    ended = true;
+        root.leaderAddress().filter(it -> !stopped && !it.equals(self.address()));
+    stopped = true;
     try {
       if (leader.isPresent()) {
-        line.report(leader.get(), report(root));
+        transport.report(leader.get(), report(root));
       }
     } catch (Exception e) {
       LOG.atWarn()
@@ -212,52 +220,53 @@ public final class PeerHeartbeatSender implements AutoCloseable {
     }
   }
 
-  private void follow(Answer response, String leader) {
+  private void handleResponse(Response response, String leader) {
     switch (response) {
-      case Answer.Heard heard -> {
-        hint = Optional.of(leader);
+      case Response.Accepted accepted -> {
+        leaderHint = Optional.of(leader);
         member = true;
-        timeout = MAX_UNHEARD;
-        unheardNanos = System.nanoTime();
-        clock.told(heard.leaderMillis());
-        fitness.step(groups.all(), heard.unfit());
+        timeout = INITIAL_RESPONSE_TIMEOUT;
+        noResponseSinceNanos = System.nanoTime();
+        clock.update(accepted.leaderMillis());
+        eligibility.step(groups.all(), accepted.ineligible());
       }
-      case Answer.Elsewhere elsewhere ->
-          hint = Optional.of(elsewhere.leader()).filter(address -> !address.isEmpty());
-      case Answer.ShowKey show -> {
-        hint = Optional.of(leader);
-        keyFits = self.unwraps(show.wrapped());
-        if (!keyFits) {
-          refused(
-              "the master key cannot unwrap this cluster's secrets; check that it belongs to this cluster");
+      case Response.NotLeader notLeader ->
+          leaderHint = Optional.of(notLeader.leader()).filter(address -> !address.isEmpty());
+      case Response.KeyChallenge challenge -> {
+        leaderHint = Optional.of(leader);
+        keyVerified = self.canUnwrap(challenge.wrapped());
+        if (!keyVerified) {
+          onRejected(
+              "the master key cannot unwrap this cluster's secrets; check that it belongs to this"
+                  + " cluster");
         }
       }
-      case Answer.Removed removed -> {
-        ended = true;
-        self.removed();
+      case Response.Removed removed -> {
+        stopped = true;
+        self.onRemoved();
       }
-      case Answer.Refused refused -> refused(refused.reason());
+      case Response.Rejected rejected -> onRejected(rejected.reason());
     }
   }
 
   /// Only a joining server stops when rejected. An existing member keeps serving and retries.
-  private void refused(String reason) {
+  private void onRejected(String reason) {
     GroupReplica root = groups.root();
-    if (member || !root.members().isEmpty() || !root.learners().isEmpty()) {
+    if (member || !root.voters().isEmpty() || !root.learners().isEmpty()) {
       throw new IllegalStateException("the root group leader rejected the heartbeat: " + reason);
     }
-    ended = true;
-    self.refused(reason);
+    stopped = true;
+    self.onRejected(reason);
   }
 
   /// Returns the next possible leader, round-robin.
-  private Optional<String> candidate() {
+  private Optional<String> nextCandidate() {
     List<String> others =
         self.candidates().stream().filter(address -> !address.equals(self.address())).toList();
     if (others.isEmpty()) {
       return Optional.empty();
     }
-    asked = (asked + 1) % others.size();
-    return Optional.of(others.get(asked));
+    candidateIndex = (candidateIndex + 1) % others.size();
+    return Optional.of(others.get(candidateIndex));
   }
 }

@@ -20,29 +20,29 @@ public final class PeerMonitor {
 
   private final String self;
   private final LocalGroups groups;
-  private final RootGroupCache directory;
+  private final RootGroupCache rootCache;
   private final Peers peers;
 
   /// @param self address of this server
-  public PeerMonitor(String self, LocalGroups groups, RootGroupCache directory, Peers peers) {
+  public PeerMonitor(String self, LocalGroups groups, RootGroupCache rootCache, Peers peers) {
     this.self = self;
     this.groups = groups;
-    this.directory = directory;
+    this.rootCache = rootCache;
     this.peers = peers;
   }
 
   public void step() throws InterruptedException, ExecutionException, TimeoutException {
     GroupReplica root = groups.root();
-    if (!root.leading() || directory.current().cluster().isEmpty()) {
+    if (!root.isLeader() || rootCache.current().cluster().isEmpty()) {
       return;
     }
-    List<Peer> rows = directory.current().peersEver();
+    List<Peer> rows = rootCache.current().peersIncludingRemoved();
     if (rows.isEmpty()) {
       seed(root);
       return;
     }
     for (Peer peer : rows) {
-      if (peer.state() == Peer.State.LEAVING && outEverywhere(peer.address())) {
+      if (peer.state() == Peer.State.LEAVING && hasLeftAllGroups(peer.address())) {
         ServiceCommands.submit(root, new CompletePeerRemoval(peer.name()));
         LOG.atInfo().addKeyValue("node", peer.name()).log("metadata server removed");
       }
@@ -51,14 +51,15 @@ public final class PeerMonitor {
 
   private void seed(GroupReplica root)
       throws InterruptedException, ExecutionException, TimeoutException {
-    List<Peer> founders = peers.configured();
-    if (founders.stream().anyMatch(peer -> peer.address().equals(self))) {
-      ServiceCommands.submit(root, new SeedPeers(founders));
+    List<Peer> initialPeers = peers.configured();
+    if (initialPeers.stream().anyMatch(peer -> peer.address().equals(self))) {
+      ServiceCommands.submit(root, new SeedPeers(initialPeers));
     }
   }
 
   /// Trusts only local replicas that are group members; others may not know the membership yet.
-  private boolean outEverywhere(String address) {
-    return groups.all().stream().allMatch(group -> group.has(self) && !group.has(address));
+  private boolean hasLeftAllGroups(String address) {
+    return groups.all().stream()
+        .allMatch(group -> group.hasMember(self) && !group.hasMember(address));
   }
 }

@@ -14,19 +14,19 @@ import java.util.stream.Collectors;
 /// configuration file until the root group has recorded them.
 public final class Peers {
   private final List<Peer> configured;
-  private final RootGroupCache directory;
+  private final RootGroupCache rootCache;
   private volatile Set<String> removed = Set.of();
   private volatile int formatLevel = FormatLevel.INITIAL;
 
   /// @param configured the initial peers from the configuration file
-  public Peers(List<Peer> configured, RootGroupCache directory) {
+  public Peers(List<Peer> configured, RootGroupCache rootCache) {
     this.configured = List.copyOf(configured);
-    this.directory = directory;
+    this.rootCache = rootCache;
   }
 
   /// Keeps the values that are checked on every Raft message cached and up to date.
-  public void follow(GroupReplica root) {
-    root.onApplied(index -> keep());
+  public void watch(GroupReplica root) {
+    root.onApplied(index -> refresh());
   }
 
   /// Returns the format level that every server must support.
@@ -34,24 +34,26 @@ public final class Peers {
     return formatLevel;
   }
 
-  private void keep() {
-    formatLevel = directory.current().formatLevel();
-    List<Peer> gone =
-        directory.current().peersEver().stream().filter(peer -> !peer.present()).toList();
-    if (gone.size() != removed.size()) {
-      removed = gone.stream().map(Peer::name).collect(Collectors.toUnmodifiableSet());
+  private void refresh() {
+    formatLevel = rootCache.current().formatLevel();
+    List<Peer> removedPeers =
+        rootCache.current().peersIncludingRemoved().stream()
+            .filter(peer -> !peer.isMember())
+            .toList();
+    if (removedPeers.size() != removed.size()) {
+      removed = removedPeers.stream().map(Peer::name).collect(Collectors.toUnmodifiableSet());
     }
   }
 
   /// Returns whether the local replica records this server as removed.
-  public boolean removed(String name) {
+  public boolean isRemoved(String name) {
     return removed.contains(name);
   }
 
   /// Returns the current metadata servers, including joining and leaving ones.
   public List<Peer> present() {
-    List<Peer> rows = directory.current().peersEver();
-    return rows.isEmpty() ? configured : rows.stream().filter(Peer::present).toList();
+    List<Peer> rows = rootCache.current().peersIncludingRemoved();
+    return rows.isEmpty() ? configured : rows.stream().filter(Peer::isMember).toList();
   }
 
   /// Returns the `host:port` of each current server.
@@ -63,17 +65,17 @@ public final class Peers {
   ///
   /// @param version cluster map version; 0 if the local replica has no peer rows yet, in which case
   ///   recipients must ignore the list
-  public record Known(long version, List<Peer> servers) {
-    public Known {
+  public record Advertised(long version, List<Peer> servers) {
+    public Advertised {
       servers = List.copyOf(servers);
     }
   }
 
   /// Returns the list to advertise. It may be stale on a server that has just started.
-  public Known known() {
-    RootGroupSnapshot rows = directory.current();
-    List<Peer> servers = rows.peersEver().stream().filter(Peer::present).toList();
-    return new Known(servers.isEmpty() ? 0 : rows.mapVersion(), servers);
+  public Advertised advertised() {
+    RootGroupSnapshot rows = rootCache.current();
+    List<Peer> servers = rows.peersIncludingRemoved().stream().filter(Peer::isMember).toList();
+    return new Advertised(servers.isEmpty() ? 0 : rows.mapVersion(), servers);
   }
 
   /// Returns the initial peers from the configuration file.

@@ -15,20 +15,20 @@ import java.util.stream.Collectors;
 /// Determines each metadata group's preferred leader site: the site that most of its namespaces
 /// specify.
 public final class PreferredLeaderSites {
-  private final RootGroupCache directory;
+  private final RootGroupCache rootCache;
   private final Peers peers;
 
-  public PreferredLeaderSites(RootGroupCache directory, Peers peers) {
-    this.directory = directory;
+  public PreferredLeaderSites(RootGroupCache rootCache, Peers peers) {
+    this.rootCache = rootCache;
     this.peers = peers;
   }
 
   /// Returns the addresses of the metadata servers at the group's preferred site; empty if it has
   /// none.
   Set<String> servers(int group) {
-    Optional<String> home = of(group, directory.current().namespaces());
+    Optional<String> site = of(group, rootCache.current().namespaces());
     return peers.present().stream()
-        .filter(peer -> home.filter(peer.place().site()::equals).isPresent())
+        .filter(peer -> site.filter(peer.location().site()::equals).isPresent())
         .map(Peer::address)
         .collect(Collectors.toUnmodifiableSet());
   }
@@ -37,8 +37,8 @@ public final class PreferredLeaderSites {
   static Optional<String> of(int group, List<Namespace> namespaces) {
     Map<String, Long> votes =
         namespaces.stream()
-            .filter(namespace -> namespace.group() == group && !namespace.homeSite().isEmpty())
-            .map(Namespace::homeSite)
+            .filter(namespace -> namespace.group() == group && !namespace.leaderSite().isEmpty())
+            .map(Namespace::leaderSite)
             .collect(
                 Collectors.groupingBy(Function.identity(), TreeMap::new, Collectors.counting()));
     return votes.entrySet().stream()

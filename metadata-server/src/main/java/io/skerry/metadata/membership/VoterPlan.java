@@ -16,15 +16,15 @@ import java.util.function.Predicate;
 /// @param backedOff servers for which a step recently failed
 record VoterPlan(
     String self,
-    Members now,
-    Wish wish,
+    Members current,
+    Desired desired,
     Set<String> admitted,
-    Set<String> kept,
-    Set<String> paused) {
+    Set<String> pinned,
+    Set<String> backedOff) {
   VoterPlan {
     admitted = Set.copyOf(admitted);
-    kept = Set.copyOf(kept);
-    paused = Set.copyOf(paused);
+    pinned = Set.copyOf(pinned);
+    backedOff = Set.copyOf(backedOff);
   }
 
   /// The current membership, by address.
@@ -43,8 +43,8 @@ record VoterPlan(
   }
 
   /// The desired membership, by address.
-  record Wish(Set<String> voters, Set<String> learners) {
-    Wish {
+  record Desired(Set<String> voters, Set<String> learners) {
+    Desired {
       voters = Set.copyOf(voters);
       learners = Set.copyOf(learners);
     }
@@ -53,59 +53,59 @@ record VoterPlan(
   /// One reconciliation step.
   sealed interface Step {
     /// Adds a voter once it has caught up.
-    record Add(String address) implements Step {}
+    record AddVoter(String address) implements Step {}
 
-    record Remove(String address) implements Step {}
+    record RemoveVoter(String address) implements Step {}
 
-    record Teach(String address) implements Step {}
+    record AddLearner(String address) implements Step {}
 
     /// Removes a learner. Also precedes a promotion, because a server cannot have both roles.
-    record Dismiss(String address) implements Step {}
+    record RemoveLearner(String address) implements Step {}
 
     /// Transfers leadership because the leader itself must be removed.
-    record HandOver(String address) implements Step {}
+    record TransferLeadership(String address) implements Step {}
 
     /// No change is needed.
-    record Rest() implements Step {}
+    record None() implements Step {}
 
     /// A change is needed but is not possible yet.
     record Wait(String reason) implements Step {}
   }
 
   Step next() {
-    return first(now.learners(), this::mayStopLearning)
-        .<Step>map(Step.Dismiss::new)
-        .or(() -> first(wish.voters(), this::mayEnter).map(Step.Add::new))
-        .or(() -> first(wish.learners(), this::mayEnter).map(Step.Teach::new))
-        .orElseGet(this::takeOut);
+    return first(current.learners(), this::canRemoveLearner)
+        .<Step>map(Step.RemoveLearner::new)
+        .or(() -> first(desired.voters(), this::canJoin).map(Step.AddVoter::new))
+        .or(() -> first(desired.learners(), this::canJoin).map(Step.AddLearner::new))
+        .orElseGet(this::nextVoterRemoval);
   }
 
-  private Optional<String> first(Collection<String> from, Predicate<String> which) {
-    return from.stream()
-        .filter(address -> which.test(address) && !paused.contains(address))
+  private Optional<String> first(Collection<String> addresses, Predicate<String> filter) {
+    return addresses.stream()
+        .filter(address -> filter.test(address) && !backedOff.contains(address))
         .sorted()
         .findFirst();
   }
 
-  private boolean mayStopLearning(String address) {
-    return wish.voters().contains(address)
-        || (!wish.learners().contains(address) && !kept.contains(address));
+  private boolean canRemoveLearner(String address) {
+    return desired.voters().contains(address)
+        || (!desired.learners().contains(address) && !pinned.contains(address));
   }
 
-  private boolean mayEnter(String address) {
-    return !now.has(address) && admitted.contains(address);
+  private boolean canJoin(String address) {
+    return !current.has(address) && admitted.contains(address);
   }
 
-  private Step takeOut() {
+  private Step nextVoterRemoval() {
     List<String> leaving =
-        now.voters().stream()
-            .filter(voter -> !wish.voters().contains(voter) && !kept.contains(voter))
+        current.voters().stream()
+            .filter(voter -> !desired.voters().contains(voter) && !pinned.contains(voter))
             .sorted()
             .toList();
     if (leaving.isEmpty()) {
-      return new Step.Rest();
+      return new Step.None();
     }
-    List<String> staying = now.voters().stream().filter(wish.voters()::contains).toList();
+    List<String> staying = current.voters().stream().filter(desired.voters()::contains).toList();
     if (staying.isEmpty()) {
       return new Step.Wait("none of the desired voters is a voter yet");
     }
@@ -113,39 +113,40 @@ record VoterPlan(
         leaving.stream()
             .filter(address -> !address.equals(self))
             // remove unreachable voters first, since they block other removals
-            .sorted(Comparator.comparing(now.reachable()::contains))
+            .sorted(Comparator.comparing(current.reachable()::contains))
             .map(this::removal)
             .toList();
     return removals.stream()
-        .filter(Step.Remove.class::isInstance)
+        .filter(Step.RemoveVoter.class::isInstance)
         .findFirst()
         .or(() -> removals.stream().findFirst())
-        .orElseGet(() -> handOver(staying));
+        .orElseGet(() -> transferLeadership(staying));
   }
 
   private Step removal(String address) {
-    if (paused.contains(address)) {
+    if (backedOff.contains(address)) {
       return new Step.Wait("removal of " + address + " failed recently");
     }
     // A live voter that is being demoted keeps its vote until a replacement has been added.
-    if (wish.learners().contains(address)
-        && now.reachable().contains(address)
-        && now.voters().size() <= wish.voters().size()) {
+    if (desired.learners().contains(address)
+        && current.reachable().contains(address)
+        && current.voters().size() <= desired.voters().size()) {
       return new Step.Wait("no voter has replaced " + address + " yet");
     }
-    List<String> rest = now.voters().stream().filter(voter -> !voter.equals(address)).toList();
-    long answering = rest.stream().filter(now.reachable()::contains).count();
-    int needed = rest.size() / 2 + 1;
-    return answering >= needed
-        ? new Step.Remove(address)
+    List<String> remaining =
+        current.voters().stream().filter(voter -> !voter.equals(address)).toList();
+    long reachableCount = remaining.stream().filter(current.reachable()::contains).count();
+    int quorum = remaining.size() / 2 + 1;
+    return reachableCount >= quorum
+        ? new Step.RemoveVoter(address)
         : new Step.Wait(
             "removing %s requires %d of the remaining %d voters to be reachable, but only %d are"
-                .formatted(address, needed, rest.size(), answering));
+                .formatted(address, quorum, remaining.size(), reachableCount));
   }
 
-  private Step handOver(List<String> staying) {
-    return first(staying, now.reachable()::contains)
-        .<Step>map(Step.HandOver::new)
+  private Step transferLeadership(List<String> staying) {
+    return first(staying, current.reachable()::contains)
+        .<Step>map(Step.TransferLeadership::new)
         .orElseGet(() -> new Step.Wait("none of the remaining voters can take over leadership"));
   }
 }

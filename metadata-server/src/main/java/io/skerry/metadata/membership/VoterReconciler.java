@@ -34,28 +34,28 @@ import org.slf4j.LoggerFactory;
 /// root group's rows.
 public final class VoterReconciler {
   private static final Logger LOG = LoggerFactory.getLogger(VoterReconciler.class);
-  private static final Duration PAUSE = Duration.ofSeconds(3);
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(3);
 
   /// A change that takes longer is reported as slow. Raft aborts it only if the new voter stops
   /// responding or the leader changes.
-  private static final Duration SLOW = Duration.ofSeconds(60);
+  private static final Duration SLOW_THRESHOLD = Duration.ofSeconds(60);
 
   private final String self;
   private final GroupReplica replica;
   private final LocalGroups groups;
-  private final RootGroupCache directory;
-  private final Map<String, Long> pausedUntilNanos = new HashMap<>();
-  private final AtomicLong made = new AtomicLong();
+  private final RootGroupCache rootCache;
+  private final Map<String, Long> backoffUntilNanos = new HashMap<>();
+  private final AtomicLong completed = new AtomicLong();
   private final AtomicLong failed = new AtomicLong();
   private volatile Optional<Change> running = Optional.empty();
-  private volatile Runnable onEnd = () -> {};
-  private Optional<Sleeper> sleeper = Optional.empty();
-  private String lastWait = "";
+  private volatile Runnable onChangeDone = () -> {};
+  private Optional<Promotion> promotion = Optional.empty();
+  private String lastWaitReason = "";
 
   /// A voter that was a learner at the start of the term. JRaft starts election timers only on a
   /// new term, and not on learners, so if only such voters remained, none would start an election.
   /// A promotion is therefore followed by a leadership transfer, which starts a new term.
-  private record Sleeper(String address, long term) {}
+  private record Promotion(String address, long term) {}
 
   /// A membership change in progress.
   private record Change(Step step, String address, CompletableFuture<Void> done, long sinceNanos) {
@@ -66,11 +66,11 @@ public final class VoterReconciler {
 
   /// @param self address of this server
   public VoterReconciler(
-      String self, GroupReplica replica, LocalGroups groups, RootGroupCache directory) {
+      String self, GroupReplica replica, LocalGroups groups, RootGroupCache rootCache) {
     this.self = self;
     this.replica = replica;
     this.groups = groups;
-    this.directory = directory;
+    this.rootCache = rootCache;
   }
 
   public int group() {
@@ -79,79 +79,82 @@ public final class VoterReconciler {
 
   /// Returns 1 while a change is in progress, 2 if it has taken more than a minute, and 0
   /// otherwise.
-  public int changing() {
-    return running.map(change -> change.age().compareTo(SLOW) > 0 ? 2 : 1).orElse(0);
+  public int changeStatus() {
+    return running.map(change -> change.age().compareTo(SLOW_THRESHOLD) > 0 ? 2 : 1).orElse(0);
   }
 
   /// Returns the number of membership changes committed while this server was the leader.
-  public long made() {
-    return made.get();
+  public long completedChanges() {
+    return completed.get();
   }
 
   /// Returns the number of failed attempts.
-  public long failed() {
+  public long failedChanges() {
     return failed.get();
   }
 
   /// Sets a callback that runs when a change completes, so that the next step can start
   /// immediately.
-  public void onEnd(Runnable action) {
-    onEnd = action;
+  public void onChangeDone(Runnable action) {
+    onChangeDone = action;
   }
 
   public void step() throws InterruptedException, ExecutionException, TimeoutException {
-    if (replica.succession().handingOver() || (running.isPresent() && !settle(running.get()))) {
+    if (replica.leadership().isTransferScheduled()
+        || (running.isPresent() && !finishIfDone(running.get()))) {
       return;
     }
-    if (sleeper.isPresent() && wake(sleeper.get())) {
+    if (promotion.isPresent() && forceNewTerm(promotion.get())) {
       return;
     }
-    if (!replica.leading() || plan(directory.current()).next() instanceof Step.Rest) {
-      lastWait = "";
+    if (!replica.isLeader() || plan(rootCache.current()).next() instanceof Step.None) {
+      lastWaitReason = "";
       return;
     }
     // Plan again from a linearizable read, so that stale state cannot re-add a removed server.
-    Step step = plan(directory.confirmed()).next();
+    Step step = plan(rootCache.readLinearizable()).next();
     switch (step) {
-      case Step.Add(String address) -> begin(step, VoterChange.ADD_VOTER, address);
-      case Step.Remove(String address) -> begin(step, VoterChange.REMOVE_VOTER, address);
-      case Step.Teach(String address) -> begin(step, VoterChange.ADD_LEARNER, address);
-      case Step.Dismiss(String address) -> begin(step, VoterChange.REMOVE_LEARNER, address);
-      case Step.HandOver to -> handOver(to.address(), "this server is being removed as a voter");
-      case Step.Wait wait -> tell(wait.reason());
-      case Step.Rest rest -> lastWait = "";
+      case Step.AddVoter(String address) -> startChange(step, VoterChange.ADD_VOTER, address);
+      case Step.RemoveVoter(String address) -> startChange(step, VoterChange.REMOVE_VOTER, address);
+      case Step.AddLearner(String address) -> startChange(step, VoterChange.ADD_LEARNER, address);
+      case Step.RemoveLearner(String address) ->
+          startChange(step, VoterChange.REMOVE_LEARNER, address);
+      case Step.TransferLeadership to ->
+          transferLeadership(to.address(), "this server is being removed as a voter");
+      case Step.Wait wait -> logBlocked(wait.reason());
+      case Step.None none -> lastWaitReason = "";
     }
   }
 
-  private void begin(Step step, VoterChange change, String address) {
-    CompletableFuture<Void> done = replica.change(change, address);
+  private void startChange(Step step, VoterChange change, String address) {
+    CompletableFuture<Void> done = replica.changeMembership(change, address);
     LOG.atInfo()
         .addKeyValue("group", replica.group())
         .addKeyValue("step", step)
-        .addKeyValue("voters", replica.members())
+        .addKeyValue("voters", replica.voters())
         .log("membership change started");
     running = Optional.of(new Change(step, address, done, System.nanoTime()));
-    var _ = done.whenComplete((ok, failure) -> onEnd.run());
+    var _ = done.whenComplete((ok, failure) -> onChangeDone.run());
   }
 
   /// Handles the result of the change, or returns false if it is still running.
-  private boolean settle(Change change) {
+  private boolean finishIfDone(Change change) {
     if (!change.done().isDone()) {
       return false;
     }
     running = Optional.empty();
     if (change.done().isCompletedExceptionally()) {
       failed.incrementAndGet();
-      pause(change.address());
+      backOff(change.address());
       LOG.atWarn()
           .addKeyValue("group", replica.group())
           .addKeyValue("step", change.step())
           .addKeyValue("error", change.done().exceptionNow().getMessage())
           .log("membership change failed; will retry");
     } else {
-      made.incrementAndGet();
-      if (change.step() instanceof Step.Add(String address) && promoted(address)) {
-        sleeper = Optional.of(new Sleeper(address, replica.term()));
+      completed.incrementAndGet();
+      if (change.step() instanceof Step.AddVoter(String address) && mayHaveBeenLearner(address)) {
+        promotion = Optional.of(new Promotion(address, replica.term()));
       }
       LOG.atInfo()
           .addKeyValue("group", replica.group())
@@ -163,106 +166,111 @@ public final class VoterReconciler {
   }
 
   /// Returns whether the server may have been a learner in this group.
-  private boolean promoted(String address) {
-    return directory.current().special(replica.group())
-        || directory.current().peersEver().stream()
+  private boolean mayHaveBeenLearner(String address) {
+    return rootCache.current().hasCustomConfig(replica.group())
+        || rootCache.current().peersIncludingRemoved().stream()
             .anyMatch(
                 peer -> peer.address().equals(address) && peer.state() == Peer.State.PROMOTED);
   }
 
   /// Returns whether a leadership transfer was started. If no target is available, other steps
   /// proceed, since they may provide one.
-  private boolean wake(Sleeper voter) {
-    if (!replica.leading() || replica.term() != voter.term()) {
-      sleeper = Optional.empty();
+  private boolean forceNewTerm(Promotion voter) {
+    if (!replica.isLeader() || replica.term() != voter.term()) {
+      promotion = Optional.empty();
       return false;
     }
-    Set<String> paused = paused();
+    Set<String> backedOff = backedOff();
     // Try the promoted voter last: it may be behind a high-latency link.
     Optional<String> next =
-        replica.reachable().stream()
-            .filter(address -> !address.equals(self) && !paused.contains(address))
+        replica.reachableVoters().stream()
+            .filter(address -> !address.equals(self) && !backedOff.contains(address))
             .min(Comparator.comparing(voter.address()::equals));
-    next.ifPresent(address -> handOver(address, "a learner was promoted to voter"));
+    next.ifPresent(address -> transferLeadership(address, "a learner was promoted to voter"));
     return next.isPresent();
   }
 
-  private void handOver(String address, String reason) {
+  private void transferLeadership(String address, String reason) {
     LOG.atInfo()
         .addKeyValue("group", replica.group())
         .addKeyValue("to", address)
         .addKeyValue("reason", reason)
         .log("transferring leadership");
-    pause(address);
-    var _ = replica.succession().handOver(address);
+    backOff(address);
+    var _ = replica.leadership().transferTo(address);
   }
 
-  private void pause(String address) {
-    pausedUntilNanos.put(address, System.nanoTime() + PAUSE.toNanos());
+  private void backOff(String address) {
+    backoffUntilNanos.put(address, System.nanoTime() + RETRY_DELAY.toNanos());
   }
 
-  private void tell(String reason) {
-    if (!reason.equals(lastWait)) {
+  private void logBlocked(String reason) {
+    if (!reason.equals(lastWaitReason)) {
       LOG.atWarn()
           .addKeyValue("group", replica.group())
           .addKeyValue("reason", reason)
           .log("membership change blocked");
     }
-    lastWait = reason;
+    lastWaitReason = reason;
   }
 
-  private VoterPlan plan(RootGroupSnapshot rows) {
-    List<String> voters = replica.members();
-    VoterPlan.Members now = new VoterPlan.Members(voters, replica.learners(), replica.reachable());
-    if (rows.peersEver().isEmpty()) {
-      VoterPlan.Wish same = new VoterPlan.Wish(Set.copyOf(voters), Set.copyOf(now.learners()));
-      return new VoterPlan(self, now, same, Set.of(), Set.of(), paused());
+  private VoterPlan plan(RootGroupSnapshot snapshot) {
+    List<String> voters = replica.voters();
+    VoterPlan.Members current =
+        new VoterPlan.Members(voters, replica.learners(), replica.reachableVoters());
+    if (snapshot.peersIncludingRemoved().isEmpty()) {
+      VoterPlan.Desired same =
+          new VoterPlan.Desired(Set.copyOf(voters), Set.copyOf(current.learners()));
+      return new VoterPlan(self, current, same, Set.of(), Set.of(), backedOff());
     }
-    VoterPlan.Wish wish = wish(rows, replica);
+    VoterPlan.Desired desired = desiredMembers(snapshot, replica);
     GroupReplica root = groups.root();
     return replica.group() == root.group()
-        ? new VoterPlan(self, now, wish, everybody(wish), votersOfData(rows), paused())
-        : new VoterPlan(self, now, wish, everybody(root), Set.of(), paused());
+        ? new VoterPlan(
+            self, current, desired, allMembers(desired), leavingDataVoters(snapshot), backedOff())
+        : new VoterPlan(self, current, desired, allMembers(root), Set.of(), backedOff());
   }
 
-  private static VoterPlan.Wish wish(RootGroupSnapshot rows, GroupReplica of) {
-    MetadataGroup group = rows.metadataGroup(of.group());
-    return new VoterPlan.Wish(
-        addresses(rows.peersEver(), group::votes), addresses(rows.peersEver(), group::learns));
+  private static VoterPlan.Desired desiredMembers(
+      RootGroupSnapshot snapshot, GroupReplica groupReplica) {
+    MetadataGroup group = snapshot.metadataGroup(groupReplica.group());
+    return new VoterPlan.Desired(
+        addresses(snapshot.peersIncludingRemoved(), group::isVoter),
+        addresses(snapshot.peersIncludingRemoved(), group::isLearner));
   }
 
-  private static Set<String> addresses(List<Peer> peers, Predicate<Peer> which) {
-    return peers.stream().filter(which).map(Peer::address).collect(Collectors.toSet());
+  private static Set<String> addresses(List<Peer> peers, Predicate<Peer> filter) {
+    return peers.stream().filter(filter).map(Peer::address).collect(Collectors.toSet());
   }
 
-  private static Set<String> everybody(VoterPlan.Wish wish) {
-    Set<String> all = new HashSet<>(wish.voters());
-    all.addAll(wish.learners());
+  private static Set<String> allMembers(VoterPlan.Desired desired) {
+    Set<String> all = new HashSet<>(desired.voters());
+    all.addAll(desired.learners());
     return all;
   }
 
   /// Returns the root group's voters and learners.
-  private static Set<String> everybody(GroupReplica root) {
-    Set<String> all = new HashSet<>(root.members());
+  private static Set<String> allMembers(GroupReplica root) {
+    Set<String> all = new HashSet<>(root.voters());
     all.addAll(root.learners());
     return all;
   }
 
-  private Set<String> paused() {
+  private Set<String> backedOff() {
     long now = System.nanoTime();
-    pausedUntilNanos.values().removeIf(until -> until - now < 0);
-    return Set.copyOf(pausedUntilNanos.keySet());
+    backoffUntilNanos.values().removeIf(until -> until - now < 0);
+    return Set.copyOf(backoffUntilNanos.keySet());
   }
 
   /// Returns the servers that still vote in a data group but should not. If a group's membership is
   /// not known locally, every server is assumed to vote in it.
-  private Set<String> votersOfData(RootGroupSnapshot rows) {
-    Set<String> kept = new HashSet<>();
+  private Set<String> leavingDataVoters(RootGroupSnapshot snapshot) {
+    Set<String> leaving = new HashSet<>();
     for (GroupReplica data : groups.data()) {
-      Set<String> wanted = wish(rows, data).voters();
-      Collection<String> voting = data.has(self) ? data.members() : everybody(groups.root());
-      voting.stream().filter(voter -> !wanted.contains(voter)).forEach(kept::add);
+      Set<String> desiredVoters = desiredMembers(snapshot, data).voters();
+      Collection<String> voting = data.hasMember(self) ? data.voters() : allMembers(groups.root());
+      voting.stream().filter(voter -> !desiredVoters.contains(voter)).forEach(leaving::add);
     }
-    return kept;
+    return leaving;
   }
 }

@@ -20,7 +20,7 @@ public record AccessToken(
     return hash.substring(0, ID_LENGTH);
   }
 
-  public boolean alive(long nowMillis) {
+  public boolean isValidAt(long nowMillis) {
     return nowMillis < expiresAtMillis;
   }
 
@@ -36,7 +36,7 @@ public record AccessToken(
   }
 
   private static byte[] bytes(int uid, String hash) {
-    return new KeyBytes().int32(uid).raw(HexFormat.of().parseHex(hash)).done();
+    return new KeyBytes().int32(uid).raw(HexFormat.of().parseHex(hash)).build();
   }
 
   @Override

@@ -8,7 +8,7 @@ import java.util.List;
 /// other entries are the inode's mode bits. A default ACL is stored in full.
 ///
 /// @param refCount number of references from inodes; access and default ACLs count separately
-public record Acl(int namespace, long id, long uses, List<Entry> entries) implements Row {
+public record Acl(int namespace, long id, long refCount, List<Entry> entries) implements Row {
   public Acl {
     entries = List.copyOf(entries);
   }
@@ -33,7 +33,7 @@ public record Acl(int namespace, long id, long uses, List<Entry> entries) implem
     }
 
     /// Returns whether entries of this type carry a uid or gid.
-    public boolean named() {
+    public boolean isNamed() {
       return this == USER || this == GROUP;
     }
 
@@ -51,10 +51,10 @@ public record Acl(int namespace, long id, long uses, List<Entry> entries) implem
   ///
   /// @param id uid or gid of a named entry; otherwise 0
   /// @param permissions read 4, write 2, execute 1
-  public record Entry(Tag tag, int id, int rights) {}
+  public record Entry(Tag tag, int id, int permissions) {}
 
   public static RowKey<Acl> key(int namespace, long id) {
-    return new RowKey<>(Table.ACL, new KeyBytes().int32(namespace).int64(id).done());
+    return new RowKey<>(Table.ACL, new KeyBytes().int32(namespace).int64(id).build());
   }
 
   @Override
@@ -62,7 +62,7 @@ public record Acl(int namespace, long id, long uses, List<Entry> entries) implem
     return key(namespace, id);
   }
 
-  public Acl withUses(long changed) {
+  public Acl withRefCount(long changed) {
     return new Acl(namespace, id, changed, entries);
   }
 }

@@ -6,14 +6,14 @@ package io.skerry.metadata.model;
 /// @param name the key's name in the key store
 public record ActiveMasterKey(int version, String name, long sinceMillis) implements Row {
   /// The version of a master key that has never been rotated.
-  public static final int FIRST = 1;
+  public static final int INITIAL_VERSION = 1;
 
-  public static RowKey<ActiveMasterKey> only() {
+  public static RowKey<ActiveMasterKey> singletonKey() {
     return new RowKey<>(Table.MASTER_KEY, new byte[0]);
   }
 
   @Override
   public RowKey<ActiveMasterKey> key() {
-    return only();
+    return singletonKey();
   }
 }

@@ -15,7 +15,7 @@ import io.skerry.proto.types.InodeId;
 ///   raising the quorum does not fail uploads in progress; 0 if the row is not a replicated chunk
 public record Allocation(
     long session, ChunkId chunk, int namespace, int pg, int epoch, int writeQuorum) implements Row {
-  private static final long KEY = 1L << 47;
+  private static final long FILE_KEY_FLAG = 1L << 47;
 
   /// Creates a row without a write quorum.
   public Allocation(long session, ChunkId chunk, int namespace, int pg, int epoch) {
@@ -25,7 +25,7 @@ public record Allocation(
   public static RowKey<Allocation> key(long session, ChunkId chunk) {
     return new RowKey<>(
         Table.ALLOCATION,
-        new KeyBytes().int64(session).int64(chunk.high()).int64(chunk.low()).done());
+        new KeyBytes().int64(session).int64(chunk.high()).int64(chunk.low()).build());
   }
 
   /// Creates a write handle, which lets the session write an open file even if its mode changes.
@@ -35,17 +35,17 @@ public record Allocation(
 
   /// Returns a write handle's open count, which is stored in the epoch field. A value of 0 or less
   /// means that the count overflowed; the handle then lasts until the session ends.
-  public int opens() {
+  public int openCount() {
     return epoch;
   }
 
-  public Allocation withOpens(int opens) {
-    return new Allocation(session, chunk, namespace, pg, opens);
+  public Allocation withOpenCount(int openCount) {
+    return new Allocation(session, chunk, namespace, pg, openCount);
   }
 
   /// Creates the row that reserves a file key for the session.
   public static Allocation fileKey(long session, int namespace, long key) {
-    return new Allocation(session, ChunkId.of(KEY | namespace, 0, key), namespace, 0, 0);
+    return new Allocation(session, ChunkId.of(FILE_KEY_FLAG | namespace, 0, key), namespace, 0, 0);
   }
 
   public boolean isChunk() {
@@ -53,7 +53,7 @@ public record Allocation(
   }
 
   public boolean isFileKey() {
-    return !isChunk() && (chunk.incarnation() & KEY) != 0;
+    return !isChunk() && (chunk.incarnation() & FILE_KEY_FLAG) != 0;
   }
 
   public static RowRange<Allocation> all() {
@@ -61,7 +61,7 @@ public record Allocation(
   }
 
   public static RowRange<Allocation> of(long session) {
-    return RowRange.all(Table.ALLOCATION, new KeyBytes().int64(session).done());
+    return RowRange.all(Table.ALLOCATION, new KeyBytes().int64(session).build());
   }
 
   @Override

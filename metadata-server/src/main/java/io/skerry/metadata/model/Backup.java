@@ -6,10 +6,11 @@ package io.skerry.metadata.model;
 /// @param id increases with each backup
 /// @param createdBy the principal that took the backup
 /// @param complete whether the backup was read to the end; an incomplete one expires soon
-public record Backup(long id, long atMillis, long expiresAtMillis, String by, boolean complete)
+public record Backup(
+    long id, long createdAtMillis, long expiresAtMillis, String createdBy, boolean complete)
     implements Row {
   public static RowKey<Backup> key(long id) {
-    return new RowKey<>(Table.BACKUP, new KeyBytes().int64(id).done());
+    return new RowKey<>(Table.BACKUP, new KeyBytes().int64(id).build());
   }
 
   /// Returns the range of all backups, oldest first.
@@ -19,7 +20,7 @@ public record Backup(long id, long atMillis, long expiresAtMillis, String by, bo
 
   /// Returns a copy that is marked complete and expires at `untilMillis`.
   public Backup completed(long untilMillis) {
-    return new Backup(id, atMillis, untilMillis, by, true);
+    return new Backup(id, createdAtMillis, untilMillis, createdBy, true);
   }
 
   @Override

@@ -7,9 +7,9 @@ import java.util.List;
 /// whenever a chunk loses its last reference.
 ///
 /// @param pins one per backup, oldest first
-public record BackupPins(List<Hold> holds) implements Row {
+public record BackupPins(List<Pin> pins) implements Row {
   /// Sorts after every real chunk ID.
-  public static final ChunkId ANY = new ChunkId(-1, -1);
+  public static final ChunkId UNBOUNDED = new ChunkId(-1, -1);
 
   public static final BackupPins NONE = new BackupPins(List.of());
 
@@ -17,36 +17,37 @@ public record BackupPins(List<Hold> holds) implements Row {
   ///
   /// @param upTo the highest chunk ID that the backup can contain; {@link #UNBOUNDED} while the
   ///   backup is in progress
-  public record Hold(long backup, ChunkId upTo) {}
+  public record Pin(long backup, ChunkId upTo) {}
 
   public BackupPins {
-    holds = List.copyOf(holds);
+    pins = List.copyOf(pins);
   }
 
-  public static RowKey<BackupPins> only() {
-    return new RowKey<>(Table.BACKUP_HOLDS, new byte[0]);
+  public static RowKey<BackupPins> singletonKey() {
+    return new RowKey<>(Table.BACKUP_PINS, new byte[0]);
   }
 
   /// Returns whether any backup may reference this live chunk.
   public boolean covers(ChunkId chunk) {
-    return holds.stream().anyMatch(hold -> chunk.compareTo(hold.upTo()) <= 0);
+    return pins.stream().anyMatch(pin -> chunk.compareTo(pin.upTo()) <= 0);
   }
 
   /// Returns whether a backup that was taken while the chunk was live still exists.
-  public boolean need(RetainedChunk dead) {
-    return holds.stream()
+  public boolean retains(RetainedChunk retained) {
+    return pins.stream()
         .anyMatch(
-            hold ->
-                hold.backup() <= dead.newestBackup() && dead.chunk().compareTo(hold.upTo()) <= 0);
+            pin ->
+                pin.backup() <= retained.newestBackup()
+                    && retained.chunk().compareTo(pin.upTo()) <= 0);
   }
 
   /// Returns the ID of the newest backup, or 0 if there is none.
   public long newest() {
-    return holds.isEmpty() ? 0 : holds.get(holds.size() - 1).backup();
+    return pins.isEmpty() ? 0 : pins.get(pins.size() - 1).backup();
   }
 
   @Override
   public RowKey<BackupPins> key() {
-    return only();
+    return singletonKey();
   }
 }

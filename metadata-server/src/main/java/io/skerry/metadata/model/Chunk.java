@@ -28,8 +28,8 @@ public record Chunk(
     int length,
     int checksum,
     long liveBytes,
-    long bornMillis,
-    Optional<Coded> coded,
+    long committedAtMillis,
+    Optional<ShardSet> shardSet,
     Optional<ChunkId> partOf)
     implements Row {
   /// Placement group ID of chunks without replicas on storage nodes. It has no members.
@@ -39,19 +39,19 @@ public record Chunk(
   ///
   /// @param backup the newest backup that may reference the chunk's replicas, which are retained
   ///   until it is released; 0 if none
-  public record Coded(ErasureScheme coding, ChunkId first, long backup) {
-    public ChunkId shard(int number) {
-      return new ChunkId(first.high(), first.low() + number);
+  public record ShardSet(ErasureScheme scheme, ChunkId first, long backup) {
+    public ChunkId shard(int index) {
+      return new ChunkId(first.high(), first.low() + index);
     }
 
     /// Returns the index of a shard within this set.
-    public int number(ChunkId shard) {
+    public int indexOf(ChunkId shard) {
       return (int) (shard.low() - first.low());
     }
 
     /// Returns the IDs of all shards, data shards first.
     public List<ChunkId> shards() {
-      return IntStream.range(0, coding.shards()).mapToObj(this::shard).toList();
+      return IntStream.range(0, scheme.shards()).mapToObj(this::shard).toList();
     }
   }
 
@@ -80,7 +80,7 @@ public record Chunk(
   }
 
   public static RowKey<Chunk> key(ChunkId id) {
-    return new RowKey<>(Table.CHUNK, new KeyBytes().int64(id.high()).int64(id.low()).done());
+    return new RowKey<>(Table.CHUNK, new KeyBytes().int64(id.high()).int64(id.low()).build());
   }
 
   public static RowRange<Chunk> all() {
@@ -93,12 +93,12 @@ public record Chunk(
   }
 
   /// Returns whether the data is stored in an {@link InlineBytes} row.
-  public boolean inline() {
-    return pg == INLINE && coded.isEmpty();
+  public boolean isInline() {
+    return pg == INLINE && shardSet.isEmpty();
   }
 
   /// Returns whether the chunk is inline or stored only as shards.
-  public boolean placeless() {
+  public boolean hasNoReplicas() {
     return pg == INLINE;
   }
 
@@ -114,23 +114,33 @@ public record Chunk(
 
   public Chunk withLiveBytes(long changed) {
     return new Chunk(
-        id, namespace, pg, epoch, fileKey, length, checksum, changed, bornMillis, coded, partOf);
+        id,
+        namespace,
+        pg,
+        epoch,
+        fileKey,
+        length,
+        checksum,
+        changed,
+        committedAtMillis,
+        shardSet,
+        partOf);
   }
 
   /// Returns an erasure-coded copy of this row.
   ///
   /// @param keepReplicas whether storage nodes continue to store the full replicas
-  public Chunk withShards(Coded shards, boolean replicas) {
+  public Chunk withShards(ShardSet shards, boolean keepReplicas) {
     return new Chunk(
         id,
         namespace,
-        replicas ? pg : INLINE,
+        keepReplicas ? pg : INLINE,
         epoch,
         fileKey,
         length,
         checksum,
         liveBytes,
-        bornMillis,
+        committedAtMillis,
         Optional.of(shards),
         partOf);
   }

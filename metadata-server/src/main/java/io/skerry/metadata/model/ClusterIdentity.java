@@ -5,20 +5,21 @@ package io.skerry.metadata.model;
 /// @param formatLevel the format level that every server must support
 /// @param orphanPolicy how to treat unreferenced chunks of older incarnations
 public record ClusterIdentity(
-    String cluster, long incarnation, int formatLevel, int dataGroups, Older older) implements Row {
+    String cluster, long incarnation, int formatLevel, int dataGroups, OrphanPolicy orphanPolicy)
+    implements Row {
   /// How to treat chunks written after the backup from which the cluster was restored. The numbers
   /// are persisted.
-  public enum Older {
+  public enum OrphanPolicy {
     /// The cluster was never restored.
     NONE(0),
     /// Retain the chunks, because another backup may reference them.
-    KEPT(1),
+    RETAIN(1),
     /// An administrator has finalized the restore, so the chunks may be deleted.
-    MAY_GO(2);
+    DELETE(2);
 
     private final int number;
 
-    Older(int number) {
+    OrphanPolicy(int number) {
       this.number = number;
     }
 
@@ -27,10 +28,10 @@ public record ClusterIdentity(
     }
 
     /// @throws IllegalArgumentException if the number is unknown
-    public static Older ofNumber(int number) {
-      for (Older older : values()) {
-        if (older.number == number) {
-          return older;
+    public static OrphanPolicy ofNumber(int number) {
+      for (OrphanPolicy orphanPolicy : values()) {
+        if (orphanPolicy.number == number) {
+          return orphanPolicy;
         }
       }
       throw new IllegalArgumentException("unknown orphan chunk policy " + number);
@@ -39,23 +40,23 @@ public record ClusterIdentity(
 
   /// Creates the identity of a cluster that was never restored.
   public ClusterIdentity(String cluster, long incarnation, int formatLevel, int dataGroups) {
-    this(cluster, incarnation, formatLevel, dataGroups, Older.NONE);
+    this(cluster, incarnation, formatLevel, dataGroups, OrphanPolicy.NONE);
   }
 
-  public ClusterIdentity with(Older changed) {
+  public ClusterIdentity withOrphanPolicy(OrphanPolicy changed) {
     return new ClusterIdentity(cluster, incarnation, formatLevel, dataGroups, changed);
   }
 
   public ClusterIdentity withFormatLevel(int raised) {
-    return new ClusterIdentity(cluster, incarnation, raised, dataGroups, older);
+    return new ClusterIdentity(cluster, incarnation, raised, dataGroups, orphanPolicy);
   }
 
-  public static RowKey<ClusterIdentity> only() {
+  public static RowKey<ClusterIdentity> singletonKey() {
     return new RowKey<>(Table.CLUSTER, new byte[0]);
   }
 
   @Override
   public RowKey<ClusterIdentity> key() {
-    return only();
+    return singletonKey();
   }
 }

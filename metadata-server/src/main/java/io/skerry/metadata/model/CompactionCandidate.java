@@ -11,46 +11,47 @@ import io.skerry.proto.types.InodeId;
 /// @param newExtents approximate number of extents added since the last examination
 /// @param lastWriteMillis when extents were last added
 public record CompactionCandidate(
-    int namespace, InodeId inode, long area, long from, int pieces, long grownMillis)
+    int namespace, InodeId inode, long region, long from, int newExtents, long lastWriteMillis)
     implements Row {
   /// Equal to the maximum chunk size, so that the other live bytes of a region's chunks are nearby.
-  public static final long AREA_BYTES = BlockLayout.MAX_CHUNK_BYTES;
+  public static final long REGION_BYTES = BlockLayout.MAX_CHUNK_BYTES;
 
   /// Creates a candidate that has not been examined yet.
   public CompactionCandidate(
-      int namespace, InodeId inode, long area, int pieces, long grownMillis) {
-    this(namespace, inode, area, area, pieces, grownMillis);
+      int namespace, InodeId inode, long region, int newExtents, long lastWriteMillis) {
+    this(namespace, inode, region, region, newExtents, lastWriteMillis);
   }
 
   /// Returns the start of the region that contains `offset`.
-  public static long areaOf(long offset) {
-    return offset / AREA_BYTES * AREA_BYTES;
+  public static long regionOf(long offset) {
+    return offset / REGION_BYTES * REGION_BYTES;
   }
 
-  public static RowKey<CompactionCandidate> key(int namespace, InodeId inode, long area) {
+  public static RowKey<CompactionCandidate> key(int namespace, InodeId inode, long region) {
     return new RowKey<>(
-        Table.FRAGMENTED, new KeyBytes().int32(namespace).int64(inode.value()).int64(area).done());
+        Table.COMPACTION_CANDIDATE,
+        new KeyBytes().int32(namespace).int64(inode.value()).int64(region).build());
   }
 
   public static RowRange<CompactionCandidate> all() {
-    return RowRange.all(Table.FRAGMENTED, new byte[0]);
+    return RowRange.all(Table.COMPACTION_CANDIDATE, new byte[0]);
   }
 
   @Override
   public RowKey<CompactionCandidate> key() {
-    return key(namespace, inode, area);
+    return key(namespace, inode, region);
   }
 
   /// Returns the region's end offset, exclusive.
   public long end() {
-    return area + AREA_BYTES;
+    return region + REGION_BYTES;
   }
 
-  public CompactionCandidate withPieces(int changed, long millis) {
-    return new CompactionCandidate(namespace, inode, area, from, changed, millis);
+  public CompactionCandidate withNewExtents(int changed, long millis) {
+    return new CompactionCandidate(namespace, inode, region, from, changed, millis);
   }
 
   public CompactionCandidate withFrom(long changed) {
-    return new CompactionCandidate(namespace, inode, area, changed, pieces, grownMillis);
+    return new CompactionCandidate(namespace, inode, region, changed, newExtents, lastWriteMillis);
   }
 }

@@ -3,7 +3,7 @@ package io.skerry.metadata.model;
 /// A persistent counter: the last ID issued, a usage total or a progress marker.
 ///
 /// @param scope the namespace ID for per-namespace counters; otherwise 0
-public record Counter(Kind kind, int scope, long last) implements Row {
+public record Counter(Kind kind, int scope, long value) implements Row {
   /// The counter types. The numbers are persisted.
   public enum Kind {
     INODE(1),
@@ -31,28 +31,28 @@ public record Counter(Kind kind, int scope, long last) implements Row {
     /// ID of the last backup.
     BACKUP(17),
     /// Bytes of chunks referenced only by backups.
-    HELD_BYTES(18),
+    RETAINED_BYTES(18),
     /// Sequence number of a namespace's last trash entry.
     TRASH(19),
     /// All trash entries up to this sequence number have been removed.
-    TRASH_GONE(20),
+    TRASH_TRIMMED(20),
     /// Bytes requested by the largest change that a quota rejected while the namespace's trash was
     /// not empty.
-    ROOM_WANTED(21),
+    BYTES_SHORTFALL(21),
     /// Like {@link #BYTES_SHORTFALL}, for inodes.
-    INODES_WANTED(28),
+    INODES_SHORTFALL(28),
     /// ID up to which a namespace's file keys have been rewrapped after a rotation.
     KEYS_REWRAPPED(24),
     /// The oldest version of the namespace key that may still wrap a usable file key.
-    KEYS_UNDER(25),
+    OLDEST_KEY_VERSION(25),
     /// Number of directory quotas in the metadata group.
     DIRECTORY_QUOTAS(26),
     /// Bytes of a namespace's erasure-coded chunks.
-    CODED_BYTES(29),
+    ERASURE_CODED_BYTES(29),
     /// Inode ID of the directory that a namespace's running quota scan covers.
-    RECOUNTED(30),
+    QUOTA_SCAN_DIRECTORY(30),
     /// Bytes left to transcode at the last count. Present only during a transcode.
-    RECODING(31);
+    TRANSCODE_REMAINING(31);
 
     private final int number;
 
@@ -75,12 +75,12 @@ public record Counter(Kind kind, int scope, long last) implements Row {
   }
 
   public static RowKey<Counter> key(Kind kind, int scope) {
-    return new RowKey<>(Table.COUNTER, new KeyBytes().int32(kind.number).int32(scope).done());
+    return new RowKey<>(Table.COUNTER, new KeyBytes().int32(kind.number).int32(scope).build());
   }
 
   /// Returns the range of counters of one kind, ordered by scope.
   public static RowRange<Counter> of(Kind kind) {
-    return RowRange.all(Table.COUNTER, new KeyBytes().int32(kind.number).done());
+    return RowRange.all(Table.COUNTER, new KeyBytes().int32(kind.number).build());
   }
 
   @Override

@@ -12,12 +12,13 @@ public record Dentry(int namespace, InodeId parent, Name name, InodeId child, Fi
   public static RowKey<Dentry> key(int namespace, InodeId parent, Name name) {
     byte[] text = name.utf8();
     KeyBytes key = new KeyBytes(Integer.BYTES + Long.BYTES + text.length);
-    return new RowKey<>(Table.DENTRY, key.int32(namespace).int64(parent.value()).raw(text).done());
+    return new RowKey<>(Table.DENTRY, key.int32(namespace).int64(parent.value()).raw(text).build());
   }
 
   /// Returns the range of a directory's entries, in byte order of their names.
   public static RowRange<Dentry> of(int namespace, InodeId parent) {
-    return RowRange.all(Table.DENTRY, new KeyBytes().int32(namespace).int64(parent.value()).done());
+    return RowRange.all(
+        Table.DENTRY, new KeyBytes().int32(namespace).int64(parent.value()).build());
   }
 
   /// Returns the range of a directory's entries starting at `name`.

@@ -6,7 +6,7 @@ import io.skerry.proto.types.InodeId;
 public record DetachedInode(long sequence, int namespace, InodeId inode) implements Row {
 
   public static RowKey<DetachedInode> key(long sequence) {
-    return new RowKey<>(Table.DETACHED, new KeyBytes().int64(sequence).done());
+    return new RowKey<>(Table.DETACHED, new KeyBytes().int64(sequence).build());
   }
 
   public static RowRange<DetachedInode> all() {

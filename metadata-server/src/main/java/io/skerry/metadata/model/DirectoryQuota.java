@@ -15,7 +15,7 @@ public record DirectoryQuota(
 
   public static RowKey<DirectoryQuota> key(int namespace, InodeId directory) {
     return new RowKey<>(
-        Table.DIRECTORY_QUOTA, new KeyBytes().int32(namespace).int64(directory.value()).done());
+        Table.DIRECTORY_QUOTA, new KeyBytes().int32(namespace).int64(directory.value()).build());
   }
 
   @Override
@@ -32,8 +32,8 @@ public record DirectoryQuota(
   }
 
   /// Returns a copy with the usage adjusted. The deltas may be negative.
-  public DirectoryQuota plus(long moreBytes, long moreInodes) {
+  public DirectoryQuota plus(long bytesDelta, long inodesDelta) {
     return new DirectoryQuota(
-        namespace, directory, outer, limits, bytes + moreBytes, inodes + moreInodes);
+        namespace, directory, outer, limits, bytes + bytesDelta, inodes + inodesDelta);
   }
 }

@@ -18,13 +18,13 @@ public record ExtendedAttribute(int namespace, InodeId inode, String name, byte[
             .int32(namespace)
             .int64(inode.value())
             .raw(name.getBytes(StandardCharsets.UTF_8))
-            .done());
+            .build());
   }
 
   /// Returns the range of an inode's attributes, in byte order of their names.
   public static RowRange<ExtendedAttribute> of(int namespace, InodeId inode) {
     return RowRange.all(
-        Table.EXTENDED_ATTRIBUTE, new KeyBytes().int32(namespace).int64(inode.value()).done());
+        Table.EXTENDED_ATTRIBUTE, new KeyBytes().int32(namespace).int64(inode.value()).build());
   }
 
   @Override

@@ -14,24 +14,24 @@ public record Extent(
 
   public static RowKey<Extent> key(int namespace, InodeId inode, long offset) {
     return new RowKey<>(
-        Table.EXTENT, new KeyBytes().int32(namespace).int64(inode.value()).int64(offset).done());
+        Table.EXTENT, new KeyBytes().int32(namespace).int64(inode.value()).int64(offset).build());
   }
 
   /// Returns the range of a namespace's extents, ordered by inode and offset.
   public static RowRange<Extent> of(int namespace) {
-    return RowRange.all(Table.EXTENT, new KeyBytes().int32(namespace).done());
+    return RowRange.all(Table.EXTENT, new KeyBytes().int32(namespace).build());
   }
 
   /// Returns the range of a file's extents, ordered by offset.
   public static RowRange<Extent> of(int namespace, InodeId inode) {
-    return RowRange.all(Table.EXTENT, new KeyBytes().int32(namespace).int64(inode.value()).done());
+    return RowRange.all(Table.EXTENT, new KeyBytes().int32(namespace).int64(inode.value()).build());
   }
 
   /// Returns the range of a file's extents that start at or after `offset`.
   public static RowRange<Extent> from(int namespace, InodeId inode, long offset) {
     return new RowRange<>(
         Table.EXTENT,
-        new KeyBytes().int32(namespace).int64(inode.value()).done(),
+        new KeyBytes().int32(namespace).int64(inode.value()).build(),
         key(namespace, inode, offset).bytes());
   }
 

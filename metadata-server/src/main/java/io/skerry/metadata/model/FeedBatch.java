@@ -16,7 +16,7 @@ public record FeedBatch(
     int namespace, long last, long timeNanos, List<Directory> directories, List<Event> events)
     implements Row {
   /// Approximate on-disk size of the numeric fields of a row, directory or event.
-  private static final int NUMBERS_BYTES = 32;
+  private static final int FIXED_FIELD_BYTES = 32;
 
   public FeedBatch {
     directories = List.copyOf(directories);
@@ -29,7 +29,7 @@ public record FeedBatch(
   /// @param name empty for the root
   /// @param acl ID of its access ACL; 0 if none
   public record Directory(
-      InodeId inode, int above, String name, Inode.Ownership ownership, long acl) {}
+      InodeId inode, int parentIndex, String name, Inode.Ownership ownership, long acl) {}
 
   /// The event type. The numbers are persisted.
   public enum Kind {
@@ -72,8 +72,8 @@ public record FeedBatch(
   ///
   /// @param directory index in `directories`; -1 for {@link #NONE}
   /// @param name empty for the root directory itself
-  public record Place(int directory, String name) {
-    public static final Place NONE = new Place(-1, "");
+  public record Location(int directory, String name) {
+    public static final Location NONE = new Location(-1, "");
 
     public boolean exists() {
       return directory >= 0;
@@ -85,12 +85,14 @@ public record FeedBatch(
   /// @param from the previous location of a renamed entry
   /// @param subject the inode's state after the change, or before it for a removal
   /// @param principal the principal that made the change
-  public record Event(Kind kind, Place place, Place from, What what, String who) {}
+  public record Event(
+      Kind kind, Location location, Location from, Subject subject, String principal) {}
 
   /// The inode that an event concerns.
   ///
   /// @param hasChildren whether it is a non-empty directory
-  public record What(InodeId inode, FileType type, long size, long version, boolean filled) {}
+  public record Subject(
+      InodeId inode, FileType type, long size, long version, boolean hasChildren) {}
 
   /// Returns the sequence number of the first event.
   public long first() {
@@ -99,12 +101,13 @@ public record FeedBatch(
 
   /// Returns the approximate on-disk size of the row.
   public long bytes() {
-    long bytes = NUMBERS_BYTES * (1L + directories.size() + events.size());
+    long bytes = FIXED_FIELD_BYTES * (1L + directories.size() + events.size());
     for (Directory directory : directories) {
       bytes += bytes(directory.name());
     }
     for (Event event : events) {
-      bytes += bytes(event.place().name()) + bytes(event.from().name()) + bytes(event.who());
+      bytes +=
+          bytes(event.location().name()) + bytes(event.from().name()) + bytes(event.principal());
     }
     return bytes;
   }
@@ -117,13 +120,13 @@ public record FeedBatch(
   /// earlier events.
   public static RowRange<FeedBatch> after(int namespace, long number) {
     return new RowRange<>(
-        Table.FEED, new KeyBytes().int32(namespace).done(), key(namespace, number + 1).bytes());
+        Table.FEED, new KeyBytes().int32(namespace).build(), key(namespace, number + 1).bytes());
   }
 
   /// Batches are keyed by their last event, so a scan from any event starts at the batch that
   /// contains it.
   public static RowKey<FeedBatch> key(int namespace, long last) {
-    return new RowKey<>(Table.FEED, new KeyBytes().int32(namespace).int64(last).done());
+    return new RowKey<>(Table.FEED, new KeyBytes().int32(namespace).int64(last).build());
   }
 
   @Override

@@ -4,11 +4,11 @@ package io.skerry.metadata.model;
 /// while the file or any chunk references it.
 ///
 /// @param chunks number of committed chunks encrypted with this key
-public record FileKey(int namespace, long id, WrappedKey wrapped, long chunks, boolean fileLives)
+public record FileKey(int namespace, long id, WrappedKey wrapped, long chunks, boolean usedByFile)
     implements Row {
 
   public static RowKey<FileKey> key(int namespace, long id) {
-    return new RowKey<>(Table.FILE_KEY, new KeyBytes().int32(namespace).int64(id).done());
+    return new RowKey<>(Table.FILE_KEY, new KeyBytes().int32(namespace).int64(id).build());
   }
 
   @Override
@@ -17,15 +17,15 @@ public record FileKey(int namespace, long id, WrappedKey wrapped, long chunks, b
   }
 
   public static RowRange<FileKey> of(int namespace) {
-    return RowRange.all(Table.FILE_KEY, new KeyBytes().int32(namespace).done());
+    return RowRange.all(Table.FILE_KEY, new KeyBytes().int32(namespace).build());
   }
 
-  public FileKey withUse(long changedChunks, boolean lives) {
-    return new FileKey(namespace, id, wrapped, changedChunks, lives);
+  public FileKey withReferences(long changedChunks, boolean stillUsedByFile) {
+    return new FileKey(namespace, id, wrapped, changedChunks, stillUsedByFile);
   }
 
-  public FileKey withWrapped(WrappedKey anew) {
-    return new FileKey(namespace, id, anew, chunks, fileLives);
+  public FileKey withWrapped(WrappedKey rewrapped) {
+    return new FileKey(namespace, id, rewrapped, chunks, usedByFile);
   }
 
   @Override

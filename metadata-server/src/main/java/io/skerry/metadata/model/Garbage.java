@@ -16,7 +16,7 @@ public record Garbage(ChunkId chunk, int pg, long notBeforeMillis, List<Integer>
 
   public static RowKey<Garbage> key(ChunkId chunk) {
     return new RowKey<>(
-        Table.GARBAGE, new KeyBytes().int64(chunk.high()).int64(chunk.low()).done());
+        Table.GARBAGE, new KeyBytes().int64(chunk.high()).int64(chunk.low()).build());
   }
 
   public static RowRange<Garbage> all() {

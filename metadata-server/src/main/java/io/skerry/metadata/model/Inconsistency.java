@@ -9,11 +9,12 @@ package io.skerry.metadata.model;
 ///   because they belong to an older incarnation or another placement group
 /// @param searches number of full scans of the ID space for differences
 public record Inconsistency(
-    int pg, int node, long sinceMillis, boolean differs, int kept, int searches) implements Row {
+    int pg, int node, long sinceMillis, boolean differs, int quarantined, int searches)
+    implements Row {
 
   /// Maximum number of quarantined chunks tracked. Any more are reported as a persistent
   /// inconsistency.
-  public static final int MAX_KEPT = 1_024;
+  public static final int MAX_QUARANTINED = 1_024;
 
   /// Creates the row for a node that is not being queried or does not respond.
   public static Inconsistency unverified(int pg, int node, long sinceMillis) {
@@ -21,21 +22,21 @@ public record Inconsistency(
   }
 
   public boolean isUnverified() {
-    return !differs && kept == 0;
+    return !differs && quarantined == 0;
   }
 
   /// Returns whether the node may be missing chunks. False if the quarantine limit is reached, as
   /// after a restore, because that mismatch can last indefinitely.
-  public boolean mayLack() {
-    return differs && kept < MAX_KEPT;
+  public boolean mayBeMissingChunks() {
+    return differs && quarantined < MAX_QUARANTINED;
   }
 
   public static RowKey<Inconsistency> key(int pg, int node) {
-    return new RowKey<>(Table.DIVERGENCE, new KeyBytes().int32(pg).int32(node).done());
+    return new RowKey<>(Table.INCONSISTENCY, new KeyBytes().int32(pg).int32(node).build());
   }
 
   public static RowRange<Inconsistency> all() {
-    return RowRange.all(Table.DIVERGENCE, new byte[0]);
+    return RowRange.all(Table.INCONSISTENCY, new byte[0]);
   }
 
   @Override

@@ -10,7 +10,7 @@ public record InlineBytes(ChunkId chunk, byte[] encrypted) implements Row {
 
   public static RowKey<InlineBytes> key(ChunkId chunk) {
     return new RowKey<>(
-        Table.INLINE_BYTES, new KeyBytes().int64(chunk.high()).int64(chunk.low()).done());
+        Table.INLINE_BYTES, new KeyBytes().int64(chunk.high()).int64(chunk.low()).build());
   }
 
   @Override

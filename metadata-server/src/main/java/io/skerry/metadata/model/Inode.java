@@ -73,7 +73,7 @@ public record Inode(
 
   public static RowKey<Inode> key(int namespace, InodeId id) {
     KeyBytes key = new KeyBytes(Integer.BYTES + Long.BYTES);
-    return new RowKey<>(Table.INODE, key.int32(namespace).int64(id.value()).done());
+    return new RowKey<>(Table.INODE, key.int32(namespace).int64(id.value()).build());
   }
 
   @Override
@@ -81,19 +81,19 @@ public record Inode(
     return key(namespace, id);
   }
 
-  public boolean directory() {
+  public boolean isDirectory() {
     return type == FileType.DIRECTORY;
   }
 
   /// Returns whether the inode can be accessed by ID: it is linked, or it is an unlinked file that
   /// may still be open. Purging starts by clearing the file key.
-  public boolean usable() {
+  public boolean isAccessibleById() {
     return links > 0 || (type == FileType.REGULAR && fileKey != 0);
   }
 
   /// Returns a copy of a directory with only the fields that affect path resolution and search
   /// permission.
-  public Inode asWay() {
+  public Inode forTraversal() {
     return new Inode(
         namespace,
         id,
@@ -211,7 +211,7 @@ public record Inode(
         linkTarget,
         changed,
         children,
-        extras.withKeyKnown(false));
+        extras.withKeyExposed(false));
   }
 
   /// Returns a copy with new entry and link counts, and with mtime and ctime set to `nanos`.
@@ -257,9 +257,9 @@ public record Inode(
   }
 
   /// Returns whether the file has at most been appended to since `openedVersion`, so that readers
-  /// of that version can continue (ADR 0093).
-  public boolean keeps(long opened) {
-    return opened <= version && opened >= version - extras.appends();
+  /// of that version can continue (ADR 0015).
+  public boolean extendsVersion(long openedVersion) {
+    return openedVersion <= version && openedVersion >= version - extras.appends();
   }
 
   /// Returns a copy with a version that does not count as an extension of any earlier one.
@@ -298,11 +298,11 @@ public record Inode(
   }
 
   /// Returns a copy that records that the same data now resides in other chunks.
-  public Inode relaid() {
-    return withExtras(extras.relaid());
+  public Inode withNextLayout() {
+    return withExtras(extras.withNextLayout());
   }
 
-  public Inode touched(long nanos) {
+  public Inode withCtime(long nanos) {
     return withTimes(new Times(times.atimeNanos, times.mtimeNanos, nanos));
   }
 }

@@ -21,10 +21,10 @@ public record InodeExtras(
     long defaultAcl,
     long attributeBytes,
     String name,
-    long trashMark,
+    long trashWatermark,
     long quota,
     long layout,
-    boolean keyKnown,
+    boolean keyExposed,
     long appends,
     long holeBytes) {
   public static final InodeExtras NONE = of(0, 0, 0);
@@ -41,10 +41,10 @@ public record InodeExtras(
         defaultAcl,
         attributeBytes,
         name,
-        trashMark,
+        trashWatermark,
         quota,
         layout,
-        keyKnown,
+        keyExposed,
         appends,
         holeBytes);
   }
@@ -56,10 +56,10 @@ public record InodeExtras(
         changed,
         attributeBytes,
         name,
-        trashMark,
+        trashWatermark,
         quota,
         layout,
-        keyKnown,
+        keyExposed,
         appends,
         holeBytes);
   }
@@ -71,10 +71,10 @@ public record InodeExtras(
         defaultAcl,
         changed,
         name,
-        trashMark,
+        trashWatermark,
         quota,
         layout,
-        keyKnown,
+        keyExposed,
         appends,
         holeBytes);
   }
@@ -86,15 +86,15 @@ public record InodeExtras(
         defaultAcl,
         attributeBytes,
         changed,
-        trashMark,
+        trashWatermark,
         quota,
         layout,
-        keyKnown,
+        keyExposed,
         appends,
         holeBytes);
   }
 
-  public InodeExtras withTrashMark(long changed) {
+  public InodeExtras withTrashWatermark(long changed) {
     return new InodeExtras(
         device,
         acl,
@@ -104,7 +104,7 @@ public record InodeExtras(
         changed,
         quota,
         layout,
-        keyKnown,
+        keyExposed,
         appends,
         holeBytes);
   }
@@ -116,22 +116,22 @@ public record InodeExtras(
         defaultAcl,
         attributeBytes,
         name,
-        trashMark,
+        trashWatermark,
         changed,
         layout,
-        keyKnown,
+        keyExposed,
         appends,
         holeBytes);
   }
 
-  public InodeExtras withKeyKnown(boolean changed) {
+  public InodeExtras withKeyExposed(boolean changed) {
     return new InodeExtras(
         device,
         acl,
         defaultAcl,
         attributeBytes,
         name,
-        trashMark,
+        trashWatermark,
         quota,
         layout,
         changed,
@@ -139,17 +139,17 @@ public record InodeExtras(
         holeBytes);
   }
 
-  InodeExtras relaid() {
+  InodeExtras withNextLayout() {
     return new InodeExtras(
         device,
         acl,
         defaultAcl,
         attributeBytes,
         name,
-        trashMark,
+        trashWatermark,
         quota,
         layout + 1,
-        keyKnown,
+        keyExposed,
         appends,
         holeBytes);
   }
@@ -161,10 +161,10 @@ public record InodeExtras(
         defaultAcl,
         attributeBytes,
         name,
-        trashMark,
+        trashWatermark,
         quota,
         layout,
-        keyKnown,
+        keyExposed,
         changed,
         holeBytes);
   }
@@ -176,10 +176,10 @@ public record InodeExtras(
         defaultAcl,
         attributeBytes,
         name,
-        trashMark,
+        trashWatermark,
         quota,
         layout,
-        keyKnown,
+        keyExposed,
         appends,
         changed);
   }

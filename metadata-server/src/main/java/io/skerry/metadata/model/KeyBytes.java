@@ -17,7 +17,7 @@ final class KeyBytes {
   }
 
   KeyBytes int32(int value) {
-    room(4);
+    ensureCapacity(4);
     for (int shift = 24; shift >= 0; shift -= 8) {
       bytes[length++] = (byte) (value >>> shift);
     }
@@ -29,19 +29,19 @@ final class KeyBytes {
   }
 
   KeyBytes raw(byte[] tail) {
-    room(tail.length);
+    ensureCapacity(tail.length);
     System.arraycopy(tail, 0, bytes, length, tail.length);
     length += tail.length;
     return this;
   }
 
-  byte[] done() {
+  byte[] build() {
     return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
   }
 
-  private void room(int more) {
-    if (length + more > bytes.length) {
-      bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + more));
+  private void ensureCapacity(int extraBytes) {
+    if (length + extraBytes > bytes.length) {
+      bytes = Arrays.copyOf(bytes, Math.max(2 * bytes.length, length + extraBytes));
     }
   }
 }

@@ -13,7 +13,7 @@ public record LinkName(int namespace, InodeId inode, InodeId parent, Name name) 
   /// Returns the range of a file's links other than the primary one.
   public static RowRange<LinkName> of(int namespace, InodeId inode) {
     return RowRange.all(
-        Table.LINK_NAME, new KeyBytes().int32(namespace).int64(inode.value()).done());
+        Table.LINK_NAME, new KeyBytes().int32(namespace).int64(inode.value()).build());
   }
 
   @Override
@@ -25,6 +25,6 @@ public record LinkName(int namespace, InodeId inode, InodeId parent, Name name) 
             .int64(inode.value())
             .int64(parent.value())
             .raw(name.utf8())
-            .done());
+            .build());
   }
 }

@@ -15,7 +15,7 @@ public record Lock(
     Range range,
     boolean exclusive,
     long fence,
-    long holding,
+    long fencingToken,
     int process)
     implements Row {
 
@@ -88,30 +88,30 @@ public record Lock(
             .int32(owner.kind.number)
             .int64(owner.number)
             .int64(start)
-            .done());
+            .build());
   }
 
   /// Returns the range of all locks on a file.
   public static RowRange<Lock> of(int namespace, InodeId inode) {
-    return RowRange.all(Table.LOCK, new KeyBytes().int32(namespace).int64(inode.value()).done());
+    return RowRange.all(Table.LOCK, new KeyBytes().int32(namespace).int64(inode.value()).build());
   }
 
   /// Returns the range of one session's locks on a file.
   public static RowRange<Lock> of(int namespace, InodeId inode, long session) {
     return RowRange.all(
-        Table.LOCK, new KeyBytes().int32(namespace).int64(inode.value()).int64(session).done());
+        Table.LOCK, new KeyBytes().int32(namespace).int64(inode.value()).int64(session).build());
   }
 
   /// Returns whether this lock blocks the given request on the same file.
-  public boolean standsAgainst(Owner other, Range wanted, boolean exclusively) {
+  public boolean conflictsWith(Owner other, Range requested, boolean exclusively) {
     return owner.kind == other.kind
         && !owner.equals(other)
         && (exclusive || exclusively)
-        && range.overlaps(wanted);
+        && range.overlaps(requested);
   }
 
-  public Lock on(Range other) {
-    return new Lock(namespace, inode, owner, other, exclusive, fence, holding, process);
+  public Lock withRange(Range other) {
+    return new Lock(namespace, inode, owner, other, exclusive, fence, fencingToken, process);
   }
 
   @Override

@@ -12,11 +12,11 @@ public record LockFence(long session, long number, int namespace, InodeId inode,
     implements Row {
 
   public static RowKey<LockFence> key(long session, long number) {
-    return new RowKey<>(Table.LOCK_HOLDING, new KeyBytes().int64(session).int64(number).done());
+    return new RowKey<>(Table.LOCK_FENCE, new KeyBytes().int64(session).int64(number).build());
   }
 
   public static RowRange<LockFence> of(long session) {
-    return RowRange.all(Table.LOCK_HOLDING, new KeyBytes().int64(session).done());
+    return RowRange.all(Table.LOCK_FENCE, new KeyBytes().int64(session).build());
   }
 
   @Override

@@ -4,12 +4,12 @@ package io.skerry.metadata.model;
 /// applied.
 public record MapVersion(long version) implements Row {
 
-  public static RowKey<MapVersion> only() {
+  public static RowKey<MapVersion> singletonKey() {
     return new RowKey<>(Table.MAP_VERSION, new byte[0]);
   }
 
   @Override
   public RowKey<MapVersion> key() {
-    return only();
+    return singletonKey();
   }
 }

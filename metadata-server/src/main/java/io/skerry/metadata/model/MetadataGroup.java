@@ -4,31 +4,32 @@ import java.util.Collection;
 import java.util.List;
 
 /// The configuration of a data group that is dedicated to one namespace or has had a custom voter
-/// set (ADR 0074). Stored in the root group; other data groups have no row.
+/// set (ADR 0005). Stored in the root group; other data groups have no row.
 ///
 /// @param initialVoters addresses of its first voters, which never change; empty if the group has
 ///   existed since the start of the cluster's incarnation
 /// @param voters names of the desired voters, all other servers being learners; empty to follow the
 ///   root group
-public record MetadataGroup(int number, List<String> founders, List<String> voters) implements Row {
+public record MetadataGroup(int number, List<String> initialVoters, List<String> voters)
+    implements Row {
   public static final int MAX_NUMBER = 256;
 
   public MetadataGroup {
-    founders = List.copyOf(founders);
+    initialVoters = List.copyOf(initialVoters);
     voters = List.copyOf(voters);
   }
 
-  public static MetadataGroup usual(int number) {
+  public static MetadataGroup withDefaults(int number) {
     return new MetadataGroup(number, List.of(), List.of());
   }
 
   /// Returns the highest metadata group number in the cluster. Numbers are contiguous.
-  public static int last(ClusterIdentity cluster, Collection<MetadataGroup> rows) {
+  public static int highestNumber(ClusterIdentity cluster, Collection<MetadataGroup> rows) {
     return rows.stream().map(MetadataGroup::number).reduce(cluster.dataGroups(), Math::max);
   }
 
   public static RowKey<MetadataGroup> key(int number) {
-    return new RowKey<>(Table.METADATA_GROUP, new KeyBytes().int32(number).done());
+    return new RowKey<>(Table.METADATA_GROUP, new KeyBytes().int32(number).build());
   }
 
   public static RowRange<MetadataGroup> all() {
@@ -41,12 +42,12 @@ public record MetadataGroup(int number, List<String> founders, List<String> vote
   }
 
   /// Returns whether the server should be a voter in this group.
-  public boolean votes(Peer peer) {
-    return voters.isEmpty() ? peer.votes() : voters.contains(peer.name());
+  public boolean isVoter(Peer peer) {
+    return voters.isEmpty() ? peer.isVoter() : voters.contains(peer.name());
   }
 
   /// Returns whether the server should be a learner in this group.
-  public boolean learns(Peer peer) {
-    return peer.wanted() && !votes(peer);
+  public boolean isLearner(Peer peer) {
+    return peer.isActive() && !isVoter(peer);
   }
 }

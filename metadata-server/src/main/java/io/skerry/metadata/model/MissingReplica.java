@@ -15,26 +15,26 @@ public record MissingReplica(int node, int pg, ChunkId chunk, boolean replace) i
 
   public static RowKey<MissingReplica> key(int node, int pg, ChunkId chunk) {
     return new RowKey<>(
-        Table.DEBT,
-        new KeyBytes().int32(node).int32(pg).int64(chunk.high()).int64(chunk.low()).done());
+        Table.MISSING_REPLICA,
+        new KeyBytes().int32(node).int32(pg).int64(chunk.high()).int64(chunk.low()).build());
   }
 
   public static RowRange<MissingReplica> of(int node) {
-    return RowRange.all(Table.DEBT, new KeyBytes().int32(node).done());
+    return RowRange.all(Table.MISSING_REPLICA, new KeyBytes().int32(node).build());
   }
 
   public static RowRange<MissingReplica> of(int node, int pg) {
-    return RowRange.all(Table.DEBT, new KeyBytes().int32(node).int32(pg).done());
+    return RowRange.all(Table.MISSING_REPLICA, new KeyBytes().int32(node).int32(pg).build());
   }
 
   /// Returns the range of a node's missing replicas in a placement group, starting at `chunk`.
   public static RowRange<MissingReplica> from(int node, int pg, ChunkId chunk) {
-    byte[] prefix = new KeyBytes().int32(node).int32(pg).done();
-    return new RowRange<>(Table.DEBT, prefix, key(node, pg, chunk).bytes());
+    byte[] prefix = new KeyBytes().int32(node).int32(pg).build();
+    return new RowRange<>(Table.MISSING_REPLICA, prefix, key(node, pg, chunk).bytes());
   }
 
   public static RowRange<MissingReplica> all() {
-    return RowRange.all(Table.DEBT, new byte[0]);
+    return RowRange.all(Table.MISSING_REPLICA, new byte[0]);
   }
 
   @Override

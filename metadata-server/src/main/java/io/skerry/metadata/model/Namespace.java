@@ -30,7 +30,7 @@ public record Namespace(
     int keyVersion,
     Quota quota,
     long trashSeconds,
-    String homeSite,
+    String leaderSite,
     Roles roles)
     implements Row {
 
@@ -79,7 +79,7 @@ public record Namespace(
       int chunkBytes,
       int inlineBytes,
       Compression compression,
-      Optional<CodingRule> coding,
+      Optional<ErasureRule> erasureRule,
       SiteReplicas sites) {
     /// Creates a policy without inlining, compression, erasure coding or a site constraint.
     public Policy(int replicas, int minReplicas, int blockBytes, int chunkBytes) {
@@ -94,34 +94,34 @@ public record Namespace(
           SiteReplicas.ANYWHERE);
     }
 
-    Policy withSites(SiteReplicas bound, int awaited) {
+    Policy withSites(SiteReplicas constraint, int quorum) {
       return new Policy(
-          bound.ofReplicas().size(),
-          awaited,
+          constraint.replicaSites().size(),
+          quorum,
           blockBytes,
           chunkBytes,
           inlineBytes,
           compression,
-          coding,
-          bound);
+          erasureRule,
+          constraint);
     }
 
     Policy withReplicas(int count, int quorum) {
       return new Policy(
-          count, quorum, blockBytes, chunkBytes, inlineBytes, compression, coding, sites);
+          count, quorum, blockBytes, chunkBytes, inlineBytes, compression, erasureRule, sites);
     }
 
     Policy withInlineBytes(int changed) {
       return new Policy(
-          replicas, minReplicas, blockBytes, chunkBytes, changed, compression, coding, sites);
+          replicas, minReplicas, blockBytes, chunkBytes, changed, compression, erasureRule, sites);
     }
 
     Policy withCompression(Compression changed) {
       return new Policy(
-          replicas, minReplicas, blockBytes, chunkBytes, inlineBytes, changed, coding, sites);
+          replicas, minReplicas, blockBytes, chunkBytes, inlineBytes, changed, erasureRule, sites);
     }
 
-    Policy withCoding(Optional<CodingRule> changed) {
+    Policy withErasureRule(Optional<ErasureRule> changed) {
       return new Policy(
           replicas, minReplicas, blockBytes, chunkBytes, inlineBytes, compression, changed, sites);
     }
@@ -130,7 +130,7 @@ public record Namespace(
   /// When and how chunks are erasure-coded.
   ///
   /// @param afterSeconds minimum age of a chunk
-  public record CodingRule(ErasureScheme coding, long afterSeconds) {}
+  public record ErasureRule(ErasureScheme scheme, long afterSeconds) {}
 
   /// Usage limits, where 0 means unlimited.
   ///
@@ -161,16 +161,16 @@ public record Namespace(
         version,
         quota,
         trashSeconds,
-        homeSite,
+        leaderSite,
         roles);
   }
 
   /// Returns whether the key was destroyed, after which no data can be read or written.
-  public boolean erased() {
+  public boolean isErased() {
     return wrappedKey.length == 0;
   }
 
-  private Namespace with(Policy how, Quota limits, long trash) {
+  private Namespace with(Policy newPolicy, Quota limits, long trash) {
     return new Namespace(
         id,
         name,
@@ -178,16 +178,16 @@ public record Namespace(
         gid,
         mode,
         group,
-        how,
+        newPolicy,
         wrappedKey,
         keyVersion,
         limits,
         trash,
-        homeSite,
+        leaderSite,
         roles);
   }
 
-  public Namespace withHomeSite(String changed) {
+  public Namespace withLeaderSite(String changed) {
     return new Namespace(
         id,
         name,
@@ -217,7 +217,7 @@ public record Namespace(
         keyVersion,
         quota,
         trashSeconds,
-        homeSite,
+        leaderSite,
         changed);
   }
 
@@ -229,13 +229,13 @@ public record Namespace(
     return with(policy.withCompression(changed), quota, trashSeconds);
   }
 
-  public Namespace withCoding(Optional<CodingRule> changed) {
-    return with(policy.withCoding(changed), quota, trashSeconds);
+  public Namespace withErasureRule(Optional<ErasureRule> changed) {
+    return with(policy.withErasureRule(changed), quota, trashSeconds);
   }
 
   /// Returns a copy with another site constraint, which also determines the replica count.
-  public Namespace withSites(SiteReplicas bound, int minReplicas) {
-    return with(policy.withSites(bound, minReplicas), quota, trashSeconds);
+  public Namespace withSites(SiteReplicas constraint, int minReplicas) {
+    return with(policy.withSites(constraint, minReplicas), quota, trashSeconds);
   }
 
   /// Returns a copy with another replica count and write quorum.
@@ -244,7 +244,7 @@ public record Namespace(
   }
 
   public static RowKey<Namespace> key(int id) {
-    return new RowKey<>(Table.NAMESPACE, new KeyBytes().int32(id).done());
+    return new RowKey<>(Table.NAMESPACE, new KeyBytes().int32(id).build());
   }
 
   public static RowRange<Namespace> all() {
@@ -269,7 +269,7 @@ public record Namespace(
         && keyVersion == n.keyVersion
         && quota.equals(n.quota)
         && trashSeconds == n.trashSeconds
-        && homeSite.equals(n.homeSite)
+        && leaderSite.equals(n.leaderSite)
         && roles.equals(n.roles)
         && Arrays.equals(wrappedKey, n.wrappedKey);
   }

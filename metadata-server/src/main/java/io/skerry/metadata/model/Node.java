@@ -12,23 +12,23 @@ public record Node(
     int id,
     String name,
     Role role,
-    Place place,
+    Location location,
     String address,
     boolean up,
     Space space,
-    Duty duty,
-    long awayUntilMillis,
+    AdminState adminState,
+    long maintenanceUntilMillis,
     long revokedAtMillis)
     implements Row {
 
   /// Creates a node in the `SERVING` state.
   public Node(
-      int id, String name, Role role, Place place, String address, boolean up, Space space) {
-    this(id, name, role, place, address, up, space, Duty.SERVING, 0, 0);
+      int id, String name, Role role, Location location, String address, boolean up, Space space) {
+    this(id, name, role, location, address, up, space, AdminState.SERVING, 0, 0);
   }
 
   /// The state requested by an administrator. The numbers are persisted.
-  public enum Duty {
+  public enum AdminState {
     /// The node is eligible for data placement.
     SERVING(0),
     /// The node's data is being moved to other nodes.
@@ -38,7 +38,7 @@ public record Node(
 
     private final int number;
 
-    Duty(int number) {
+    AdminState(int number) {
       this.number = number;
     }
 
@@ -47,10 +47,10 @@ public record Node(
     }
 
     /// @throws IllegalArgumentException if the number is unknown
-    public static Duty ofNumber(int number) {
-      for (Duty duty : values()) {
-        if (duty.number == number) {
-          return duty;
+    public static AdminState ofNumber(int number) {
+      for (AdminState adminState : values()) {
+        if (adminState.number == number) {
+          return adminState;
         }
       }
       throw new IllegalArgumentException("unknown node admin state " + number);
@@ -58,7 +58,7 @@ public record Node(
   }
 
   /// A node's failure domains.
-  public record Place(String site, String rack) {}
+  public record Location(String site, String rack) {}
 
   /// Capacity and free space, as last committed.
   public record Space(long capacityBytes, long freeBytes) {
@@ -66,7 +66,7 @@ public record Node(
 
     private static final long MAX_CHUNK_BYTES = 64L << 20;
 
-    public boolean full() {
+    public boolean isFull() {
       return freeBytes <= 0;
     }
 
@@ -78,20 +78,20 @@ public record Node(
     /// Returns whether the change warrants a cluster map update. Each update costs every metadata
     /// group a log entry, so free space is tracked coarsely, except when a node fills up or regains
     /// space.
-    public boolean differs(Space now) {
-      return capacityBytes != now.capacityBytes
-          || full() != now.full()
-          || takesAny() != now.takesAny()
-          || Math.abs(freeBytes - now.freeBytes) > now.capacityBytes / STEPS;
+    public boolean differsSignificantly(Space current) {
+      return capacityBytes != current.capacityBytes
+          || isFull() != current.isFull()
+          || fitsLargestChunk() != current.fitsLargestChunk()
+          || Math.abs(freeBytes - current.freeBytes) > current.capacityBytes / STEPS;
     }
 
-    private boolean takesAny() {
+    private boolean fitsLargestChunk() {
       return freeBytes >= MAX_CHUNK_BYTES;
     }
   }
 
   public static RowKey<Node> key(int id) {
-    return new RowKey<>(Table.NODE, new KeyBytes().int32(id).done());
+    return new RowKey<>(Table.NODE, new KeyBytes().int32(id).build());
   }
 
   public static RowRange<Node> all() {
@@ -103,38 +103,58 @@ public record Node(
     return key(id);
   }
 
-  public Node withState(boolean isUp, String atAddress, Space hasSpace) {
+  public Node withState(boolean isUp, String newAddress, Space newSpace) {
     return new Node(
-        id, name, role, place, atAddress, isUp, hasSpace, duty, awayUntilMillis, revokedAtMillis);
+        id,
+        name,
+        role,
+        location,
+        newAddress,
+        isUp,
+        newSpace,
+        adminState,
+        maintenanceUntilMillis,
+        revokedAtMillis);
   }
 
-  public Node withDuty(Duty changed) {
-    boolean stillUp = up && changed != Duty.REMOVED;
+  public Node withAdminState(AdminState changed) {
+    boolean stillUp = up && changed != AdminState.REMOVED;
     return new Node(
-        id, name, role, place, address, stillUp, space, changed, awayUntilMillis, revokedAtMillis);
+        id,
+        name,
+        role,
+        location,
+        address,
+        stillUp,
+        space,
+        changed,
+        maintenanceUntilMillis,
+        revokedAtMillis);
   }
 
   /// @param untilMillis end of the maintenance window; 0 for none
-  public Node awayUntil(long untilMillis) {
-    return new Node(id, name, role, place, address, up, space, duty, untilMillis, revokedAtMillis);
+  public Node withMaintenanceUntil(long untilMillis) {
+    return new Node(
+        id, name, role, location, address, up, space, adminState, untilMillis, revokedAtMillis);
   }
 
   /// Returns a copy whose certificates issued up to `millis` are revoked.
   public Node revokedAt(long millis) {
-    return new Node(id, name, role, place, address, up, space, duty, awayUntilMillis, millis);
+    return new Node(
+        id, name, role, location, address, up, space, adminState, maintenanceUntilMillis, millis);
   }
 
-  public Duration away(long nowMillis) {
-    return Duration.ofMillis(Math.max(0, awayUntilMillis - nowMillis));
+  public Duration remainingMaintenance(long nowMillis) {
+    return Duration.ofMillis(Math.max(0, maintenanceUntilMillis - nowMillis));
   }
 
   /// Returns whether new chunks and replicas may be placed on the node.
-  public boolean takesData() {
-    return role == Role.STORAGE && duty == Duty.SERVING;
+  public boolean acceptsData() {
+    return role == Role.STORAGE && adminState == AdminState.SERVING;
   }
 
   /// Returns the principal name in the node's certificate.
   public String principal() {
-    return role.word() + '/' + name;
+    return role.label() + '/' + name;
   }
 }

@@ -10,7 +10,8 @@ import java.nio.charset.StandardCharsets;
 /// @param address Raft `host:port`, which never changes; empty if the server was revoked before it
 ///   registered
 /// @param joinAddress `host:port` of its join port
-public record Peer(String name, Node.Place place, String address, String joinAddress, State state)
+public record Peer(
+    String name, Node.Location location, String address, String joinAddress, State state)
     implements Row {
   /// The desired membership. The numbers are persisted.
   public enum State {
@@ -59,32 +60,32 @@ public record Peer(String name, Node.Place place, String address, String joinAdd
     return key(name);
   }
 
-  public Peer in(State changed) {
-    return new Peer(name, place, address, joinAddress, changed);
+  public Peer withState(State changed) {
+    return new Peer(name, location, address, joinAddress, changed);
   }
 
   /// Returns whether the server should be a voter.
-  public boolean votes() {
+  public boolean isVoter() {
     return state == State.SERVING || state == State.PROMOTED;
   }
 
   /// Returns whether the server should be a learner.
-  public boolean learns() {
+  public boolean isLearner() {
     return state == State.LEARNING;
   }
 
   /// Returns whether the server should remain in the cluster, as a voter or learner.
-  public boolean wanted() {
-    return votes() || learns();
+  public boolean isActive() {
+    return isVoter() || isLearner();
   }
 
   /// Returns whether the server is still in the cluster, even if it is leaving.
-  public boolean present() {
+  public boolean isMember() {
     return state != State.REMOVED;
   }
 
   /// Returns the principal name in the server's certificate.
   public String principal() {
-    return Role.METADATA.word() + '/' + name;
+    return Role.METADATA.label() + '/' + name;
   }
 }

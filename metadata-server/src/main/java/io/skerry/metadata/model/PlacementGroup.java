@@ -25,7 +25,7 @@ public record PlacementGroup(
     List<Member> members,
     int stripe,
     SiteReplicas sites,
-    Optional<SiteErasureCoding> bound,
+    Optional<SiteErasureCoding> stripeConstraint,
     boolean closed)
     implements Row {
   private static final int FIRST_EPOCH = 1;
@@ -53,7 +53,7 @@ public record PlacementGroup(
     /// Stores every chunk except those recorded as {@link MissingReplica}.
     FULL(0),
     /// Is receiving existing chunks, and accepts new ones.
-    FILLING(1),
+    BACKFILLING(1),
     /// Healthy, but being replaced for rebalancing. Otherwise like {@link #LEAVING}.
     MOVING(4),
     /// Being replaced: still serves reads but accepts no new chunks.
@@ -86,13 +86,13 @@ public record PlacementGroup(
   ///
   /// @param since the epoch in which the member entered its state
   public record Member(int node, State state, int since) {
-    public boolean writes() {
-      return state == State.FULL || state == State.FILLING;
+    public boolean acceptsWrites() {
+      return state == State.FULL || state == State.BACKFILLING;
     }
   }
 
   public static RowKey<PlacementGroup> key(int id) {
-    return new RowKey<>(Table.PLACEMENT_GROUP, new KeyBytes().int32(id).done());
+    return new RowKey<>(Table.PLACEMENT_GROUP, new KeyBytes().int32(id).build());
   }
 
   public static RowRange<PlacementGroup> all() {
@@ -109,24 +109,24 @@ public record PlacementGroup(
     return members.stream().map(Member::node).toList();
   }
 
-  public List<Integer> full() {
+  public List<Integer> fullNodes() {
     return in(State.FULL);
   }
 
   /// Returns the full and moving members, which store all earlier chunks except for recorded
   /// missing replicas.
-  public List<Integer> complete() {
-    return Stream.concat(full().stream(), in(State.MOVING).stream()).toList();
+  public List<Integer> completeNodes() {
+    return Stream.concat(fullNodes().stream(), in(State.MOVING).stream()).toList();
   }
 
   /// Returns whether at most one of several replicas is on a node that is up.
-  public boolean atRisk(IntPredicate up) {
-    return replicas > 1 && complete().stream().filter(up::test).count() <= 1;
+  public boolean isAtRisk(IntPredicate up) {
+    return replicas > 1 && completeNodes().stream().filter(up::test).count() <= 1;
   }
 
   /// Returns the members that receive new chunks.
   public List<Integer> writers() {
-    return members.stream().filter(Member::writes).map(Member::node).toList();
+    return members.stream().filter(Member::acceptsWrites).map(Member::node).toList();
   }
 
   /// Returns the members whose receipts count toward a commit: all except surplus ones.
@@ -146,13 +146,13 @@ public record PlacementGroup(
 
   /// Returns the members expected to store a chunk written in the given epoch, ignoring recorded
   /// missing replicas.
-  public List<Integer> having(int written) {
+  public List<Integer> holdersForEpoch(int writeEpoch) {
     return members.stream()
         .filter(
             member ->
                 switch (member.state()) {
                   case FULL, MOVING, LEAVING -> true;
-                  case FILLING -> written >= member.since();
+                  case BACKFILLING -> writeEpoch >= member.since();
                   case SURPLUS -> false;
                 })
         .map(Member::node)
@@ -168,27 +168,30 @@ public record PlacementGroup(
   }
 
   /// Returns whether a member is being replaced for rebalancing.
-  public boolean moving() {
+  public boolean isRebalancing() {
     return members.stream().anyMatch(member -> member.state() == State.MOVING);
   }
 
   /// Returns the next epoch, with the given members.
-  public PlacementGroup changed(List<Member> next) {
-    return new PlacementGroup(id, epoch + 1, replicas, next, stripe, sites, bound, closed);
+  public PlacementGroup withMembers(List<Member> next) {
+    return new PlacementGroup(
+        id, epoch + 1, replicas, next, stripe, sites, stripeConstraint, closed);
   }
 
   /// Returns a copy that belongs to the given stripe.
   public PlacementGroup in(int ofStripe) {
-    return new PlacementGroup(id, epoch, replicas, members, ofStripe, sites, bound, closed);
+    return new PlacementGroup(
+        id, epoch, replicas, members, ofStripe, sites, stripeConstraint, closed);
   }
 
   /// Returns a copy with the given site constraint.
-  public PlacementGroup at(SiteReplicas where) {
-    return new PlacementGroup(id, epoch, replicas, members, stripe, where, bound, closed);
+  public PlacementGroup constrainedTo(SiteReplicas constraint) {
+    return new PlacementGroup(
+        id, epoch, replicas, members, stripe, constraint, stripeConstraint, closed);
   }
 
   /// Returns a copy that is the part of a site-constrained stripe at `site`.
-  public PlacementGroup at(String site, SiteErasureCoding ofStripe) {
+  public PlacementGroup constrainedTo(String site, SiteErasureCoding ofStripe) {
     return new PlacementGroup(
         id,
         epoch,
@@ -201,56 +204,65 @@ public record PlacementGroup(
   }
 
   /// Returns the next epoch, with the same members and another site constraint.
-  public PlacementGroup movedTo(SiteReplicas where) {
+  public PlacementGroup movedTo(SiteReplicas constraint) {
     return new PlacementGroup(
-        id, epoch + 1, where.ofReplicas().size(), members, stripe, where, bound, closed);
+        id,
+        epoch + 1,
+        constraint.replicaSites().size(),
+        members,
+        stripe,
+        constraint,
+        stripeConstraint,
+        closed);
   }
 
   /// Returns the next epoch, with the same members and another target replica count.
   public PlacementGroup withReplicas(int count) {
-    return new PlacementGroup(id, epoch + 1, count, members, stripe, sites, bound, closed);
+    return new PlacementGroup(
+        id, epoch + 1, count, members, stripe, sites, stripeConstraint, closed);
   }
 
   /// Returns the next epoch, closed or reopened.
-  public PlacementGroup withClosed(boolean now) {
-    return new PlacementGroup(id, epoch + 1, replicas, members, stripe, sites, bound, now);
+  public PlacementGroup withClosed(boolean isClosed) {
+    return new PlacementGroup(
+        id, epoch + 1, replicas, members, stripe, sites, stripeConstraint, isClosed);
   }
 
   /// Returns the final epoch, a tombstone without a stripe or members. The row remains because data
   /// groups import rows but not deletions.
-  public PlacementGroup asDissolved() {
+  public PlacementGroup asTombstone() {
     return new PlacementGroup(id, epoch + 1, List.of());
   }
 
-  public boolean dissolved() {
+  public boolean isTombstone() {
     return replicas == 0;
   }
 
   /// Returns the site constraint of the namespaces whose data is stored here.
-  public SiteReplicas sitesOfContents() {
-    return bound.map(SiteErasureCoding::sites).orElse(sites);
+  public SiteReplicas dataSites() {
+    return stripeConstraint.map(SiteErasureCoding::sites).orElse(sites);
   }
 
   /// Returns whether the sites of the full members match the site constraint exactly.
   ///
   /// @param site maps a node ID to its site
-  public boolean inPlace(IntFunction<String> site) {
-    return sites.anywhere()
-        || sites.equals(new SiteReplicas(full().stream().map(site::apply).toList()));
+  public boolean satisfiesSiteConstraint(IntFunction<String> site) {
+    return sites.isUnconstrained()
+        || sites.equals(new SiteReplicas(fullNodes().stream().map(site::apply).toList()));
   }
 
   /// Returns whether this stores whole chunks with the given replica count and site constraint.
-  public boolean keeps(int wanted, SiteReplicas where) {
-    return !striped() && replicas == wanted && sites.equals(where);
+  public boolean matchesPolicy(int replicaCount, SiteReplicas constraint) {
+    return !isStriped() && replicas == replicaCount && sites.equals(constraint);
   }
 
   /// Returns whether this stores erasure-coded shards.
-  public boolean striped() {
+  public boolean isStriped() {
     return stripe != 0;
   }
 
   /// Returns whether `other` is this placement group or belongs to the same stripe.
   public boolean sharesChunks(PlacementGroup other) {
-    return id == other.id || (striped() && stripe == other.stripe);
+    return id == other.id || (isStriped() && stripe == other.stripe);
   }
 }

@@ -10,13 +10,13 @@ import io.skerry.proto.types.ChunkId;
 public record RetainedChunk(long newestBackup, ChunkId chunk) implements Row {
   /// Returns the range of all retained chunks, ordered by `newestBackup`.
   public static RowRange<RetainedChunk> all() {
-    return RowRange.all(Table.HELD_CHUNK, new byte[0]);
+    return RowRange.all(Table.RETAINED_CHUNK, new byte[0]);
   }
 
   @Override
   public RowKey<RetainedChunk> key() {
     return new RowKey<>(
-        Table.HELD_CHUNK,
-        new KeyBytes().int64(newestBackup).int64(chunk.high()).int64(chunk.low()).done());
+        Table.RETAINED_CHUNK,
+        new KeyBytes().int64(newestBackup).int64(chunk.high()).int64(chunk.low()).build());
   }
 }

@@ -9,19 +9,19 @@ import java.util.Arrays;
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record RetiredKey(int namespace, int version, byte[] wrapped) implements Row {
   public static RowKey<RetiredKey> key(int namespace, int version) {
-    return new RowKey<>(Table.FORMER_KEY, new KeyBytes().int32(namespace).int32(version).done());
+    return new RowKey<>(Table.RETIRED_KEY, new KeyBytes().int32(namespace).int32(version).build());
   }
 
   public static RowRange<RetiredKey> all() {
-    return RowRange.all(Table.FORMER_KEY, new byte[0]);
+    return RowRange.all(Table.RETIRED_KEY, new byte[0]);
   }
 
   /// Returns the range of a namespace's retired keys, oldest first.
   public static RowRange<RetiredKey> of(int namespace) {
-    return RowRange.all(Table.FORMER_KEY, new KeyBytes().int32(namespace).done());
+    return RowRange.all(Table.RETIRED_KEY, new KeyBytes().int32(namespace).build());
   }
 
-  public boolean destroyed() {
+  public boolean isDestroyed() {
     return wrapped.length == 0;
   }
 
@@ -45,6 +45,10 @@ public record RetiredKey(int namespace, int version, byte[] wrapped) implements 
 
   @Override
   public String toString() {
-    return "RetiredKey[" + namespace + ", version " + version + (destroyed() ? ", destroyed]" : "]");
+    return "RetiredKey["
+        + namespace
+        + ", version "
+        + version
+        + (isDestroyed() ? ", destroyed]" : "]");
   }
 }

@@ -13,6 +13,6 @@ public record RevokedToken(long atMillis, String id) implements Row {
   @Override
   public RowKey<RevokedToken> key() {
     byte[] name = id.getBytes(StandardCharsets.US_ASCII);
-    return new RowKey<>(Table.REVOKED_TOKEN, new KeyBytes().int64(atMillis).raw(name).done());
+    return new RowKey<>(Table.REVOKED_TOKEN, new KeyBytes().int64(atMillis).raw(name).build());
   }
 }

@@ -5,13 +5,13 @@ import java.util.Collections;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/// The role assignments of a namespace (ADR 0072). If several match a caller, the highest applies.
+/// The role assignments of a namespace (ADR 0007). If several match a caller, the highest applies.
 ///
 /// @param defaultRole the role of every user of the cluster
 /// @param users roles by uid
 /// @param groups roles by gid
 public record Roles(
-    NamespaceRole everybody,
+    NamespaceRole defaultRole,
     SortedMap<Integer, NamespaceRole> users,
     SortedMap<Integer, NamespaceRole> groups) {
   /// No restrictions beyond modes and ACLs.
@@ -23,21 +23,21 @@ public record Roles(
     groups = Collections.unmodifiableSortedMap(new TreeMap<>(groups));
   }
 
-  public Roles withEverybody(NamespaceRole role) {
+  public Roles withDefaultRole(NamespaceRole role) {
     return new Roles(role, users, groups);
   }
 
   public Roles withUser(int uid, NamespaceRole role) {
-    return new Roles(everybody, with(users, uid, role), groups);
+    return new Roles(defaultRole, with(users, uid, role), groups);
   }
 
   public Roles withGroup(int gid, NamespaceRole role) {
-    return new Roles(everybody, users, with(groups, gid, role));
+    return new Roles(defaultRole, users, with(groups, gid, role));
   }
 
   private static SortedMap<Integer, NamespaceRole> with(
-      SortedMap<Integer, NamespaceRole> given, int id, NamespaceRole role) {
-    SortedMap<Integer, NamespaceRole> changed = new TreeMap<>(given);
+      SortedMap<Integer, NamespaceRole> roles, int id, NamespaceRole role) {
+    SortedMap<Integer, NamespaceRole> changed = new TreeMap<>(roles);
     changed.put(id, role);
     changed.remove(id, NamespaceRole.NONE);
     return changed;

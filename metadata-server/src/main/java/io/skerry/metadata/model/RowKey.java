@@ -52,13 +52,17 @@ public final class RowKey<R extends Row> implements Comparable<RowKey<?>> {
   /// collide under the usual multiplier of 31.
   private static int hash(Table table, byte[] bytes) {
     long hash = (table.number() + 1) * GOLDEN;
-    int at = 0;
-    for (; at <= bytes.length - Integer.BYTES; at += Integer.BYTES) {
-      int word = (bytes[at] << 24) + (bytes[at + 1] << 16) + (bytes[at + 2] << 8) + bytes[at + 3];
+    int offset = 0;
+    for (; offset <= bytes.length - Integer.BYTES; offset += Integer.BYTES) {
+      int word =
+          (bytes[offset] << 24)
+              + (bytes[offset + 1] << 16)
+              + (bytes[offset + 2] << 8)
+              + bytes[offset + 3];
       hash = (hash + word) * GOLDEN;
     }
-    for (; at < bytes.length; at++) {
-      hash = (hash + bytes[at]) * GOLDEN;
+    for (; offset < bytes.length; offset++) {
+      hash = (hash + bytes[offset]) * GOLDEN;
     }
     return (int) (hash >>> Integer.SIZE);
   }

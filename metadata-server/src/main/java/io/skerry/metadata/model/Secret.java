@@ -8,9 +8,9 @@ public record Secret(Kind kind, int version, byte[] wrapped) implements Row {
   /// The purpose of a secret. The numbers are persisted.
   public enum Kind {
     /// The CA's private key in PKCS #8, padded to a multiple of 8 bytes.
-    AUTHORITY_KEY(1),
+    CA_KEY(1),
     /// The CA certificate in DER. Not wrapped.
-    AUTHORITY_CERTIFICATE(2),
+    CA_CERTIFICATE(2),
     /// 32 bytes from which the keys for capabilities and receipts are derived.
     MAC(3);
 
@@ -35,12 +35,12 @@ public record Secret(Kind kind, int version, byte[] wrapped) implements Row {
   }
 
   public static RowKey<Secret> key(Kind kind, int version) {
-    return new RowKey<>(Table.SECRET, new KeyBytes().int32(kind.number).int32(version).done());
+    return new RowKey<>(Table.SECRET, new KeyBytes().int32(kind.number).int32(version).build());
   }
 
   /// Returns the range of all versions of a secret, oldest first.
   public static RowRange<Secret> of(Kind kind) {
-    return RowRange.all(Table.SECRET, new KeyBytes().int32(kind.number).done());
+    return RowRange.all(Table.SECRET, new KeyBytes().int32(kind.number).build());
   }
 
   @Override

@@ -15,7 +15,7 @@ import java.util.List;
 public record Session(
     long id,
     String principal,
-    long answeredBelow,
+    long acknowledgedBelow,
     long openedAtMillis,
     boolean delegations,
     int locks,
@@ -27,22 +27,22 @@ public record Session(
 
   /// Creates a session without locks.
   public Session(
-      long id, String principal, long answeredBelow, long openedAtMillis, boolean delegations) {
-    this(id, principal, answeredBelow, openedAtMillis, delegations, 0, List.of());
+      long id, String principal, long acknowledgedBelow, long openedAtMillis, boolean delegations) {
+    this(id, principal, acknowledgedBelow, openedAtMillis, delegations, 0, List.of());
   }
 
   /// Creates a session without locks or delegations.
-  public Session(long id, String principal, long answeredBelow, long openedAtMillis) {
-    this(id, principal, answeredBelow, openedAtMillis, false);
+  public Session(long id, String principal, long acknowledgedBelow, long openedAtMillis) {
+    this(id, principal, acknowledgedBelow, openedAtMillis, false);
   }
 
   /// Returns the principal without the token scope.
-  public String opener() {
+  public String owner() {
     return principal.split(" ", 2)[0];
   }
 
   public static RowKey<Session> key(long id) {
-    return new RowKey<>(Table.SESSION, new KeyBytes().int64(id).done());
+    return new RowKey<>(Table.SESSION, new KeyBytes().int64(id).build());
   }
 
   public static RowRange<Session> all() {
@@ -50,19 +50,21 @@ public record Session(
   }
 
   public Session withPrincipal(String other) {
-    return new Session(id, other, answeredBelow, openedAtMillis, delegations, locks, awaitedIn);
+    return new Session(id, other, acknowledgedBelow, openedAtMillis, delegations, locks, awaitedIn);
   }
 
-  public Session withAnsweredBelow(long number) {
+  public Session withAcknowledgedBelow(long number) {
     return new Session(id, principal, number, openedAtMillis, delegations, locks, awaitedIn);
   }
 
   public Session withLocks(int count) {
-    return new Session(id, principal, answeredBelow, openedAtMillis, delegations, count, awaitedIn);
+    return new Session(
+        id, principal, acknowledgedBelow, openedAtMillis, delegations, count, awaitedIn);
   }
 
   public Session withAwaitedIn(List<Integer> groups) {
-    return new Session(id, principal, answeredBelow, openedAtMillis, delegations, locks, groups);
+    return new Session(
+        id, principal, acknowledgedBelow, openedAtMillis, delegations, locks, groups);
   }
 
   @Override

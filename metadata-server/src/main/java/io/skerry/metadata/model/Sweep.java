@@ -9,7 +9,7 @@ import io.skerry.proto.types.ChunkId;
 /// @param since the epoch in which the member entered the state that triggered the sweep
 /// @param cursor the last chunk scanned
 /// @param needsRetry whether a chunk was skipped, so that another pass must follow
-public record Sweep(int pg, int node, int since, ChunkId behind, boolean again, boolean done)
+public record Sweep(int pg, int node, int since, ChunkId cursor, boolean needsRetry, boolean done)
     implements Row {
   private static final ChunkId BEGINNING = new ChunkId(0, 0);
 
@@ -18,7 +18,7 @@ public record Sweep(int pg, int node, int since, ChunkId behind, boolean again, 
   }
 
   public static RowKey<Sweep> key(int pg, int node) {
-    return new RowKey<>(Table.SWEEP, new KeyBytes().int32(pg).int32(node).done());
+    return new RowKey<>(Table.SWEEP, new KeyBytes().int32(pg).int32(node).build());
   }
 
   public static RowRange<Sweep> all() {
@@ -30,21 +30,21 @@ public record Sweep(int pg, int node, int since, ChunkId behind, boolean again, 
     return key(pg, node);
   }
 
-  public Sweep at(ChunkId last) {
-    return new Sweep(pg, node, since, last, again, false);
+  public Sweep withCursor(ChunkId last) {
+    return new Sweep(pg, node, since, last, needsRetry, false);
   }
 
-  public Sweep withRest() {
-    return new Sweep(pg, node, since, behind, true, done);
+  public Sweep withRetry() {
+    return new Sweep(pg, node, since, cursor, true, done);
   }
 
   /// Returns the state after a full pass: done, or restarted if a chunk was skipped.
-  public Sweep ended() {
-    return again ? begin(pg, node, since) : new Sweep(pg, node, since, behind, false, true);
+  public Sweep finishPass() {
+    return needsRetry ? begin(pg, node, since) : new Sweep(pg, node, since, cursor, false, true);
   }
 
   /// Returns whether this sweep belongs to the member's current state.
-  public boolean isOf(PlacementGroup.Member member) {
+  public boolean appliesTo(PlacementGroup.Member member) {
     return node == member.node() && since == member.since();
   }
 }

@@ -8,19 +8,24 @@ import java.util.Optional;
 /// it expires, but a redeemed server token remains until that server has registered.
 @SuppressWarnings("ArrayRecordComponent") // never mutated; compared by content
 public record Token(
-    byte[] hash, Role role, String name, Node.Place place, long expiresAtMillis, Optional<Use> use)
+    byte[] hash,
+    Role role,
+    String name,
+    Node.Location location,
+    long expiresAtMillis,
+    Optional<Use> use)
     implements Row {
   /// Records the redemption of a token, timed by the leader's clock.
   ///
   /// @param key SHA-256 of the applicant's public key
   public record Use(byte[] key, long atMillis) {
-    public boolean by(byte[] other) {
+    public boolean matchesKey(byte[] other) {
       return Arrays.equals(key, other);
     }
 
     @Override
     public boolean equals(Object other) {
-      return other instanceof Use u && by(u.key) && atMillis == u.atMillis;
+      return other instanceof Use u && matchesKey(u.key) && atMillis == u.atMillis;
     }
 
     @Override
@@ -43,13 +48,14 @@ public record Token(
   }
 
   public Token usedBy(Use applicant) {
-    return new Token(hash, role, name, place, expiresAtMillis, Optional.of(applicant));
+    return new Token(hash, role, name, location, expiresAtMillis, Optional.of(applicant));
   }
 
   /// Returns whether the token is unexpired and is either unused or was redeemed by the same
   /// applicant, which may be retrying after a lost response.
-  public boolean openTo(byte[] applicant, long nowMillis) {
-    return expiresAtMillis > nowMillis && use.map(first -> first.by(applicant)).orElse(true);
+  public boolean isRedeemableBy(byte[] applicant, long nowMillis) {
+    return expiresAtMillis > nowMillis
+        && use.map(first -> first.matchesKey(applicant)).orElse(true);
   }
 
   @Override
@@ -63,7 +69,7 @@ public record Token(
         && Arrays.equals(hash, t.hash)
         && role == t.role
         && name.equals(t.name)
-        && place.equals(t.place)
+        && location.equals(t.location)
         && expiresAtMillis == t.expiresAtMillis
         && use.equals(t.use);
   }

@@ -21,13 +21,13 @@ public record TrashedInode(
     implements Row {
 
   public static RowKey<TrashedInode> key(int namespace, long number) {
-    return new RowKey<>(Table.TRASH, new KeyBytes().int32(namespace).int64(number).done());
+    return new RowKey<>(Table.TRASH, new KeyBytes().int32(namespace).int64(number).build());
   }
 
   /// Returns the range of a namespace's trash entries after `number`, oldest first.
   public static RowRange<TrashedInode> after(int namespace, long number) {
     return new RowRange<>(
-        Table.TRASH, new KeyBytes().int32(namespace).done(), key(namespace, number + 1).bytes());
+        Table.TRASH, new KeyBytes().int32(namespace).build(), key(namespace, number + 1).bytes());
   }
 
   @Override

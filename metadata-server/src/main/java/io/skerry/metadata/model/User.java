@@ -15,12 +15,12 @@ public record User(
     int gid,
     List<Integer> groups,
     long revokedAtMillis,
-    List<IdRange> actsFor)
+    List<IdRange> impersonatedUids)
     implements Row {
 
   public User {
     groups = List.copyOf(groups);
-    actsFor = List.copyOf(actsFor);
+    impersonatedUids = List.copyOf(impersonatedUids);
   }
 
   /// Creates a user with no revoked certificates and no permission to impersonate.
@@ -30,24 +30,24 @@ public record User(
 
   /// Returns a copy whose certificates issued up to `millis` are revoked.
   public User revokedAt(long millis) {
-    return new User(name, uid, gid, groups, millis, actsFor);
+    return new User(name, uid, gid, groups, millis, impersonatedUids);
   }
 
-  public User actingFor(List<IdRange> ranges) {
+  public User withImpersonatedUids(List<IdRange> ranges) {
     return new User(name, uid, gid, groups, revokedAtMillis, ranges);
   }
 
-  public User inGroups(List<Integer> gids) {
-    return new User(name, uid, gid, gids, revokedAtMillis, actsFor);
+  public User withGroups(List<Integer> gids) {
+    return new User(name, uid, gid, gids, revokedAtMillis, impersonatedUids);
   }
 
-  public boolean mayActFor(int other) {
-    return actsFor.stream().anyMatch(range -> range.contains(other));
+  public boolean mayImpersonate(int other) {
+    return impersonatedUids.stream().anyMatch(range -> range.contains(other));
   }
 
   public static RowKey<User> key(String name) {
     return new RowKey<>(
-        Table.USER, new KeyBytes().raw(name.getBytes(StandardCharsets.UTF_8)).done());
+        Table.USER, new KeyBytes().raw(name.getBytes(StandardCharsets.UTF_8)).build());
   }
 
   public static RowRange<User> all() {

@@ -7,7 +7,7 @@ public record UserGroup(String name, int gid) implements Row {
 
   public static RowKey<UserGroup> key(String name) {
     return new RowKey<>(
-        Table.USER_GROUP, new KeyBytes().raw(name.getBytes(StandardCharsets.UTF_8)).done());
+        Table.USER_GROUP, new KeyBytes().raw(name.getBytes(StandardCharsets.UTF_8)).build());
   }
 
   public static RowRange<UserGroup> all() {

@@ -16,23 +16,23 @@ import java.util.function.Predicate;
 /// placement group.
 final class BackfillTargets {
   /// A target's free space must exceed its capacity divided by this value.
-  private static final int ROOM_PARTS = 20;
+  private static final int MIN_FREE_DIVISOR = 20;
 
   private static final Comparator<Target> ORDER =
       Comparator.comparingDouble(Target::loadWithNext).thenComparingInt(it -> it.node().id());
 
   private final SortedMap<Integer, Integer> load = new TreeMap<>();
-  private final SortedMap<Node.Place, NavigableSet<Target>> racks =
-      new TreeMap<>(Comparator.comparing(Node.Place::site).thenComparing(Node.Place::rack));
+  private final SortedMap<Node.Location, NavigableSet<Target>> racks =
+      new TreeMap<>(Comparator.comparing(Node.Location::site).thenComparing(Node.Location::rack));
 
   /// @param loadWithNext placement groups per byte of capacity, after adding one more group
   private record Target(Node node, double loadWithNext) {}
 
   /// @param available nodes that are up and accept data
-  BackfillTargets(List<Node> sound, List<PlacementGroup> groups) {
+  BackfillTargets(List<Node> available, List<PlacementGroup> groups) {
     groups.forEach(group -> group.writers().forEach(node -> load.merge(node, 1, Integer::sum)));
-    sound.stream()
-        .filter(node -> node.space().freeBytes() > node.space().capacityBytes() / ROOM_PARTS)
+    available.stream()
+        .filter(node -> node.space().freeBytes() > node.space().capacityBytes() / MIN_FREE_DIVISOR)
         .forEach(node -> rack(node).add(target(node)));
   }
 
@@ -65,14 +65,14 @@ final class BackfillTargets {
   }
 
   /// Records that the plan adds the node to a placement group.
-  void joined(Node node) {
+  void recordAssignment(Node node) {
     rack(node).remove(target(node));
     load.merge(node.id(), 1, Integer::sum);
     rack(node).add(target(node));
   }
 
   private NavigableSet<Target> rack(Node node) {
-    return racks.computeIfAbsent(node.place(), any -> new TreeSet<>(ORDER));
+    return racks.computeIfAbsent(node.location(), any -> new TreeSet<>(ORDER));
   }
 
   private Target target(Node node) {

@@ -11,35 +11,35 @@ import java.util.TreeSet;
 /// chunks should be fully replicated.
 public final class BackgroundWriteHeadroom {
   /// Each node's capacity divided by this value is reserved for client writes.
-  private static final int PARTS = 10;
+  private static final int HEADROOM_DIVISOR = 10;
 
   private BackgroundWriteHeadroom() {}
 
   /// Returns the nodes that must not receive background writes.
-  public static List<Integer> lacking(ClusterMap map) {
-    return map.nodes().stream().filter(node -> !spare(node)).map(Node::id).toList();
+  public static List<Integer> excludedNodes(ClusterMap map) {
+    return map.nodes().stream().filter(node -> !hasHeadroom(node)).map(Node::id).toList();
   }
 
-  private static boolean spare(Node node) {
-    return node.takesData()
+  private static boolean hasHeadroom(Node node) {
+    return node.acceptsData()
         && node.up()
-        && node.space().freeBytes() > node.space().capacityBytes() / PARTS;
+        && node.space().freeBytes() > node.space().capacityBytes() / HEADROOM_DIVISOR;
   }
 
   /// Returns whether a new chunk can be fully replicated without the excluded nodes, and
   /// erasure-coded if the policy requires it.
-  public static boolean suffices(ClusterMap map, Namespace.Policy policy) {
-    List<Integer> lacking = lacking(map);
-    Set<Integer> avoided = new TreeSet<>(lacking);
-    boolean replicas =
-        Placement.choose(map, policy, 0, lacking).stream()
+  public static boolean isSufficient(ClusterMap map, Namespace.Policy policy) {
+    List<Integer> excluded = excludedNodes(map);
+    Set<Integer> avoided = new TreeSet<>(excluded);
+    boolean fullyReplicated =
+        Placement.choose(map, policy, 0, excluded).stream()
                 .flatMap(group -> group.writers().stream())
                 .filter(node -> !avoided.contains(node))
                 .count()
             >= policy.replicas();
-    return replicas
-        && policy.coding().stream()
-            .map(rule -> Stripes.Kind.of(rule.coding(), policy.sites()))
-            .noneMatch(kind -> Stripes.choose(map, kind, 0, lacking).isEmpty());
+    return fullyReplicated
+        && policy.erasureRule().stream()
+            .map(rule -> Stripes.Kind.of(rule.scheme(), policy.sites()))
+            .noneMatch(kind -> Stripes.choose(map, kind, 0, excluded).isEmpty());
   }
 }

@@ -12,14 +12,14 @@ record GroupShare(double averageBytes, int groupsPerNode) {
   static GroupShare of(List<Node> nodes, int groupsPerNode) {
     double average =
         nodes.stream()
-            .filter(Node::takesData)
+            .filter(Node::acceptsData)
             .mapToLong(node -> node.space().capacityBytes())
             .average()
             .orElse(0);
     return new GroupShare(average, groupsPerNode);
   }
 
-  int wanted(Node node) {
+  int target(Node node) {
     long capacity = node.space().capacityBytes();
     if (capacity >= averageBytes) {
       return groupsPerNode;
@@ -27,7 +27,7 @@ record GroupShare(double averageBytes, int groupsPerNode) {
     return (int) Math.max(1, Math.round(groupsPerNode * (capacity / averageBytes)));
   }
 
-  int least(Node node) {
-    return (wanted(node) + 1) / 2;
+  int minimum(Node node) {
+    return (target(node) + 1) / 2;
   }
 }

@@ -6,31 +6,33 @@ import io.skerry.metadata.model.Node;
 ///
 /// @param bytes total size of the placement groups for which the node accepts writes
 /// @param incomingBytes the part of `bytes` in groups that the node is still backfilling
-record NodeUtilization(Node node, long bytes, long arriving) {
+record NodeUtilization(Node node, long bytes, long incomingBytes) {
   /// Nodes at or above this utilization are rebalanced first.
-  private static final double NEAR_FULL = 85;
+  private static final double NEAR_FULL_PERCENT = 85;
 
   /// Rebalance threshold for nearly full nodes, in percentage points.
-  private static final double NEAR_FULL_BAND = 2;
+  private static final double NEAR_FULL_THRESHOLD = 2;
 
   /// Rebalancing leaves at least the capacity divided by this value free.
-  private static final int ROOM_PARTS = 20;
+  private static final int MIN_FREE_DIVISOR = 20;
 
-  static final double POINTS = 100;
+  static final double PERCENT = 100;
 
   /// Returns whether the node is up, accepts data and has reported its capacity.
-  static boolean known(Node node) {
-    return node.takesData() && node.up() && node.space().capacityBytes() > 0;
+  static boolean isEligible(Node node) {
+    return node.acceptsData() && node.up() && node.space().capacityBytes() > 0;
   }
 
   /// Returns the disk utilization that the node reports.
-  static double used(Node node) {
-    return POINTS - POINTS * node.space().freeBytes() / node.space().capacityBytes();
+  static double usedPercent(Node node) {
+    return PERCENT - PERCENT * node.space().freeBytes() / node.space().capacityBytes();
   }
 
   /// Returns the rebalance threshold, in percentage points, for a node at the given utilization.
-  static double band(double used, double wanted) {
-    return used >= NEAR_FULL ? Math.min(wanted, NEAR_FULL_BAND) : wanted;
+  static double threshold(double usedPercent, double configured) {
+    return usedPercent >= NEAR_FULL_PERCENT
+        ? Math.min(configured, NEAR_FULL_THRESHOLD)
+        : configured;
   }
 
   int id() {
@@ -41,24 +43,25 @@ record NodeUtilization(Node node, long bytes, long arriving) {
     return node.space().capacityBytes();
   }
 
-  double used() {
-    return used(node);
+  double usedPercent() {
+    return usedPercent(node);
   }
 
-  boolean nearlyFull() {
-    return used() >= NEAR_FULL;
+  boolean isNearlyFull() {
+    return usedPercent() >= NEAR_FULL_PERCENT;
   }
 
   /// Returns the utilization implied by the node's placement groups.
-  double share() {
-    return points(bytes);
+  double assignedPercent() {
+    return toPercent(bytes);
   }
 
-  double points(long of) {
-    return POINTS * of / capacity();
+  double toPercent(long size) {
+    return PERCENT * size / capacity();
   }
 
-  boolean hasRoomFor(long more) {
-    return node.space().freeBytes() - arriving - more > capacity() / ROOM_PARTS;
+  boolean hasSpaceFor(long additionalBytes) {
+    return node.space().freeBytes() - incomingBytes - additionalBytes
+        > capacity() / MIN_FREE_DIVISOR;
   }
 }

@@ -37,7 +37,7 @@ public final class Placement {
   }
 
   /// Returns whether there would be a candidate if all nodes were up.
-  public static boolean hasRoom(ClusterMap map, Namespace.Policy policy) {
+  public static boolean hasCapacity(ClusterMap map, Namespace.Policy policy) {
     List<Node> allUp =
         map.nodes().stream().map(it -> it.withState(true, it.address(), it.space())).toList();
     return !candidates(new ClusterMap(allUp, map.groups()), policy, List.of()).isEmpty();
@@ -47,14 +47,14 @@ public final class Placement {
   public static <T> Optional<T> pick(List<T> candidates, long seed) {
     return candidates.isEmpty()
         ? Optional.empty()
-        : Optional.of(candidates.get((int) Long.remainderUnsigned(mixed(seed), candidates.size())));
+        : Optional.of(candidates.get((int) Long.remainderUnsigned(mix(seed), candidates.size())));
   }
 
   private static List<PlacementGroup> best(
       ClusterMap map, Namespace.Policy policy, SortedMap<Integer, String> sites) {
     List<PlacementGroup> best = new ArrayList<>();
     long bestScore = -1;
-    for (PlacementGroup group : fitting(map.groups(), policy)) {
+    for (PlacementGroup group : matching(map.groups(), policy)) {
       long score = score(group, policy, sites);
       if (score > bestScore) {
         best.clear();
@@ -74,7 +74,7 @@ public final class Placement {
     int up = 0;
     for (PlacementGroup.Member member : group.members()) {
       Optional<String> site = Optional.ofNullable(sites.get(member.node()));
-      if (member.writes() && site.isPresent()) {
+      if (member.acceptsWrites() && site.isPresent()) {
         up++;
         site.filter(policy.sites()::allows).ifPresent(spanned::add);
       }
@@ -94,31 +94,31 @@ public final class Placement {
               && node.up()
               && node.space().freeBytes() >= policy.chunkBytes()
               && avoidNodes
-                  .filter(avoid -> !node.takesData() || avoid.contains(node.id()))
+                  .filter(avoid -> !node.acceptsData() || avoid.contains(node.id()))
                   .isEmpty();
       if (usable) {
-        sites.put(node.id(), node.place().site());
+        sites.put(node.id(), node.location().site());
       }
     }
     return sites;
   }
 
-  private static List<PlacementGroup> fitting(
+  private static List<PlacementGroup> matching(
       List<PlacementGroup> groups, Namespace.Policy policy) {
     int replicas = policy.replicas();
-    List<PlacementGroup> whole =
+    List<PlacementGroup> replicated =
         groups.stream()
-            .filter(group -> !group.striped() && group.sites().equals(policy.sites()))
+            .filter(group -> !group.isStriped() && group.sites().equals(policy.sites()))
             .toList();
     List<PlacementGroup> exact =
-        whole.stream().filter(group -> group.replicas() == replicas).toList();
+        replicated.stream().filter(group -> group.replicas() == replicas).toList();
     return exact.isEmpty()
-        ? whole.stream().filter(group -> group.replicas() > replicas).toList()
+        ? replicated.stream().filter(group -> group.replicas() > replicas).toList()
         : exact;
   }
 
   /// The SplitMix64 output function, which maps adjacent seeds to unrelated groups.
-  private static long mixed(long seed) {
+  private static long mix(long seed) {
     long z = seed + 0x9e3779b97f4a7c15L;
     z = (z ^ (z >>> 30)) * 0xbf58476d1ce4e5b9L;
     z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;

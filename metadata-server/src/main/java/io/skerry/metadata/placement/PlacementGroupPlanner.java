@@ -36,8 +36,8 @@ public final class PlacementGroupPlanner {
   private final SortedMap<Long, Integer> shared = new TreeMap<>();
 
   /// The nodes of each rack, least loaded first. Avoids scanning all nodes for each member.
-  private final SortedMap<Node.Place, NavigableSet<Ranked>> racks =
-      new TreeMap<>(Comparator.comparing(Node.Place::site).thenComparing(Node.Place::rack));
+  private final SortedMap<Node.Location, NavigableSet<Ranked>> racks =
+      new TreeMap<>(Comparator.comparing(Node.Location::site).thenComparing(Node.Location::rack));
 
   /// A node and its group count, plus the amount by which a small capacity lowers its target.
   private record Ranked(int load, int id) implements Comparable<Ranked> {
@@ -78,7 +78,7 @@ public final class PlacementGroupPlanner {
     this.sites = sites;
     existing.stream()
         .filter(group -> group.replicas() == replicas && group.sites().equals(sites))
-        .forEach(group -> count(group.holders()));
+        .forEach(group -> recordGroup(group.holders()));
     for (Node node : up) {
       nodes.put(node.id(), node);
       rack(node).add(ranked(node.id()));
@@ -100,11 +100,12 @@ public final class PlacementGroupPlanner {
       int replicas,
       SiteReplicas sites,
       int groupsPerNode) {
-    List<Node> nodes = all.stream().filter(node -> sites.allows(node.place().site())).toList();
-    List<Node> up = nodes.stream().filter(node -> node.takesData() && node.up()).toList();
+    List<Node> nodes = all.stream().filter(node -> sites.allows(node.location().site())).toList();
+    List<Node> up = nodes.stream().filter(node -> node.acceptsData() && node.up()).toList();
     if (replicas < 1
         || up.size() < replicas
-        || sites.names().stream().anyMatch(site -> Spread.atSite(up, site) < sites.at(site))) {
+        || sites.names().stream()
+            .anyMatch(site -> Spread.atSite(up, site) < sites.replicasAt(site))) {
       return List.of();
     }
     return new PlacementGroupPlanner(
@@ -112,22 +113,22 @@ public final class PlacementGroupPlanner {
         .plan(nodes);
   }
 
-  private List<List<Integer>> plan(List<Node> known) {
-    SortedSet<Integer> needing = needing(known);
-    NavigableSet<Ranked> neediest = new TreeSet<>();
-    needing.stream().filter(id -> lacks(id)).forEach(id -> neediest.add(ranked(id)));
+  private List<List<Integer>> plan(List<Node> allNodes) {
+    SortedSet<Integer> underfilled = nodesNeedingGroups(allNodes);
+    NavigableSet<Ranked> queue = new TreeSet<>();
+    underfilled.stream().filter(id -> isBelowTarget(id)).forEach(id -> queue.add(ranked(id)));
     List<List<Integer>> added = new ArrayList<>();
-    while (!neediest.isEmpty() && added.size() < MAX_GROUPS) {
-      List<Integer> members = group(neediest.first().id());
+    while (!queue.isEmpty() && added.size() < MAX_GROUPS) {
+      List<Integer> members = formGroup(queue.first().id());
       for (int member : members) {
-        neediest.remove(ranked(member));
+        queue.remove(ranked(member));
         rack(node(member)).remove(ranked(member));
       }
-      count(members);
+      recordGroup(members);
       for (int member : members) {
         rack(node(member)).add(ranked(member));
-        if (needing.contains(member) && lacks(member)) {
-          neediest.add(ranked(member));
+        if (underfilled.contains(member) && isBelowTarget(member)) {
+          queue.add(ranked(member));
         }
       }
       added.add(members);
@@ -137,42 +138,42 @@ public final class PlacementGroupPlanner {
 
   /// @param allNodes includes nodes that are down, whose groups become usable again when they
   ///   return
-  private SortedSet<Integer> needing(List<Node> known) {
-    List<Node> serving = known.stream().filter(Node::takesData).toList();
-    boolean few =
+  private SortedSet<Integer> nodesNeedingGroups(List<Node> allNodes) {
+    List<Node> serving = allNodes.stream().filter(Node::acceptsData).toList();
+    boolean tooFewGroups =
         serving.stream().mapToInt(node -> loadOf(node.id())).sum()
-            < serving.stream().mapToInt(share::wanted).sum();
-    SortedSet<Integer> needing = new TreeSet<>();
+            < serving.stream().mapToInt(share::target).sum();
+    SortedSet<Integer> underfilled = new TreeSet<>();
     for (Node node : nodes.values()) {
-      if (few || loadOf(node.id()) < share.least(node)) {
-        needing.add(node.id());
+      if (tooFewGroups || loadOf(node.id()) < share.minimum(node)) {
+        underfilled.add(node.id());
       }
     }
-    return needing;
+    return underfilled;
   }
 
-  private boolean lacks(int node) {
-    return loadOf(node) < share.wanted(node(node));
+  private boolean isBelowTarget(int node) {
+    return loadOf(node) < share.target(node(node));
   }
 
-  private List<Integer> group(int first) {
+  private List<Integer> formGroup(int first) {
     List<Node> members = new ArrayList<>();
     members.add(node(first));
     while (members.size() < replicas) {
-      members.add(next(members));
+      members.add(nextMember(members));
     }
     return members.stream().map(Node::id).toList();
   }
 
   /// Returns the best next member by comparing the best node of each rack.
-  private Node next(List<Node> members) {
+  private Node nextMember(List<Node> members) {
     Optional<Choice> best = Optional.empty();
-    for (Map.Entry<Node.Place, NavigableSet<Ranked>> rack : racks.entrySet()) {
+    for (Map.Entry<Node.Location, NavigableSet<Ranked>> rack : racks.entrySet()) {
       long spread = Spread.rank(members, rack.getKey());
       Ranked first = rack.getValue().first();
       // The rack's first node with no shared groups is a lower bound for the whole rack.
       if (new Choice(spread, first.load(), 0, first.id()).beats(best)
-          && lacksAt(rack.getKey().site(), members)) {
+          && needsMemberAt(rack.getKey().site(), members)) {
         Optional<Choice> choice =
             best(rack.getValue(), members)
                 .map(
@@ -190,8 +191,8 @@ public final class PlacementGroupPlanner {
     return node(best.orElseThrow().id());
   }
 
-  private boolean lacksAt(String site, List<Node> members) {
-    return sites.anywhere() || Spread.atSite(members, site) < sites.at(site);
+  private boolean needsMemberAt(String site, List<Node> members) {
+    return sites.isUnconstrained() || Spread.atSite(members, site) < sites.replicasAt(site);
   }
 
   /// Returns, among the rack's least loaded nodes, the first that shares the fewest groups with the
@@ -228,7 +229,7 @@ public final class PlacementGroupPlanner {
   }
 
   private NavigableSet<Ranked> rack(Node node) {
-    return racks.computeIfAbsent(node.place(), any -> new TreeSet<>());
+    return racks.computeIfAbsent(node.location(), any -> new TreeSet<>());
   }
 
   private Node node(int id) {
@@ -236,14 +237,14 @@ public final class PlacementGroupPlanner {
   }
 
   private Ranked ranked(int node) {
-    return new Ranked(loadOf(node) + share.groupsPerNode() - share.wanted(node(node)), node);
+    return new Ranked(loadOf(node) + share.groupsPerNode() - share.target(node(node)), node);
   }
 
   private int loadOf(int node) {
     return load.getOrDefault(node, 0);
   }
 
-  private void count(List<Integer> members) {
+  private void recordGroup(List<Integer> members) {
     for (int member : members) {
       load.merge(member, 1, Integer::sum);
       for (int other : members) {

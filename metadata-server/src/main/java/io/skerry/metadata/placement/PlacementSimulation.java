@@ -29,7 +29,8 @@ public final class PlacementSimulation {
   /// @param replicas number of replicas per chunk
   /// @param sites site constraint; nodes at other sites are ignored
   /// @param rebalanceThreshold tolerated utilization difference, in percentage points
-  public record Rules(int replicas, SiteReplicas sites, int groupsPerNode, int balancePercent) {}
+  public record Rules(
+      int replicas, SiteReplicas sites, int groupsPerNode, int rebalanceThreshold) {}
 
   /// The state of the cluster once all movement has finished.
   ///
@@ -45,41 +46,43 @@ public final class PlacementSimulation {
       double lowest,
       double average,
       double highest,
-      long moved,
-      long movedToOne,
+      long movedBytes,
+      long maxBytesToOneNode,
       int undrained) {}
 
   /// @param existing existing placement groups; if empty, groups are created
   /// @param contentBytes total size of all files, before replication
   /// @throws IllegalArgumentException if there are fewer nodes than replicas, overall or at a site
   public PlacementSimulation(
-      List<Node> nodes, List<PlacementGroup> known, long contentBytes, Rules rules) {
+      List<Node> nodes, List<PlacementGroup> existing, long contentBytes, Rules rules) {
     this.rules = rules;
     nodes.forEach(this::add);
-    known.forEach(group -> groups.put(group.id(), group));
-    form();
+    existing.forEach(group -> groups.put(group.id(), group));
+    createMissingGroups();
     if (groups.isEmpty()) {
-      throw new IllegalArgumentException(lack());
+      throw new IllegalArgumentException(tooFewNodesMessage());
     }
-    long each = contentBytes / groups.size();
-    groups.keySet().forEach(group -> bytes.put(group, each));
+    long bytesPerGroup = contentBytes / groups.size();
+    groups.keySet().forEach(group -> bytes.put(group, bytesPerGroup));
   }
 
   private void add(Node node) {
-    if (rules.sites().allows(node.place().site())) {
+    if (rules.sites().allows(node.location().site())) {
       nodes.put(node.id(), node);
     }
   }
 
-  private String lack() {
+  private String tooFewNodesMessage() {
     for (String site : rules.sites().names()) {
-      long there = Spread.atSite(List.copyOf(nodes.values()), site);
-      if (there < rules.sites().at(site)) {
+      long available = Spread.atSite(List.copyOf(nodes.values()), site);
+      if (available < rules.sites().replicasAt(site)) {
         return "site %s has %d storage nodes but needs %d, one per replica"
-            .formatted(site, there, rules.sites().at(site));
+            .formatted(site, available, rules.sites().replicasAt(site));
       }
     }
-    return rules.replicas() + " replicas need as many storage nodes, but there are only " + nodes.size();
+    return rules.replicas()
+        + " replicas need as many storage nodes, but there are only "
+        + nodes.size();
   }
 
   /// Adds and drains nodes, then runs the planners until the placement is stable.
@@ -87,13 +90,15 @@ public final class PlacementSimulation {
     received.clear();
     added.forEach(this::add);
     drained.forEach(
-        id -> nodes.computeIfPresent(id, (key, node) -> node.withDuty(Node.Duty.DRAINING)));
-    form();
+        id ->
+            nodes.computeIfPresent(
+                id, (key, node) -> node.withAdminState(Node.AdminState.DRAINING)));
+    createMissingGroups();
     for (int round = 0; round < MAX_ROUNDS; round++) {
-      List<PlacementGroup> next = next();
-      next.forEach(this::take);
+      List<PlacementGroup> next = nextChanges();
+      next.forEach(this::apply);
       // Check for missing groups last: they are rare and the check is slow.
-      if (next.isEmpty() && !form()) {
+      if (next.isEmpty() && !createMissingGroups()) {
         break;
       }
     }
@@ -101,13 +106,13 @@ public final class PlacementSimulation {
   }
 
   /// Creates missing placement groups and returns whether there were any.
-  private boolean form() {
+  private boolean createMissingGroups() {
     int before = groups.size();
     List<List<Integer>> memberships = plan();
     while (!memberships.isEmpty()) {
       for (List<Integer> members : memberships) {
         int id = groups.isEmpty() ? 1 : groups.lastKey() + 1;
-        groups.put(id, new PlacementGroup(id, 1, members).at(rules.sites()));
+        groups.put(id, new PlacementGroup(id, 1, members).constrainedTo(rules.sites()));
       }
       memberships = plan();
     }
@@ -123,30 +128,31 @@ public final class PlacementSimulation {
         rules.groupsPerNode());
   }
 
-  private List<PlacementGroup> next() {
-    List<Node> now = filled();
+  private List<PlacementGroup> nextChanges() {
+    List<Node> current = nodesWithUsage();
     List<PlacementGroup> all = List.copyOf(groups.values());
-    if (!RepairPlanner.atRest(now, all, node -> false)) {
+    if (!RepairPlanner.isStable(current, all, node -> false)) {
       return RepairPlanner.plan(
-          now,
+          current,
           all,
-          new RepairPlanner.Sight(node -> false, (group, member) -> true, group -> true),
+          new RepairPlanner.Inputs(node -> false, (group, member) -> true, group -> true),
           Integer.MAX_VALUE);
     }
     RebalancePlanner.Rule rule =
-        new RebalancePlanner.Rule(rules.balancePercent(), now.size(), rules.groupsPerNode());
+        new RebalancePlanner.Rule(
+            rules.rebalanceThreshold(), current.size(), rules.groupsPerNode());
     return RebalancePlanner.plan(
-        now,
+        current,
         all,
         rule,
-        new RebalancePlanner.Sight(node -> false, this::bytesOf, group -> List.of()));
+        new RebalancePlanner.Inputs(node -> false, this::bytesOf, group -> List.of()));
   }
 
   private long bytesOf(int group) {
     return bytes.getOrDefault(group, 0L);
   }
 
-  private void take(PlacementGroup next) {
+  private void apply(PlacementGroup next) {
     PlacementGroup before = groups.put(next.id(), next);
     for (PlacementGroup.Member member : next.members()) {
       if (before != null && before.member(member.node()).isEmpty()) {
@@ -156,7 +162,7 @@ public final class PlacementSimulation {
   }
 
   /// Returns the stored bytes by node ID.
-  private SortedMap<Integer, Long> used() {
+  private SortedMap<Integer, Long> usedBytes() {
     SortedMap<Integer, Long> used = new TreeMap<>();
     for (PlacementGroup group : groups.values()) {
       group.nodes().forEach(node -> used.merge(node, bytesOf(group.id()), Long::sum));
@@ -165,26 +171,26 @@ public final class PlacementSimulation {
   }
 
   /// Returns the nodes with their free space derived from their placement groups.
-  private List<Node> filled() {
-    SortedMap<Integer, Long> used = used();
-    List<Node> filled = new ArrayList<>(nodes.size());
+  private List<Node> nodesWithUsage() {
+    SortedMap<Integer, Long> used = usedBytes();
+    List<Node> result = new ArrayList<>(nodes.size());
     for (Node node : nodes.values()) {
       long capacity = node.space().capacityBytes();
       long free = Math.max(0, capacity - used.getOrDefault(node.id(), 0L));
-      filled.add(node.withState(true, node.address(), new Node.Space(capacity, free)));
+      result.add(node.withState(true, node.address(), new Node.Space(capacity, free)));
     }
-    return filled;
+    return result;
   }
 
   private Result result() {
-    SortedMap<Integer, Long> held = used();
-    List<Node> serving = nodes.values().stream().filter(Node::takesData).toList();
+    SortedMap<Integer, Long> usedBytes = usedBytes();
+    List<Node> serving = nodes.values().stream().filter(Node::acceptsData).toList();
     DoubleSummaryStatistics used =
         serving.stream()
             .mapToDouble(
                 node ->
                     100.0
-                        * held.getOrDefault(node.id(), 0L)
+                        * usedBytes.getOrDefault(node.id(), 0L)
                         / Math.max(1, node.space().capacityBytes()))
             .summaryStatistics();
     return new Result(
@@ -203,7 +209,7 @@ public final class PlacementSimulation {
     groups.values().forEach(group -> holding.addAll(group.holders()));
     return (int)
         nodes.values().stream()
-            .filter(node -> !node.takesData() && holding.contains(node.id()))
+            .filter(node -> !node.acceptsData() && holding.contains(node.id()))
             .count();
   }
 }

@@ -36,23 +36,23 @@ public final class RebalancePlanner {
   static final int MAX_MOVES_PER_NODE = 2;
 
   /// Spread moves may take a node up to this multiple of its target group count.
-  private static final long MAX_SHARES = 2;
+  private static final long MAX_TARGET_MULTIPLE = 2;
 
   /// A move must gain at least the threshold divided by this value.
-  private static final double GAIN_PARTS = 100;
+  private static final double MIN_GAIN_DIVISOR = 100;
 
   /// Number of fullest and emptiest nodes considered. It is split evenly across racks, so that a
   /// rack with no possible moves cannot hide the others.
-  private static final int LOOKED_AT = 512;
+  private static final int CANDIDATES = 512;
 
-  private static final int LOOKED_AT_PER_RACK = 2;
+  private static final int MIN_CANDIDATES_PER_RACK = 2;
 
   private final Rule rule;
-  private final Sight sight;
+  private final Inputs inputs;
   private final GroupShare share;
   private final Stripes stripes;
   private final SortedMap<Integer, List<PlacementGroup>> groupsOf = new TreeMap<>();
-  private final SortedMap<Integer, NodeUtilization> fills = new TreeMap<>();
+  private final SortedMap<Integer, NodeUtilization> utilizations = new TreeMap<>();
   private final Set<Integer> busy = new TreeSet<>();
 
   /// Groups that this plan moves.
@@ -66,92 +66,96 @@ public final class RebalancePlanner {
   /// @param threshold tolerated utilization difference, in percentage points
   /// @param maxMoves maximum number of concurrent moves; 0 disables rebalancing
   /// @param groupsPerNode target number of placement groups per node
-  public record Rule(int band, int maxMoves, int groupsPerNode) {}
+  public record Rule(int threshold, int maxMoves, int groupsPerNode) {}
 
   /// Leader state that is not part of the cluster map.
   ///
   /// @param out whether a node has exceeded the node-out timeout
   /// @param bytes approximate size of a placement group on each member
   /// @param incompleteMembers the full members of a group that have missing replicas
-  public record Sight(
-      IntPredicate out, IntToLongFunction bytes, Function<PlacementGroup, List<Integer>> owing) {}
+  public record Inputs(
+      IntPredicate out,
+      IntToLongFunction bytes,
+      Function<PlacementGroup, List<Integer>> incompleteMembers) {}
 
-  private RebalancePlanner(List<Node> nodes, List<PlacementGroup> groups, Rule rule, Sight sight) {
+  private RebalancePlanner(
+      List<Node> nodes, List<PlacementGroup> groups, Rule rule, Inputs inputs) {
     this.rule = rule;
-    this.sight = sight;
+    this.inputs = inputs;
     this.share = GroupShare.of(nodes, rule.groupsPerNode());
     this.stripes = new Stripes(groups);
     for (PlacementGroup group : groups) {
       group.writers().forEach(node -> groupsOf(node).add(group));
     }
     for (Node node : nodes) {
-      if (NodeUtilization.known(node)) {
-        fills.put(node.id(), fill(node));
+      if (NodeUtilization.isEligible(node)) {
+        utilizations.put(node.id(), computeUtilization(node));
       }
     }
-    noteMoves(groups);
-    double capacity = fills.values().stream().mapToDouble(NodeUtilization::capacity).sum();
-    double bytes = fills.values().stream().mapToDouble(NodeUtilization::bytes).sum();
-    average = NodeUtilization.POINTS * bytes / capacity;
+    countActiveMoves(groups);
+    double capacity = utilizations.values().stream().mapToDouble(NodeUtilization::capacity).sum();
+    double bytes = utilizations.values().stream().mapToDouble(NodeUtilization::bytes).sum();
+    average = NodeUtilization.PERCENT * bytes / capacity;
   }
 
   /// Cheap precheck: returns whether reported disk usage differs enough to justify planning.
-  public static boolean uneven(List<Node> nodes, Rule rule) {
+  public static boolean isImbalanced(List<Node> nodes, Rule rule) {
     if (rule.maxMoves() == 0) {
       return false;
     }
-    double lowest = NodeUtilization.POINTS;
+    double lowest = NodeUtilization.PERCENT;
     double highest = 0;
     for (Node node : nodes) {
-      if (NodeUtilization.known(node)) {
-        lowest = Math.min(lowest, NodeUtilization.used(node));
-        highest = Math.max(highest, NodeUtilization.used(node));
+      if (NodeUtilization.isEligible(node)) {
+        lowest = Math.min(lowest, NodeUtilization.usedPercent(node));
+        highest = Math.max(highest, NodeUtilization.usedPercent(node));
       }
     }
-    return highest - lowest >= NodeUtilization.band(highest, rule.band()) / 2;
+    return highest - lowest >= NodeUtilization.threshold(highest, rule.threshold()) / 2;
   }
 
   /// Cheap precheck for either an imbalance or poor failure-domain spread.
-  public static boolean due(List<Node> nodes, List<PlacementGroup> groups, Rule rule) {
-    return uneven(nodes, rule)
+  public static boolean isDue(List<Node> nodes, List<PlacementGroup> groups, Rule rule) {
+    return isImbalanced(nodes, rule)
         || (rule.maxMoves() > 0
-            && groups.stream().anyMatch(new SpreadPlanner(nodes, groups)::crowded));
+            && groups.stream().anyMatch(new SpreadPlanner(nodes, groups)::isPoorlySpread));
   }
 
   /// Returns whether every group has all its members on live nodes, so that no repair is needed.
-  public static boolean whole(List<Node> nodes, List<PlacementGroup> groups, IntPredicate out) {
-    Set<Integer> sound = new TreeSet<>();
+  public static boolean isHealthy(List<Node> nodes, List<PlacementGroup> groups, IntPredicate out) {
+    Set<Integer> available = new TreeSet<>();
     for (Node node : nodes) {
-      if (node.takesData() && node.up() && !out.test(node.id())) {
-        sound.add(node.id());
+      if (node.acceptsData() && node.up() && !out.test(node.id())) {
+        available.add(node.id());
       }
     }
-    return groups.stream().allMatch(group -> whole(group, sound));
+    return groups.stream().allMatch(group -> isHealthy(group, available));
   }
 
-  private static boolean whole(PlacementGroup group, Set<Integer> sound) {
-    int holding = group.full().size() + group.in(State.MOVING).size();
+  private static boolean isHealthy(PlacementGroup group, Set<Integer> available) {
+    int holding = group.fullNodes().size() + group.in(State.MOVING).size();
     return holding >= group.replicas()
         && group.in(State.LEAVING).isEmpty()
-        && sound.containsAll(group.holders());
+        && available.containsAll(group.holders());
   }
 
   /// Returns the new memberships for the next moves, each with a backfilling target and a moving
   /// source. Empty if the nodes are balanced or a repair is pending.
   public static List<PlacementGroup> plan(
-      List<Node> nodes, List<PlacementGroup> groups, Rule rule, Sight sight) {
-    if (!due(nodes, groups, rule) || !whole(nodes, groups, sight.out())) {
+      List<Node> nodes, List<PlacementGroup> groups, Rule rule, Inputs inputs) {
+    if (!isDue(nodes, groups, rule) || !isHealthy(nodes, groups, inputs.out())) {
       return List.of();
     }
-    RebalancePlanner planner = new RebalancePlanner(nodes, groups, rule, sight);
-    boolean uneven = uneven(nodes, rule);
+    RebalancePlanner planner = new RebalancePlanner(nodes, groups, rule, inputs);
+    boolean imbalanced = isImbalanced(nodes, rule);
     boolean urgent =
-        uneven && planner.fills.values().stream().anyMatch(NodeUtilization::nearlyFull);
+        imbalanced
+            && planner.utilizations.values().stream().anyMatch(NodeUtilization::isNearlyFull);
     if (urgent) {
       planner.evenOut();
     }
     planner.spreadOut(groups, new SpreadPlanner(nodes, groups));
-    if (uneven && !urgent) {
+    if (imbalanced && !urgent) {
       planner.evenOut();
     }
     return List.copyOf(planner.moved.values());
@@ -161,24 +165,24 @@ public final class RebalancePlanner {
     return groupsOf.computeIfAbsent(node, id -> new ArrayList<>());
   }
 
-  private NodeUtilization fill(Node node) {
+  private NodeUtilization computeUtilization(Node node) {
     long bytes = 0;
-    long arriving = 0;
+    long incomingBytes = 0;
     for (PlacementGroup group : groupsOf(node.id())) {
       bytes += bytes(group);
-      arriving += group.full().contains(node.id()) ? 0 : bytes(group);
+      incomingBytes += group.fullNodes().contains(node.id()) ? 0 : bytes(group);
     }
-    return new NodeUtilization(node, bytes, arriving);
+    return new NodeUtilization(node, bytes, incomingBytes);
   }
 
-  private void noteMoves(List<PlacementGroup> groups) {
+  private void countActiveMoves(List<PlacementGroup> groups) {
     SortedMap<Integer, Integer> moves = new TreeMap<>();
     movesLeft = rule.maxMoves();
     for (PlacementGroup group : groups) {
-      movesLeft -= group.moving() ? 1 : 0;
+      movesLeft -= group.isRebalancing() ? 1 : 0;
       for (Member member : group.members()) {
-        boolean comesOrGoes = member.state() == State.MOVING || member.state() == State.FILLING;
-        if (comesOrGoes && moves.merge(member.node(), 1, Integer::sum) == MAX_MOVES_PER_NODE) {
+        boolean inTransit = member.state() == State.MOVING || member.state() == State.BACKFILLING;
+        if (inTransit && moves.merge(member.node(), 1, Integer::sum) == MAX_MOVES_PER_NODE) {
           busy.add(member.node());
         }
       }
@@ -187,11 +191,11 @@ public final class RebalancePlanner {
 
   private void spreadOut(List<PlacementGroup> groups, SpreadPlanner spread) {
     List<NodeUtilization> targets = emptiestFirst();
-    for (PlacementGroup group : spread.crowdedOf(groups)) {
+    for (PlacementGroup group : spread.poorlySpreadGroups(groups)) {
       if (movesLeft > 0
           && !moved.containsKey(group.id())
           && group.members().size() == group.replicas()
-          && !stripes.othersMove(group)) {
+          && !stripes.isSiblingMoving(group)) {
         spreadOut(group, targets, spread);
       }
     }
@@ -199,57 +203,63 @@ public final class RebalancePlanner {
 
   private void spreadOut(
       PlacementGroup group, List<NodeUtilization> targets, SpreadPlanner spread) {
-    List<Node> members = spread.together(group);
+    List<Node> members = spread.redundancySet(group);
     Optional<NodeUtilization> target =
         targets.stream()
-            .filter(fill -> group.member(fill.id()).isEmpty() && !members.contains(fill.node()))
-            .filter(fill -> mayTake(fill, group))
-            .filter(fill -> !spread.replaceable(group, fill.node()).isEmpty())
+            .filter(
+                utilization ->
+                    group.member(utilization.id()).isEmpty()
+                        && !members.contains(utilization.node()))
+            .filter(utilization -> canAccept(utilization, group))
+            .filter(utilization -> !spread.replaceable(group, utilization.node()).isEmpty())
             .min(
                 Comparator.comparing(
                     NodeUtilization::node,
                     Spread.order(members).thenComparing(node -> busy.contains(node.id()))))
-            .filter(fill -> !busy.contains(fill.id()));
-    if (target.isPresent() && sight.owing().apply(group).isEmpty()) {
+            .filter(utilization -> !busy.contains(utilization.id()));
+    if (target.isPresent() && inputs.incompleteMembers().apply(group).isEmpty()) {
       spread.replaceable(group, target.get().node()).stream()
           .filter(node -> !busy.contains(node.id()))
-          .max(Spread.order(members).thenComparingDouble(node -> fillOf(node.id()).share()))
-          .ifPresent(source -> begin(group, source.id(), target.get().id()));
+          .max(
+              Spread.order(members)
+                  .thenComparingDouble(node -> utilizationOf(node.id()).assignedPercent()))
+          .ifPresent(source -> startMove(group, source.id(), target.get().id()));
     }
   }
 
   /// Prevents overloading a small site, now or once its groups have grown.
-  private boolean mayTake(NodeUtilization target, PlacementGroup group) {
+  private boolean canAccept(NodeUtilization target, PlacementGroup group) {
     long bytes = bytes(group);
-    long like = groupsOf(target.id()).stream().filter(it -> alike(it, group)).count();
-    return target.hasRoomFor(bytes)
-        && target.share() + target.points(bytes) <= average + rule.band()
-        && like < MAX_SHARES * share.wanted(target.node());
+    long sameKindCount = groupsOf(target.id()).stream().filter(it -> isSameKind(it, group)).count();
+    return target.hasSpaceFor(bytes)
+        && target.assignedPercent() + target.toPercent(bytes) <= average + rule.threshold()
+        && sameKindCount < MAX_TARGET_MULTIPLE * share.target(target.node());
   }
 
-  private NodeUtilization fillOf(int node) {
-    return Optional.ofNullable(fills.get(node)).orElseThrow();
+  private NodeUtilization utilizationOf(int node) {
+    return Optional.ofNullable(utilizations.get(node)).orElseThrow();
   }
 
-  private void begin(PlacementGroup group, int source, int target) {
+  private void startMove(PlacementGroup group, int source, int target) {
     busy.add(source);
     busy.add(target);
     movesLeft--;
-    moved.put(group.id(), SpreadPlanner.moved(group, source, target));
+    moved.put(group.id(), SpreadPlanner.withMove(group, source, target));
     stripes.join(group, target);
   }
 
   private List<NodeUtilization> emptiestFirst() {
-    return first(
-        Comparator.comparingDouble(NodeUtilization::share).thenComparingInt(NodeUtilization::id));
+    return candidates(
+        Comparator.comparingDouble(NodeUtilization::assignedPercent)
+            .thenComparingInt(NodeUtilization::id));
   }
 
   private void evenOut() {
     List<NodeUtilization> targets = emptiestFirst();
     List<NodeUtilization> sources =
-        first(
-            Comparator.comparing(NodeUtilization::nearlyFull)
-                .thenComparingDouble(NodeUtilization::share)
+        candidates(
+            Comparator.comparing(NodeUtilization::isNearlyFull)
+                .thenComparingDouble(NodeUtilization::assignedPercent)
                 .reversed()
                 .thenComparingInt(NodeUtilization::id));
     for (NodeUtilization source : sources) {
@@ -263,124 +273,139 @@ public final class RebalancePlanner {
   }
 
   /// Returns the first idle nodes of each rack, in the given order.
-  private List<NodeUtilization> first(Comparator<NodeUtilization> order) {
-    long racks = fills.values().stream().map(fill -> rack(fill.node())).distinct().count();
+  private List<NodeUtilization> candidates(Comparator<NodeUtilization> order) {
+    long racks =
+        utilizations.values().stream()
+            .map(utilization -> rack(utilization.node()))
+            .distinct()
+            .count();
     // With thousands of concurrent moves, as in a simulation, fewer and larger plans are cheaper.
-    long all = Math.max(LOOKED_AT, rule.maxMoves() / 4);
-    long each = Math.max(LOOKED_AT_PER_RACK, all / Math.max(1, racks));
+    long all = Math.max(CANDIDATES, rule.maxMoves() / 4);
+    long perRack = Math.max(MIN_CANDIDATES_PER_RACK, all / Math.max(1, racks));
     SortedMap<String, Integer> seen = new TreeMap<>();
-    return fills.values().stream()
-        .filter(fill -> !busy.contains(fill.id()))
+    return utilizations.values().stream()
+        .filter(utilization -> !busy.contains(utilization.id()))
         .sorted(order)
-        .filter(fill -> seen.merge(rack(fill.node()), 1, Integer::sum) <= each)
+        .filter(utilization -> seen.merge(rack(utilization.node()), 1, Integer::sum) <= perRack)
         .toList();
   }
 
   private static String rack(Node node) {
-    return node.place().site() + '/' + node.place().rack();
+    return node.location().site() + '/' + node.location().rack();
   }
 
   /// Plans one move from the source to the emptiest node that can accept one of its groups.
   private void move(NodeUtilization source, List<NodeUtilization> targets) {
     List<PlacementGroup> movable =
-        groupsOf(source.id()).stream().filter(group -> movable(group, source)).toList();
+        groupsOf(source.id()).stream().filter(group -> isMovable(group, source)).toList();
     for (NodeUtilization target : targets) {
-      if (movable.isEmpty() || source.share() - target.share() < band(source)) {
+      if (movable.isEmpty()
+          || source.assignedPercent() - target.assignedPercent() < threshold(source)) {
         return;
       }
       Optional<PlacementGroup> best =
           busy.contains(target.id()) ? Optional.empty() : best(movable, source, target);
       if (best.isPresent()) {
-        begin(best.get(), source.id(), target.id());
+        startMove(best.get(), source.id(), target.id());
         return;
       }
     }
   }
 
-  private double band(NodeUtilization source) {
-    return NodeUtilization.band(source.used(), rule.band());
+  private double threshold(NodeUtilization source) {
+    return NodeUtilization.threshold(source.usedPercent(), rule.threshold());
   }
 
   private String site(int node) {
-    return Optional.ofNullable(fills.get(node)).map(it -> it.node().place().site()).orElse("");
+    return Optional.ofNullable(utilizations.get(node))
+        .map(it -> it.node().location().site())
+        .orElse("");
   }
 
   /// Returns whether the group is healthy and the source would keep its minimum number of groups.
-  private boolean movable(PlacementGroup group, NodeUtilization source) {
-    return group.full().size() == group.replicas()
-        && group.inPlace(this::site)
+  private boolean isMovable(PlacementGroup group, NodeUtilization source) {
+    return group.fullNodes().size() == group.replicas()
+        && group.satisfiesSiteConstraint(this::site)
         && !moved.containsKey(group.id())
-        && group.full().contains(source.id())
-        && groupsOf(source.id()).stream().filter(it -> alike(it, group)).count()
-            > share.least(source.node());
+        && group.fullNodes().contains(source.id())
+        && groupsOf(source.id()).stream().filter(it -> isSameKind(it, group)).count()
+            > share.minimum(source.node());
   }
 
-  private boolean alike(PlacementGroup one, PlacementGroup other) {
+  private boolean isSameKind(PlacementGroup one, PlacementGroup other) {
     return stripes.kind(one) == stripes.kind(other)
         && one.sites().equals(other.sites())
-        && one.bound().equals(other.bound());
+        && one.stripeConstraint().equals(other.stripeConstraint());
   }
 
   private Optional<PlacementGroup> best(
       List<PlacementGroup> movable, NodeUtilization source, NodeUtilization target) {
-    double wanted = wanted(source, target);
+    double idealBytes = idealMoveBytes(source, target);
     return movable.stream()
-        .filter(group -> helps(bytes(group), source, target))
-        .filter(group -> group.member(target.id()).isEmpty() && spread(group, source, target))
+        .filter(group -> improvesBalance(bytes(group), source, target))
+        .filter(
+            group -> group.member(target.id()).isEmpty() && preservesSpread(group, source, target))
         .sorted(
-            Comparator.<PlacementGroup>comparingDouble(group -> Math.abs(bytes(group) - wanted))
+            Comparator.<PlacementGroup>comparingDouble(group -> Math.abs(bytes(group) - idealBytes))
                 .thenComparingInt(PlacementGroup::id))
-        .filter(group -> othersHaveAll(group, source))
+        .filter(group -> hasCompleteSources(group, source))
         .findFirst();
   }
 
   /// A source must fetch its missing replicas before it moves, because a moving member no longer
   /// fetches them. A source without free space is exempt: its replacement fetches them from the
   /// other members.
-  private boolean othersHaveAll(PlacementGroup group, NodeUtilization source) {
-    List<Integer> owing = sight.owing().apply(group);
-    return owing.isEmpty()
-        || (!source.hasRoomFor(0) && group.replicas() > 1 && owing.equals(List.of(source.id())));
+  private boolean hasCompleteSources(PlacementGroup group, NodeUtilization source) {
+    List<Integer> incompleteMembers = inputs.incompleteMembers().apply(group);
+    return incompleteMembers.isEmpty()
+        || (!source.hasSpaceFor(0)
+            && group.replicas() > 1
+            && incompleteMembers.equals(List.of(source.id())));
   }
 
-  private boolean helps(long bytes, NodeUtilization source, NodeUtilization target) {
-    double closer = source.points(bytes) + target.points(bytes);
-    return closer >= band(source) / GAIN_PARTS
-        && closer <= (source.share() - target.share()) * 4 / 3
-        && source.used() - target.used() >= band(source) / 2
-        && target.hasRoomFor(bytes);
+  private boolean improvesBalance(long bytes, NodeUtilization source, NodeUtilization target) {
+    double gain = source.toPercent(bytes) + target.toPercent(bytes);
+    return gain >= threshold(source) / MIN_GAIN_DIVISOR
+        && gain <= (source.assignedPercent() - target.assignedPercent()) * 4 / 3
+        && source.usedPercent() - target.usedPercent() >= threshold(source) / 2
+        && target.hasSpaceFor(bytes);
   }
 
-  private boolean spread(PlacementGroup group, NodeUtilization source, NodeUtilization target) {
-    SortedSet<Integer> others = stripes.others(group);
-    boolean sameSite = source.node().place().site().equals(target.node().place().site());
-    if (others.contains(target.id()) || !(sameSite || group.sites().anywhere())) {
+  private boolean preservesSpread(
+      PlacementGroup group, NodeUtilization source, NodeUtilization target) {
+    SortedSet<Integer> others = stripes.siblingNodes(group);
+    boolean sameSite = source.node().location().site().equals(target.node().location().site());
+    if (others.contains(target.id()) || !(sameSite || group.sites().isUnconstrained())) {
       return false;
     }
-    if (source.node().place().equals(target.node().place())) {
+    if (source.node().location().equals(target.node().location())) {
       return true;
     }
     List<Node> before =
-        Stream.concat(group.full().stream(), others.stream())
-            .flatMap(id -> Optional.ofNullable(fills.get(id)).stream())
+        Stream.concat(group.fullNodes().stream(), others.stream())
+            .flatMap(id -> Optional.ofNullable(utilizations.get(id)).stream())
             .map(NodeUtilization::node)
             .toList();
     List<Node> after = new ArrayList<>(before);
     after.remove(source.node());
     after.add(target.node());
-    return !stripes.othersMove(group) && Spread.keeps(before, after);
+    return !stripes.isSiblingMoving(group) && Spread.isPreserved(before, after);
   }
 
   /// Returns the bytes to move so that one of the two nodes reaches the average. If both are on the
   /// same side of the average, returns the bytes that equalize them.
-  private double wanted(NodeUtilization source, NodeUtilization target) {
-    double over = (source.share() - average) * source.capacity() / NodeUtilization.POINTS;
-    double under = (average - target.share()) * target.capacity() / NodeUtilization.POINTS;
-    double even = (source.share() - target.share()) / (source.points(1) + target.points(1));
+  private double idealMoveBytes(NodeUtilization source, NodeUtilization target) {
+    double over =
+        (source.assignedPercent() - average) * source.capacity() / NodeUtilization.PERCENT;
+    double under =
+        (average - target.assignedPercent()) * target.capacity() / NodeUtilization.PERCENT;
+    double even =
+        (source.assignedPercent() - target.assignedPercent())
+            / (source.toPercent(1) + target.toPercent(1));
     return over > 0 && under > 0 ? Math.min(over, under) : even;
   }
 
   private long bytes(PlacementGroup group) {
-    return sight.bytes().applyAsLong(group.id());
+    return inputs.bytes().applyAsLong(group.id());
   }
 }

@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 /// moves.
 ///
 /// Under a site constraint, each site is planned separately. When the constraint changes, no site
-/// gives up a replica until all sites have theirs (ADR 0078).
+/// gives up a replica until all sites have theirs (ADR 0018).
 ///
 /// This class never deletes a replica. The sweep checks surplus replicas chunk by chunk.
 public final class RepairPlanner {
@@ -41,11 +41,11 @@ public final class RepairPlanner {
   static final int MAX_CHANGES = 64;
 
   /// Maximum number of concurrent backfills per node. Doubled for groups at risk.
-  static final int MAX_FILLING_PER_NODE = 8;
+  static final int MAX_BACKFILLS_PER_NODE = 8;
 
-  private final Sight sight;
+  private final Inputs inputs;
   private final SortedMap<Integer, Node> nodes = new TreeMap<>();
-  private final SortedMap<Integer, Integer> filling = new TreeMap<>();
+  private final SortedMap<Integer, Integer> backfills = new TreeMap<>();
   private final Stripes stripes;
   private final BackfillTargets targets;
 
@@ -55,13 +55,13 @@ public final class RepairPlanner {
   /// @param swept whether a backfilling or surplus member has no work left
   /// @param settled whether a group has been unchanged long enough for earlier writes to finish
   /// @param blockedByWriters whether a writer is known to still need the leaving members
-  public record Sight(
+  public record Inputs(
       IntPredicate out,
       BiPredicate<PlacementGroup, Member> swept,
       Predicate<PlacementGroup> settled,
-      Predicate<PlacementGroup> awaited) {
+      Predicate<PlacementGroup> blockedByWriters) {
     /// Creates inputs in which no writer blocks a group.
-    public Sight(
+    public Inputs(
         IntPredicate out,
         BiPredicate<PlacementGroup, Member> swept,
         Predicate<PlacementGroup> settled) {
@@ -69,16 +69,17 @@ public final class RepairPlanner {
     }
   }
 
-  private RepairPlanner(List<Node> known, List<PlacementGroup> groups, Sight sight) {
-    this.sight = sight;
+  private RepairPlanner(List<Node> allNodes, List<PlacementGroup> groups, Inputs inputs) {
+    this.inputs = inputs;
     this.stripes = new Stripes(groups);
-    known.forEach(node -> nodes.put(node.id(), node));
+    allNodes.forEach(node -> nodes.put(node.id(), node));
     this.targets =
-        new BackfillTargets(known.stream().filter(node -> soundAndUp(node.id())).toList(), groups);
-    Map<Integer, Integer> lostOfStripe = new TreeMap<>();
+        new BackfillTargets(
+            allNodes.stream().filter(node -> isAvailable(node.id())).toList(), groups);
+    Map<Integer, Integer> lostShardsByStripe = new TreeMap<>();
     for (PlacementGroup group : groups) {
-      if (group.striped() && !hasSource(group)) {
-        lostOfStripe.merge(group.stripe(), 1, Integer::sum);
+      if (group.isStriped() && !hasSource(group)) {
+        lostShardsByStripe.merge(group.stripe(), 1, Integer::sum);
       }
     }
     for (PlacementGroup group : groups) {
@@ -86,31 +87,33 @@ public final class RepairPlanner {
       // not occupy backfill slots. Every erasure scheme can rebuild a single lost shard.
       boolean fillable =
           hasSource(group)
-              || (group.striped() && lostOfStripe.getOrDefault(group.stripe(), 0) == 1);
-      boolean onlyMoves = group.moving() && group.in(State.FILLING).size() == 1;
+              || (group.isStriped() && lostShardsByStripe.getOrDefault(group.stripe(), 0) == 1);
+      boolean onlyMoves = group.isRebalancing() && group.in(State.BACKFILLING).size() == 1;
       if (fillable && !onlyMoves) { // rebalance moves do not occupy slots either
-        group.in(State.FILLING).forEach(node -> filling.merge(node, 1, Integer::sum));
+        group.in(State.BACKFILLING).forEach(node -> backfills.merge(node, 1, Integer::sum));
       }
     }
   }
 
   private boolean hasSource(PlacementGroup group) {
     return group.members().stream()
-        .anyMatch(member -> member.state() != State.FILLING && !sight.out().test(member.node()));
+        .anyMatch(
+            member -> member.state() != State.BACKFILLING && !inputs.out().test(member.node()));
   }
 
   /// Returns the new memberships of the groups that need a change, those with the fewest live full
   /// members first. Empty if nothing can be done.
   public static List<PlacementGroup> plan(
-      List<Node> nodes, List<PlacementGroup> groups, Sight sight) {
-    return plan(nodes, groups, sight, MAX_CHANGES);
+      List<Node> nodes, List<PlacementGroup> groups, Inputs inputs) {
+    return plan(nodes, groups, inputs, MAX_CHANGES);
   }
 
   static List<PlacementGroup> plan(
-      List<Node> nodes, List<PlacementGroup> groups, Sight sight, int maxChanges) {
-    RepairPlanner planner = new RepairPlanner(nodes, groups, sight);
+      List<Node> nodes, List<PlacementGroup> groups, Inputs inputs, int maxChanges) {
+    RepairPlanner planner = new RepairPlanner(nodes, groups, inputs);
     List<PlacementGroup> changed = new ArrayList<>();
-    for (PlacementGroup group : planner.mostUrgentFirst(restless(nodes, groups, sight.out()))) {
+    for (PlacementGroup group :
+        planner.mostUrgentFirst(unstableGroups(nodes, groups, inputs.out()))) {
       planner.next(group).ifPresent(changed::add);
       if (changed.size() == maxChanges) {
         break;
@@ -121,84 +124,90 @@ public final class RepairPlanner {
 
   /// Cheap precheck: returns whether every group consists of exactly the required full members, all
   /// in service, so that planning would change nothing.
-  public static boolean atRest(List<Node> nodes, List<PlacementGroup> groups, IntPredicate out) {
-    return restless(nodes, groups, out).findAny().isEmpty();
+  public static boolean isStable(List<Node> nodes, List<PlacementGroup> groups, IntPredicate out) {
+    return unstableGroups(nodes, groups, out).findAny().isEmpty();
   }
 
-  private static Stream<PlacementGroup> restless(
+  private static Stream<PlacementGroup> unstableGroups(
       List<Node> nodes, List<PlacementGroup> groups, IntPredicate out) {
-    Map<Integer, String> sound = new TreeMap<>();
+    Map<Integer, String> inServiceSites = new TreeMap<>();
     for (Node node : nodes) {
-      if (node.takesData() && !out.test(node.id())) {
-        sound.put(node.id(), node.place().site());
+      if (node.acceptsData() && !out.test(node.id())) {
+        inServiceSites.put(node.id(), node.location().site());
       }
     }
     return groups.stream()
         .filter(
             group ->
                 group.members().size() != group.replicas()
-                    || group.full().stream().filter(sound::containsKey).count() != group.replicas()
-                    || !group.inPlace(node -> sound.getOrDefault(node, "")));
+                    || group.fullNodes().stream().filter(inServiceSites::containsKey).count()
+                        != group.replicas()
+                    || !group.satisfiesSiteConstraint(
+                        node -> inServiceSites.getOrDefault(node, "")));
   }
 
   private List<PlacementGroup> mostUrgentFirst(Stream<PlacementGroup> groups) {
     return groups
         .sorted(
             Comparator.<PlacementGroup>comparingLong(
-                    group -> group.full().stream().filter(this::soundAndUp).count())
+                    group -> group.fullNodes().stream().filter(this::isAvailable).count())
                 .thenComparingInt(PlacementGroup::id))
         .toList();
   }
 
   private Optional<PlacementGroup> next(PlacementGroup group) {
     List<Member> members = new ArrayList<>(group.members());
-    if (group.sites().anywhere()) {
+    if (group.sites().isUnconstrained()) {
       new Draft(group, members, group.replicas(), node -> true).advance();
     } else {
       advanceSites(group, members);
     }
-    return members.equals(group.members()) ? Optional.empty() : Optional.of(group.changed(members));
+    return members.equals(group.members())
+        ? Optional.empty()
+        : Optional.of(group.withMembers(members));
   }
 
   private void advanceSites(PlacementGroup group, List<Member> members) {
-    SiteReplicas wanted = group.sites();
-    SiteReplicas there =
-        new SiteReplicas(group.full().stream().filter(this::soundAndUp).map(this::site).toList());
-    boolean arrived = there.covers(wanted);
-    SiteReplicas kept =
-        new SiteReplicas(group.full().stream().filter(this::sound).map(this::site).toList());
-    for (String site : wanted.names()) {
+    SiteReplicas required = group.sites();
+    SiteReplicas available =
+        new SiteReplicas(
+            group.fullNodes().stream().filter(this::isAvailable).map(this::site).toList());
+    boolean satisfied = available.covers(required);
+    SiteReplicas inService =
+        new SiteReplicas(
+            group.fullNodes().stream().filter(this::isInService).map(this::site).toList());
+    for (String site : required.names()) {
       // Do not shrink a site while one of its members is down: that member might be the one kept.
       int replicas =
-          arrived && kept.at(site) == there.at(site)
-              ? wanted.at(site)
-              : Math.max(wanted.at(site), kept.at(site));
+          satisfied && inService.replicasAt(site) == available.replicasAt(site)
+              ? required.replicasAt(site)
+              : Math.max(required.replicasAt(site), inService.replicasAt(site));
       new Draft(group, members, replicas, node -> site(node).equals(site)).advance();
     }
-    if (arrived) {
-      new Draft(group, members, 0, node -> !wanted.allows(site(node))).advance();
+    if (satisfied) {
+      new Draft(group, members, 0, node -> !required.allows(site(node))).advance();
     }
   }
 
   private String site(int node) {
-    return Optional.ofNullable(nodes.get(node)).map(it -> it.place().site()).orElse("");
+    return Optional.ofNullable(nodes.get(node)).map(it -> it.location().site()).orElse("");
   }
 
-  private boolean sound(int node) {
-    return Optional.ofNullable(nodes.get(node)).filter(Node::takesData).isPresent()
-        && !sight.out().test(node);
+  private boolean isInService(int node) {
+    return Optional.ofNullable(nodes.get(node)).filter(Node::acceptsData).isPresent()
+        && !inputs.out().test(node);
   }
 
-  private boolean soundAndUp(int node) {
-    return sound(node) && up(node);
+  private boolean isAvailable(int node) {
+    return isInService(node) && isUp(node);
   }
 
-  private boolean up(int node) {
+  private boolean isUp(int node) {
     return Optional.ofNullable(nodes.get(node)).filter(Node::up).isPresent();
   }
 
-  private boolean full(int node) {
-    return Optional.ofNullable(nodes.get(node)).filter(it -> it.space().full()).isPresent();
+  private boolean isDiskFull(int node) {
+    return Optional.ofNullable(nodes.get(node)).filter(it -> it.space().isFull()).isPresent();
   }
 
   /// Working copy of one group's membership.
@@ -206,93 +215,94 @@ public final class RepairPlanner {
     private final PlacementGroup group;
     private final List<Member> members;
     private final int replicas;
-    private final IntPredicate here;
+    private final IntPredicate inScope;
 
     /// @param members all members of the group; modified in place
     /// @param replicas required number of replicas on the nodes in scope
     /// @param inScope selects the nodes that this draft covers
-    Draft(PlacementGroup group, List<Member> members, int replicas, IntPredicate here) {
+    Draft(PlacementGroup group, List<Member> members, int replicas, IntPredicate inScope) {
       this.group = group;
       this.members = members;
       this.replicas = replicas;
-      this.here = here;
+      this.inScope = inScope;
     }
 
     void advance() {
-      forget();
+      removeEmptySurplus();
       promote();
-      takeBack();
+      reinstate();
       add();
-      leave();
-      retire();
+      markLeaving();
+      markSurplus();
     }
 
-    private Stream<Member> own() {
-      return members.stream().filter(member -> here.test(member.node()));
+    private Stream<Member> membersInScope() {
+      return members.stream().filter(member -> inScope.test(member.node()));
     }
 
-    private void turn(Member member, State state) {
+    private void transition(Member member, State state) {
       members.set(members.indexOf(member), new Member(member.node(), state, group.epoch() + 1));
     }
 
-    private List<Member> in(State state) {
-      return own().filter(member -> member.state() == state).toList();
+    private List<Member> inState(State state) {
+      return membersInScope().filter(member -> member.state() == state).toList();
     }
 
-    private List<Member> soundIn(State state) {
-      return in(state).stream().filter(member -> sound(member.node())).toList();
+    private List<Member> inServiceIn(State state) {
+      return inState(state).stream().filter(member -> isInService(member.node())).toList();
     }
 
     /// Returns whether enough full members are in service.
-    private boolean whole() {
-      return soundIn(State.FULL).size() >= replicas;
+    private boolean isFullyReplicated() {
+      return inServiceIn(State.FULL).size() >= replicas;
     }
 
     /// Skips nodes that are down, which cannot have deleted their chunks.
-    void forget() {
-      for (Member member : in(State.SURPLUS)) {
-        if (up(member.node()) && sight.swept().test(group, member)) {
+    void removeEmptySurplus() {
+      for (Member member : inState(State.SURPLUS)) {
+        if (isUp(member.node()) && inputs.swept().test(group, member)) {
           members.remove(member);
         }
       }
     }
 
     void promote() {
-      for (Member member : soundIn(State.FILLING)) {
-        if (sight.swept().test(group, member)) {
-          turn(member, State.FULL);
+      for (Member member : inServiceIn(State.BACKFILLING)) {
+        if (inputs.swept().test(group, member)) {
+          transition(member, State.FULL);
         }
       }
     }
 
-    void takeBack() {
-      if (whole()) {
+    void reinstate() {
+      if (isFullyReplicated()) {
         return;
       }
-      for (Member member : own().filter(member -> !member.writes()).toList()) {
+      for (Member member : membersInScope().filter(member -> !member.acceptsWrites()).toList()) {
         Optional<Node> node = Optional.ofNullable(nodes.get(member.node()));
-        boolean wanted = !group.moving() || missing() > 0;
-        if (wanted
-            && !stripes.others(group).contains(member.node())
-            && !outOfRoom(member)
-            && soundAndUp(member.node())
+        boolean needed = !group.isRebalancing() || missing() > 0;
+        if (needed
+            && !stripes.siblingNodes(group).contains(member.node())
+            && !isOutOfSpace(member)
+            && isAvailable(member.node())
             && node.filter(busy().negate()).isPresent()) {
-          turn(member, State.FILLING);
+          transition(member, State.BACKFILLING);
           stripes.join(group, member.node());
-          filling.merge(member.node(), 1, Integer::sum);
+          backfills.merge(member.node(), 1, Integer::sum);
         }
       }
     }
 
     private int missing() {
-      long coming = soundIn(State.FILLING).stream().filter(this::counts).count();
-      return replicas - soundIn(State.FULL).size() - (int) coming;
+      long backfilling =
+          inServiceIn(State.BACKFILLING).stream().filter(this::countsAsReplica).count();
+      return replicas - inServiceIn(State.FULL).size() - (int) backfilling;
     }
 
     /// A member whose disk filled up during backfill does not count toward the replicas.
-    private boolean counts(Member member) {
-      return member.writes()
-          && (member.state() == State.FULL || group.moving() || !full(member.node()));
+    private boolean countsAsReplica(Member member) {
+      return member.acceptsWrites()
+          && (member.state() == State.FULL || group.isRebalancing() || !isDiskFull(member.node()));
     }
 
     void add() {
@@ -303,59 +313,61 @@ public final class RepairPlanner {
           return;
         }
         int node = best.get().id();
-        members.add(new Member(node, State.FILLING, group.epoch() + 1));
+        members.add(new Member(node, State.BACKFILLING, group.epoch() + 1));
         stripes.join(group, node);
-        targets.joined(best.get());
-        filling.merge(node, 1, Integer::sum);
+        targets.recordAssignment(best.get());
+        backfills.merge(node, 1, Integer::sum);
       }
     }
 
     /// Returns the best backfill target, or empty if it is busy. The group then waits, because a
     /// worse placement would be permanent.
     private Optional<Node> best() {
-      SortedSet<Integer> others = stripes.others(group);
+      SortedSet<Integer> others = stripes.siblingNodes(group);
       List<Node> staying =
-          Stream.concat(members.stream().filter(this::counts).map(Member::node), others.stream())
-              .filter(RepairPlanner.this::sound)
+          Stream.concat(
+                  members.stream().filter(this::countsAsReplica).map(Member::node), others.stream())
+              .filter(RepairPlanner.this::isInService)
               .flatMap(node -> Optional.ofNullable(nodes.get(node)).stream())
               .toList();
       Predicate<Node> busy = busy();
       others.addAll(group.nodes());
       members.forEach(member -> others.add(member.node()));
       return targets
-          .best(staying, node -> here.test(node) && !others.contains(node), busy)
+          .best(staying, node -> inScope.test(node) && !others.contains(node), busy)
           .filter(busy.negate());
     }
 
     private Predicate<Node> busy() {
-      int times = group.atRisk(RepairPlanner.this::up) ? 2 : 1;
-      return node -> filling.getOrDefault(node.id(), 0) >= times * MAX_FILLING_PER_NODE;
+      int factor = group.isAtRisk(RepairPlanner.this::isUp) ? 2 : 1;
+      return node -> backfills.getOrDefault(node.id(), 0) >= factor * MAX_BACKFILLS_PER_NODE;
     }
 
     /// Marks replaced members as leaving, so that they receive no new chunks.
-    void leave() {
-      in(State.FILLING).stream()
-          .filter(member -> whole() || !sound(member.node()) || outOfRoom(member))
-          .forEach(member -> turn(member, State.LEAVING));
-      List<Member> full = new ArrayList<>(in(State.FULL));
-      int writers = full.size() + in(State.FILLING).size();
+    void markLeaving() {
+      inState(State.BACKFILLING).stream()
+          .filter(
+              member -> isFullyReplicated() || !isInService(member.node()) || isOutOfSpace(member))
+          .forEach(member -> transition(member, State.LEAVING));
+      List<Member> full = new ArrayList<>(inState(State.FULL));
+      int writers = full.size() + inState(State.BACKFILLING).size();
       full.sort(this::firstToLeave);
       for (int i = 0; i < Math.min(writers - replicas, full.size()); i++) {
-        boolean spare = !sound(full.get(i).node()) || moreThanWhole();
+        boolean spare = !isInService(full.get(i).node()) || isOverReplicated();
         if (spare) {
-          turn(full.get(i), State.LEAVING);
+          transition(full.get(i), State.LEAVING);
         }
       }
     }
 
     /// Returns whether an existing member of a moving group has a full disk. Such a member is
     /// neither waited for nor reinstated.
-    private boolean outOfRoom(Member member) {
-      return group.moving() && group.members().contains(member) && full(member.node());
+    private boolean isOutOfSpace(Member member) {
+      return group.isRebalancing() && group.members().contains(member) && isDiskFull(member.node());
     }
 
-    private boolean moreThanWhole() {
-      return soundIn(State.FULL).size() > replicas;
+    private boolean isOverReplicated() {
+      return inServiceIn(State.FULL).size() > replicas;
     }
 
     /// Orders nodes that are out first, then draining nodes, then the rest; newest first within
@@ -366,23 +378,23 @@ public final class RepairPlanner {
     }
 
     private int rank(Member member) {
-      return sight.out().test(member.node()) ? 0 : sound(member.node()) ? 2 : 1;
+      return inputs.out().test(member.node()) ? 0 : isInService(member.node()) ? 2 : 1;
     }
 
-    void retire() {
-      List<Member> leaving = new ArrayList<>(in(State.LEAVING));
-      leaving.addAll(in(State.MOVING));
-      long up = soundIn(State.FULL).stream().filter(m -> soundAndUp(m.node())).count();
-      if (leaving.isEmpty() || up < replicas || !sight.settled().test(group)) {
+    void markSurplus() {
+      List<Member> leaving = new ArrayList<>(inState(State.LEAVING));
+      leaving.addAll(inState(State.MOVING));
+      long up = inServiceIn(State.FULL).stream().filter(m -> isAvailable(m.node())).count();
+      if (leaving.isEmpty() || up < replicas || !inputs.settled().test(group)) {
         return;
       }
-      boolean awaited = sight.awaited().test(group);
+      boolean blockedByWriters = inputs.blockedByWriters().test(group);
       for (Member member : leaving) {
         // A commit should not count a receipt from a node that is out.
-        boolean needed = awaited && !sight.out().test(member.node());
+        boolean needed = blockedByWriters && !inputs.out().test(member.node());
         // A member that starts leaving in this plan may still have writes in flight.
         if (member.since() <= group.epoch() && !needed) {
-          turn(member, State.SURPLUS);
+          transition(member, State.SURPLUS);
         }
       }
     }

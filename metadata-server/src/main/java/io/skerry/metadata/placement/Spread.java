@@ -12,31 +12,31 @@ final class Spread {
 
   /// Orders nodes by the number of members at their site, then in their rack, fewest first.
   static Comparator<Node> order(List<Node> members) {
-    return Comparator.comparingLong(node -> rank(members, node.place()));
+    return Comparator.comparingLong(node -> rank(members, node.location()));
   }
 
   /// Returns the sort key of [#order]. Called for every node or rack, so it avoids streams.
-  static long rank(List<Node> members, Node.Place place) {
-    return atSite(members, place.site()) << 32 | inRack(members, place);
+  static long rank(List<Node> members, Node.Location location) {
+    return atSite(members, location.site()) << 32 | inRack(members, location);
   }
 
   /// Returns whether `after` is spread over sites and racks at least as well as `before`.
-  static boolean keeps(List<Node> before, List<Node> after) {
-    return crowding(after, node -> node.place().site())
-            <= crowding(before, node -> node.place().site())
-        && crowding(after, Node::place) <= crowding(before, Node::place);
+  static boolean isPreserved(List<Node> before, List<Node> after) {
+    return colocatedPairs(after, node -> node.location().site())
+            <= colocatedPairs(before, node -> node.location().site())
+        && colocatedPairs(after, Node::location) <= colocatedPairs(before, Node::location);
   }
 
   /// Returns whether moving a member improves the spread over sites or, if that is unchanged, over
   /// racks.
-  static boolean widens(List<Node> members, Node member, Node.Place to) {
+  static boolean isImprovedByMove(List<Node> members, Node member, Node.Location to) {
     List<Node> others = new ArrayList<>(members);
     others.remove(member);
-    return rank(others, to) < rank(others, member.place());
+    return rank(others, to) < rank(others, member.location());
   }
 
   /// Counts the ordered pairs of members that share a failure domain, including self-pairs.
-  private static long crowding(List<Node> members, Function<Node, Object> domain) {
+  private static long colocatedPairs(List<Node> members, Function<Node, Object> domain) {
     return members.stream()
         .mapToLong(
             node ->
@@ -49,15 +49,15 @@ final class Spread {
   static long atSite(List<Node> members, String site) {
     long count = 0;
     for (Node member : members) {
-      count += member.place().site().equals(site) ? 1 : 0;
+      count += member.location().site().equals(site) ? 1 : 0;
     }
     return count;
   }
 
-  static long inRack(List<Node> members, Node.Place place) {
+  static long inRack(List<Node> members, Node.Location location) {
     long count = 0;
     for (Node member : members) {
-      count += member.place().equals(place) ? 1 : 0;
+      count += member.location().equals(location) ? 1 : 0;
     }
     return count;
   }

@@ -28,30 +28,30 @@ public final class Stripes {
   private final SortedMap<Integer, SortedMap<Integer, SortedSet<Integer>>> nodes = new TreeMap<>();
 
   /// The properties shared by interchangeable stripes.
-  public record Kind(int shards, Optional<SiteErasureCoding> bound) {
+  public record Kind(int shards, Optional<SiteErasureCoding> siteConstraint) {
     /// Returns the kind used by namespaces with this erasure scheme and site constraint.
-    public static Kind of(ErasureScheme coding, SiteReplicas sites) {
-      return new Kind(coding.shards(), SiteErasureCoding.of(coding, sites));
+    public static Kind of(ErasureScheme scheme, SiteReplicas sites) {
+      return new Kind(scheme.shards(), SiteErasureCoding.of(scheme, sites));
     }
 
     /// Returns the number of shards at each site.
-    public SiteReplicas shares() {
-      return bound.map(SiteErasureCoding::shares).orElse(SiteReplicas.ANYWHERE);
+    public SiteReplicas shardsPerSite() {
+      return siteConstraint.map(SiteErasureCoding::shardsPerSite).orElse(SiteReplicas.ANYWHERE);
     }
 
     /// Returns the kind of an existing stripe.
     public static Kind of(List<PlacementGroup> stripe) {
-      return new Kind(stripe.size(), stripe.getFirst().bound());
+      return new Kind(stripe.size(), stripe.getFirst().stripeConstraint());
     }
 
-    private boolean has(List<PlacementGroup> stripe) {
+    private boolean matches(List<PlacementGroup> stripe) {
       return equals(of(stripe));
     }
   }
 
   Stripes(List<PlacementGroup> groups) {
     for (PlacementGroup group : groups) {
-      if (group.striped()) {
+      if (group.isStriped()) {
         nodes
             .computeIfAbsent(group.stripe(), any -> new TreeMap<>())
             .put(group.id(), new TreeSet<>(group.holders()));
@@ -61,7 +61,7 @@ public final class Stripes {
 
   /// Returns the non-surplus members of the other groups in the stripe; empty for a replicated
   /// group.
-  SortedSet<Integer> others(PlacementGroup group) {
+  SortedSet<Integer> siblingNodes(PlacementGroup group) {
     SortedSet<Integer> others = new TreeSet<>();
     groups(group)
         .forEach(
@@ -79,13 +79,13 @@ public final class Stripes {
 
   /// Returns whether another shard of the stripe is moving. Two independently planned moves could
   /// together worsen the spread.
-  boolean othersMove(PlacementGroup group) {
-    return group.striped() && others(group).size() >= groups(group).size();
+  boolean isSiblingMoving(PlacementGroup group) {
+    return group.isStriped() && siblingNodes(group).size() >= groups(group).size();
   }
 
   /// Records that the plan adds the node to the group.
   void join(PlacementGroup group, int node) {
-    if (group.striped()) {
+    if (group.isStriped()) {
       groups(group).computeIfAbsent(group.id(), any -> new TreeSet<>()).add(node);
     }
   }
@@ -93,14 +93,14 @@ public final class Stripes {
   /// Returns a key shared by groups that count toward the same per-node target: those with the same
   /// replica count or stripe width.
   int kind(PlacementGroup group) {
-    return group.striped() ? -groups(group).size() : group.replicas();
+    return group.isStriped() ? -groups(group).size() : group.replicas();
   }
 
   /// Groups the erasure-coded placement groups by stripe.
   public static Collection<List<PlacementGroup>> of(List<PlacementGroup> groups) {
     SortedMap<Integer, List<PlacementGroup>> stripes = new TreeMap<>();
     for (PlacementGroup group : groups) {
-      if (group.striped()) {
+      if (group.isStriped()) {
         stripes.computeIfAbsent(group.stripe(), any -> new ArrayList<>()).add(group);
       }
     }
@@ -108,23 +108,24 @@ public final class Stripes {
   }
 
   /// Returns the distinct stripe kinds that the namespaces require.
-  public static List<Kind> wanted(List<Namespace> namespaces) {
+  public static List<Kind> requiredKinds(List<Namespace> namespaces) {
     return namespaces.stream()
-        .filter(namespace -> !namespace.erased())
+        .filter(namespace -> !namespace.isErased())
         .map(Namespace::policy)
         .flatMap(
-            policy -> policy.coding().map(rule -> Kind.of(rule.coding(), policy.sites())).stream())
+            policy ->
+                policy.erasureRule().map(rule -> Kind.of(rule.scheme(), policy.sites())).stream())
         .distinct()
         .toList();
   }
 
   /// Returns the updated groups of stripes that must be closed (no longer required) or reopened
   /// (required again).
-  public static List<PlacementGroup> reviewed(
+  public static List<PlacementGroup> reconcile(
       List<PlacementGroup> groups, List<Namespace> namespaces) {
-    List<Kind> wanted = wanted(namespaces);
+    List<Kind> required = requiredKinds(namespaces);
     return of(groups).stream()
-        .filter(stripe -> stripe.getFirst().closed() == wanted.contains(Kind.of(stripe)))
+        .filter(stripe -> stripe.getFirst().closed() == required.contains(Kind.of(stripe)))
         .flatMap(List::stream)
         .map(group -> group.withClosed(!group.closed()))
         .toList();
@@ -132,8 +133,11 @@ public final class Stripes {
 
   /// Represents each stripe of a kind as a single group, for use with [PlacementGroupPlanner].
   public static List<PlacementGroup> asGroups(List<PlacementGroup> groups, Kind kind) {
-    SiteReplicas shares = kind.shares();
-    return of(groups).stream().filter(kind::has).map(stripe -> asGroup(stripe).at(shares)).toList();
+    SiteReplicas shardsPerSite = kind.shardsPerSite();
+    return of(groups).stream()
+        .filter(kind::matches)
+        .map(stripe -> asGroup(stripe).constrainedTo(shardsPerSite))
+        .toList();
   }
 
   private static PlacementGroup asGroup(List<PlacementGroup> stripe) {
@@ -150,21 +154,22 @@ public final class Stripes {
   /// shards from waiting for each other's nodes.
   ///
   /// @param site maps a node ID to its site
-  public static List<PlacementGroup> movedTo(
+  public static List<PlacementGroup> reassignSites(
       List<PlacementGroup> stripe, SiteErasureCoding next, IntFunction<String> site) {
-    List<String> free = new ArrayList<>(next.shares().ofReplicas());
+    List<String> free = new ArrayList<>(next.shardsPerSite().replicaSites());
     SortedMap<Integer, PlacementGroup> moved = new TreeMap<>();
-    List<Function<PlacementGroup, Stream<String>>> wishes =
+    List<Function<PlacementGroup, Stream<String>>> preferences =
         List.of(
-            group -> group.full().stream().map(site::apply),
+            group -> group.fullNodes().stream().map(site::apply),
             group -> group.holders().stream().map(site::apply),
             group -> free.stream());
-    for (Function<PlacementGroup, Stream<String>> wish : wishes) {
+    for (Function<PlacementGroup, Stream<String>> preference : preferences) {
       for (PlacementGroup group : stripe) {
-        Optional<String> place = wish.apply(group).filter(free::contains).findFirst();
-        if (place.isPresent() && !moved.containsKey(group.id())) {
-          free.remove(place.get());
-          moved.put(group.id(), group.changed(group.members()).at(place.get(), next));
+        Optional<String> chosenSite = preference.apply(group).filter(free::contains).findFirst();
+        if (chosenSite.isPresent() && !moved.containsKey(group.id())) {
+          free.remove(chosenSite.get());
+          moved.put(
+              group.id(), group.withMembers(group.members()).constrainedTo(chosenSite.get(), next));
         }
       }
     }
@@ -180,7 +185,7 @@ public final class Stripes {
       ClusterMap map, Kind kind, long seed, List<Integer> avoidNodes) {
     Set<Integer> usable = new TreeSet<>();
     for (Node node : map.nodes()) {
-      if (node.takesData() && node.up() && !node.space().full()) {
+      if (node.acceptsData() && node.up() && !node.space().isFull()) {
         usable.add(node.id());
       }
     }
@@ -194,15 +199,15 @@ public final class Stripes {
   private static List<List<PlacementGroup>> candidates(
       ClusterMap map, Kind kind, Set<Integer> usable) {
     return of(map.groups()).stream()
-        .filter(kind::has)
-        .filter(stripe -> stripe.stream().allMatch(group -> atRest(group, usable)))
+        .filter(kind::matches)
+        .filter(stripe -> stripe.stream().allMatch(group -> isWritable(group, usable)))
         .toList();
   }
 
-  private static boolean atRest(PlacementGroup group, Set<Integer> usable) {
+  private static boolean isWritable(PlacementGroup group, Set<Integer> usable) {
     return !group.closed()
-        && group.full().size() == 1
+        && group.fullNodes().size() == 1
         && group.writers().size() == 1
-        && usable.contains(group.full().get(0));
+        && usable.contains(group.fullNodes().get(0));
   }
 }

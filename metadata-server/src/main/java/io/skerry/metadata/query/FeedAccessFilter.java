@@ -4,10 +4,10 @@ import io.skerry.metadata.model.Acl;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.FeedBatch.Directory;
 import io.skerry.metadata.model.FeedBatch.Event;
-import io.skerry.metadata.model.FeedBatch.Place;
+import io.skerry.metadata.model.FeedBatch.Location;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.InodeExtras;
-import io.skerry.metadata.query.FollowFeed.Way;
+import io.skerry.metadata.query.FollowFeed.EntryPath;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
@@ -34,7 +34,7 @@ final class FeedAccessFilter {
   private final Caller caller;
   private final int namespace;
   private final InodeId root;
-  private final Map<InodeId, Passage> passages = new LinkedHashMap<>();
+  private final Map<InodeId, Traversal> traversals = new LinkedHashMap<>();
 
   FeedAccessFilter(StateReader state, Caller caller, int namespace, InodeId root) {
     this.state = state;
@@ -47,12 +47,12 @@ final class FeedAccessFilter {
   ///
   /// @return whether the inode still exists
   boolean requireRoot() throws RejectedException {
-    Optional<Inode> found = inode(root);
+    Optional<Inode> found = reachableInode(root);
     if (found.isEmpty()) {
       return false;
     }
     Inode watched = found.get();
-    if (!passable(watched.directory() ? watched.id() : new InodeId(watched.parent()))) {
+    if (!canTraverse(watched.isDirectory() ? watched.id() : new InodeId(watched.parent()))) {
       throw new RejectedException(ErrorCode.PERMISSION_DENIED);
     }
     return true;
@@ -60,113 +60,119 @@ final class FeedAccessFilter {
 
   /// Returns the inode if it is reachable from the root. Inodes in a deleted tree keep their links,
   /// so the ancestors are checked, except for a hard-linked file, which records only one parent.
-  private Optional<Inode> inode(InodeId id) {
-    return named(id)
+  private Optional<Inode> reachableInode(InodeId id) {
+    return linkedInode(id)
         .filter(
             it ->
                 id.equals(InodeId.ROOT)
-                    || (!it.directory() && it.links() > 1)
-                    || passage(new InodeId(it.parent())) != Passage.GONE);
+                    || (!it.isDirectory() && it.links() > 1)
+                    || traversal(new InodeId(it.parent())) != Traversal.DELETED);
   }
 
-  private Optional<Inode> named(InodeId id) {
+  private Optional<Inode> linkedInode(InodeId id) {
     return state
         .get(Inode.key(namespace, id))
         .filter(it -> it.links() > 0 && (it.parent() != 0 || it.id().equals(InodeId.ROOT)));
   }
 
   private boolean allowed(Inode inode, int bits) {
-    return Permissions.allow(state, caller, inode, bits);
+    return Permissions.isAllowed(state, caller, inode, bits);
   }
 
   /// Whether the caller can search a directory and all its ancestors.
-  private enum Passage {
-    OPEN,
-    CLOSED,
-    GONE
+  private enum Traversal {
+    ALLOWED,
+    DENIED,
+    DELETED
   }
 
-  private boolean passable(InodeId id) {
-    return passage(id) == Passage.OPEN;
+  private boolean canTraverse(InodeId id) {
+    return traversal(id) == Traversal.ALLOWED;
   }
 
   /// Walks up to the first cached ancestor, then caches the result for each directory below it.
-  private Passage passage(InodeId directory) {
-    Deque<Inode> way = new ArrayDeque<>();
-    InodeId at = directory;
-    Passage passage = passages.get(at);
-    while (passage == null) {
-      Optional<Inode> next = named(at);
-      if (next.isEmpty() || way.size() == MAX_DEPTH) {
-        passage = next.isEmpty() ? Passage.GONE : Passage.CLOSED;
+  private Traversal traversal(InodeId directory) {
+    Deque<Inode> ancestors = new ArrayDeque<>();
+    InodeId current = directory;
+    Traversal traversal = traversals.get(current);
+    while (traversal == null) {
+      Optional<Inode> next = linkedInode(current);
+      if (next.isEmpty() || ancestors.size() == MAX_DEPTH) {
+        traversal = next.isEmpty() ? Traversal.DELETED : Traversal.DENIED;
       } else {
-        way.push(next.get());
-        InodeId above = new InodeId(next.get().parent());
-        passage = at.equals(InodeId.ROOT) ? Passage.OPEN : passages.get(above);
-        at = above;
+        ancestors.push(next.get());
+        InodeId parentRef = new InodeId(next.get().parent());
+        traversal = current.equals(InodeId.ROOT) ? Traversal.ALLOWED : traversals.get(parentRef);
+        current = parentRef;
       }
     }
-    for (Inode step : way) {
-      if (passage == Passage.OPEN && !allowed(step, Permissions.EXECUTE)) {
-        passage = Passage.CLOSED;
+    for (Inode step : ancestors) {
+      if (traversal == Traversal.ALLOWED && !allowed(step, Permissions.EXECUTE)) {
+        traversal = Traversal.DENIED;
       }
-      passages.put(step.id(), passage);
+      traversals.put(step.id(), traversal);
     }
-    return passage;
+    return traversal;
   }
 
-  private enum Right {
-    GIVEN,
+  private enum Access {
+    GRANTED,
     UNKNOWN,
     NONE
   }
 
-  Glance on(FeedBatch batch) {
-    return new Glance(batch);
+  BatchView viewOf(FeedBatch batch) {
+    return new BatchView(batch);
   }
 
   /// The caller's access to the directories of one batch. Relies on parents preceding children.
-  final class Glance {
+  final class BatchView {
     private final FeedBatch batch;
     private final boolean[] inside;
-    private final Right[] listable;
+    private final Access[] listable;
 
-    private Glance(FeedBatch batch) {
+    private BatchView(FeedBatch batch) {
       this.batch = batch;
       int size = batch.directories().size();
       inside = new boolean[size];
-      listable = new Right[size];
-      Right[] passed = new Right[size];
+      listable = new Access[size];
+      Access[] searchable = new Access[size];
       for (int i = 0; i < size; i++) {
         Directory directory = batch.directories().get(i);
-        int above = directory.above();
-        inside[i] = directory.inode().equals(root) || (above >= 0 && inside[above]);
-        passed[i] = may(above < 0 ? Right.GIVEN : passed[above], directory, Permissions.EXECUTE);
-        listable[i] = may(passed[i], directory, LIST);
+        int parentRef = directory.parentIndex();
+        inside[i] = directory.inode().equals(root) || (parentRef >= 0 && inside[parentRef]);
+        searchable[i] =
+            checkAccess(
+                parentRef < 0 ? Access.GRANTED : searchable[parentRef],
+                directory,
+                Permissions.EXECUTE);
+        listable[i] = checkAccess(searchable[i], directory, LIST);
       }
     }
 
     /// Checks both past and current permissions, given the result for the path so far.
-    private Right may(Right sofar, Directory directory, int bits) {
-      if (caller.superuser() || sofar == Right.NONE) {
-        return sofar;
+    private Access checkAccess(Access pathAccess, Directory directory, int bits) {
+      if (caller.superuser() || pathAccess == Access.NONE) {
+        return pathAccess;
       }
-      Optional<Inode> now = inode(directory.inode());
-      if (now.isPresent() && !(allowed(now.get(), bits) && passable(directory.inode()))) {
-        return Right.NONE;
+      Optional<Inode> now = reachableInode(directory.inode());
+      if (now.isPresent() && !(allowed(now.get(), bits) && canTraverse(directory.inode()))) {
+        return Access.NONE;
       }
-      boolean lost =
+      boolean aclDeleted =
           directory.acl() != 0 && state.get(Acl.key(namespace, directory.acl())).isEmpty();
       // If the old ACL has been deleted, only the owner's access can be determined. If the
       // directory was deleted too, the event for its removal is sufficient.
-      if (lost && caller.uid() != directory.ownership().uid()) {
-        return now.isPresent() ? Right.UNKNOWN : Right.NONE;
+      if (aclDeleted && caller.uid() != directory.ownership().uid()) {
+        return now.isPresent() ? Access.UNKNOWN : Access.NONE;
       }
-      return then(directory, lost ? 0 : directory.acl(), bits) ? sofar : Right.NONE;
+      return wasAllowed(directory, aclDeleted ? 0 : directory.acl(), bits)
+          ? pathAccess
+          : Access.NONE;
     }
 
-    private boolean then(Directory directory, long acl, int bits) {
-      Inode was =
+    private boolean wasAllowed(Directory directory, long acl, int bits) {
+      Inode snapshot =
           new Inode(
               namespace,
               directory.inode(),
@@ -181,37 +187,37 @@ final class FeedAccessFilter {
               0,
               0,
               InodeExtras.of(0, acl, 0));
-      return allowed(was, bits);
+      return allowed(snapshot, bits);
     }
 
     /// Returns whether the location is watched but the caller's access to it cannot be determined.
-    boolean unsure(Event event, Place place) {
-      return place.exists()
-          && listable[place.directory()] == Right.UNKNOWN
-          && (inside[place.directory()] || event.what().inode().equals(root));
+    boolean isAccessUnknown(Event event, Location location) {
+      return location.exists()
+          && listable[location.directory()] == Access.UNKNOWN
+          && (inside[location.directory()] || event.subject().inode().equals(root));
     }
 
     /// Returns the location's path relative to the watched inode, if the caller may see it.
-    Optional<Way> way(Event event, Place place) {
-      if (!place.exists() || listable[place.directory()] != Right.GIVEN) {
+    Optional<EntryPath> visiblePath(Event event, Location location) {
+      if (!location.exists() || listable[location.directory()] != Access.GRANTED) {
         return Optional.empty();
       }
-      InodeId parent = batch.directories().get(place.directory()).inode();
-      if (inside[place.directory()]) {
-        return Optional.of(new Way(path(place), parent));
+      InodeId parent = batch.directories().get(location.directory()).inode();
+      if (inside[location.directory()]) {
+        return Optional.of(new EntryPath(path(location), parent));
       }
-      return event.what().inode().equals(root)
-          ? Optional.of(new Way("", parent))
+      return event.subject().inode().equals(root)
+          ? Optional.of(new EntryPath("", parent))
           : Optional.empty();
     }
 
-    private String path(Place place) {
+    private String path(Location location) {
       Deque<String> names = new ArrayDeque<>();
-      names.push(place.name());
-      Directory at = batch.directories().get(place.directory());
-      while (!at.inode().equals(root)) {
-        names.push(at.name());
-        at = batch.directories().get(at.above());
+      names.push(location.name());
+      Directory current = batch.directories().get(location.directory());
+      while (!current.inode().equals(root)) {
+        names.push(current.name());
+        current = batch.directories().get(current.parentIndex());
       }
       return String.join("/", names);
     }

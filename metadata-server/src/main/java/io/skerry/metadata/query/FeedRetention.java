@@ -18,33 +18,33 @@ public record FeedRetention(long ageNanos, long events) {
   ///
   /// @param trimmed sequence number of the last trimmed event
   /// @param last sequence number of the newest event
-  public record Extent(long trimmed, long last) {
-    public static Extent of(StateReader state, int namespace) {
-      return new Extent(
-          counted(state, Counter.Kind.FEED_TRIMMED, namespace),
-          counted(state, Counter.Kind.FEED, namespace));
+  public record Bounds(long trimmed, long last) {
+    public static Bounds of(StateReader state, int namespace) {
+      return new Bounds(
+          counterValue(state, Counter.Kind.FEED_TRIMMED, namespace),
+          counterValue(state, Counter.Kind.FEED, namespace));
     }
 
-    private static long counted(StateReader state, Counter.Kind kind, int namespace) {
-      return state.get(Counter.key(kind, namespace)).map(Counter::last).orElse(0L);
+    private static long counterValue(StateReader state, Counter.Kind kind, int namespace) {
+      return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
     }
 
-    public long kept() {
+    public long size() {
       return last - trimmed;
     }
   }
 
   /// Returns the maximum size of the feed, which applies regardless of the event count.
-  public long bytes() {
+  public long maxBytes() {
     return events * EVENT_BYTES;
   }
 
   /// Returns the sequence number of the last event that exceeds the age or count limit, or the
   /// current trim position if none does.
-  public long through(StateReader state, int namespace, long nowNanos) {
-    Extent extent = Extent.of(state, namespace);
-    long low = Math.max(extent.trimmed(), extent.last() - events);
-    long high = extent.last();
+  public long trimPosition(StateReader state, int namespace, long nowNanos) {
+    Bounds bounds = Bounds.of(state, namespace);
+    long low = Math.max(bounds.trimmed(), bounds.last() - events);
+    long high = bounds.last();
     // Binary search: timestamps increase with sequence numbers, apart from clock skew between
     // leaders.
     while (low < high) {

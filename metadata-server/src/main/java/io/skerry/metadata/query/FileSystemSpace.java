@@ -24,7 +24,7 @@ public record FileSystemSpace(int namespace) {
       long usedBytes,
       Namespace.Quota quota) {}
 
-  public Space answer(StateReader state) throws RejectedException {
+  public Space execute(StateReader state) throws RejectedException {
     Namespace row =
         state
             .get(Namespace.key(namespace))
@@ -42,28 +42,28 @@ public record FileSystemSpace(int namespace) {
         usable(nodes, sites, node -> node.space().capacityBytes()),
         usable(nodes, sites, node -> node.up() ? node.space().freeBytes() : 0),
         row.policy().replicas(),
-        count(state, Counter.Kind.INODES_LIVE),
-        count(state, Counter.Kind.BYTES_LIVE),
+        counterValue(state, Counter.Kind.INODES_LIVE),
+        counterValue(state, Counter.Kind.BYTES_LIVE),
         row.quota());
   }
 
   /// Under a site constraint, the site with the least space per replica is the limit. A site with
   /// no space, such as one that is down, is ignored because writes continue without it.
   private static long usable(List<Node> nodes, SiteReplicas sites, ToLongFunction<Node> bytes) {
-    if (sites.anywhere()) {
+    if (sites.isUnconstrained()) {
       return nodes.stream().mapToLong(bytes).sum();
     }
-    long each = 0;
+    long perReplica = 0;
     for (String site : sites.names()) {
-      long there =
-          nodes.stream().filter(node -> node.place().site().equals(site)).mapToLong(bytes).sum()
-              / sites.at(site);
-      each = each == 0 || (there > 0 && there < each) ? there : each;
+      long atSite =
+          nodes.stream().filter(node -> node.location().site().equals(site)).mapToLong(bytes).sum()
+              / sites.replicasAt(site);
+      perReplica = perReplica == 0 || (atSite > 0 && atSite < perReplica) ? atSite : perReplica;
     }
-    return each * sites.ofReplicas().size();
+    return perReplica * sites.replicaSites().size();
   }
 
-  private long count(StateReader state, Counter.Kind kind) {
-    return state.get(Counter.key(kind, namespace)).map(Counter::last).orElse(0L);
+  private long counterValue(StateReader state, Counter.Kind kind) {
+    return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
   }
 }

@@ -15,21 +15,21 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /// Finds a lock that conflicts with a request, like `F_GETLK`.
-public record FindLock(Caller caller, FileTarget target, LockRequest wish) {
+public record FindLock(Caller caller, FileTarget target, LockRequest request) {
   /// A conflicting lock.
   ///
   /// @param principal its holder; empty if the holder's session is ending
-  public record Found(Lock lock, String principal) {}
+  public record Conflict(Lock lock, String principal) {}
 
   /// Returns the conflicting lock with the lowest start offset, if any.
   ///
   /// @throws RejectedException if the file does not exist or the caller may not take the lock
-  public Optional<Found> answer(StateReader state) throws RejectedException {
+  public Optional<Conflict> execute(StateReader state) throws RejectedException {
     Inode file = file(state);
     return new FileLocks(state, file.namespace(), file.id())
-        .against(wish).stream()
+        .conflicts(request).stream()
             .min(Comparator.comparingLong(lock -> lock.range().start()))
-            .map(lock -> new Found(lock, principal(state, lock.owner().session())));
+            .map(lock -> new Conflict(lock, principal(state, lock.owner().session())));
   }
 
   /// Resolves the file.
@@ -37,11 +37,11 @@ public record FindLock(Caller caller, FileTarget target, LockRequest wish) {
   /// @throws RejectedException if it does not exist or the caller may not take the lock
   public Inode file(StateReader state) throws RejectedException {
     Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).resolve(target));
-    FileLocks.requireRight(state, caller, target, file, wish);
+    FileLocks.requirePermission(state, caller, target, file, request);
     return file;
   }
 
   private static String principal(StateReader state, long session) {
-    return state.get(Session.key(session)).map(Session::opener).orElse("");
+    return state.get(Session.key(session)).map(Session::owner).orElse("");
   }
 }

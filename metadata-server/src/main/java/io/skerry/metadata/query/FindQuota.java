@@ -14,11 +14,11 @@ import java.util.Optional;
 public record FindQuota(Caller caller, FileTarget target) {
   /// @param name the quota directory's name; empty if it was deleted
   /// @param scanning whether the initial quota scan is still running
-  public record Found(DirectoryQuota row, String name, boolean counting) {}
+  public record Result(DirectoryQuota row, String name, boolean scanning) {}
 
   /// Returns empty if no directory quota applies.
-  public Optional<Found> answer(StateReader state) throws RejectedException {
-    Inode inode = new Lookup(caller, target).answer(state);
+  public Optional<Result> execute(StateReader state) throws RejectedException {
+    Inode inode = new Lookup(caller, target).execute(state);
     if (inode.extras().quota() == 0) {
       return Optional.empty();
     }
@@ -28,10 +28,10 @@ public record FindQuota(Caller caller, FileTarget target) {
             .get(Inode.key(inode.namespace(), directory))
             .map(found -> found.extras().name())
             .orElse("");
-    boolean counting =
+    boolean scanning =
         QuotaScanWalk.scannedDirectory(state, inode.namespace()) == directory.value();
     return state
         .get(DirectoryQuota.key(inode.namespace(), directory))
-        .map(row -> new Found(row, name, counting));
+        .map(row -> new Result(row, name, scanning));
   }
 }

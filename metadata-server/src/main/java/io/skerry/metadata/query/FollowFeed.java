@@ -24,7 +24,7 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
   private static final int PAGE = 16;
 
   /// Maximum number of events scanned per call, whether visible or not.
-  private static final int MAX_LOOKED = 20_000;
+  private static final int MAX_SCANNED = 20_000;
 
   /// Maximum total path length per response, in UTF-16 units. A single path can reach 100,000.
   private static final int MAX_CHARACTERS = 1 << 20;
@@ -34,72 +34,79 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
   /// @param kind a move into the caller's view is CREATED, and a move out of it is REMOVED
   /// @param path relative to the watched inode; empty for that inode itself
   /// @param from the previous path of a renamed entry
-  public record Seen(
-      long number, long timeNanos, Kind kind, Way path, Optional<Way> from, Event event) {}
+  public record VisibleEvent(
+      long number,
+      long timeNanos,
+      Kind kind,
+      EntryPath path,
+      Optional<EntryPath> from,
+      Event event) {}
 
   /// The relative path of an entry.
   ///
   /// @param parent the directory that contains the entry
-  public record Way(String path, InodeId parent) {}
+  public record EntryPath(String path, InodeId parent) {}
 
   /// A page of events.
   ///
   /// @param last sequence number of the last event scanned, from which to resume
   /// @param lag number of events not yet scanned
-  public record Page(List<Seen> events, long last, long behind) {}
+  public record Page(List<VisibleEvent> events, long last, long lag) {}
 
   /// @throws RejectedException CURSOR_EXPIRED if `after` is outside the retained range; STALE if
   ///   the watched inode was deleted and all events have been delivered
-  public Page answer(StateReader state) throws RejectedException {
-    FeedRetention.Extent extent = FeedRetention.Extent.of(state, namespace);
-    if (after < extent.trimmed() || after > extent.last()) {
+  public Page execute(StateReader state) throws RejectedException {
+    FeedRetention.Bounds bounds = FeedRetention.Bounds.of(state, namespace);
+    if (after < bounds.trimmed() || after > bounds.last()) {
       throw new RejectedException(
-          ErrorCode.PLACE_LOST,
+          ErrorCode.CURSOR_EXPIRED,
           "the change feed retains events "
-              + (extent.trimmed() + 1)
+              + (bounds.trimmed() + 1)
               + " to "
-              + extent.last()
+              + bounds.last()
               + " and cannot resume after event "
               + after);
     }
-    FeedAccessFilter sight = new FeedAccessFilter(state, caller, namespace, root);
-    boolean there = sight.requireRoot();
-    Found seen = new Found(Math.clamp(limit, 1, MAX_LIMIT));
+    FeedAccessFilter filter = new FeedAccessFilter(state, caller, namespace, root);
+    boolean rootExists = filter.requireRoot();
+    PageBuilder builder = new PageBuilder(Math.clamp(limit, 1, MAX_LIMIT));
     long last = after;
-    long end = Math.min(extent.last(), after + MAX_LOOKED);
-    while (last < end && !seen.enough()) {
+    long end = Math.min(bounds.last(), after + MAX_SCANNED);
+    while (last < end && !builder.isFull()) {
       List<FeedBatch> page = state.scan(FeedBatch.after(namespace, last), PAGE);
       if (page.isEmpty()) {
-        throw new IllegalStateException("missing change feed event " + (last + 1) + " in " + extent);
+        throw new IllegalStateException(
+            "missing change feed event " + (last + 1) + " in " + bounds);
       }
       for (FeedBatch batch : page) {
-        last = look(sight.on(batch), batch, last, seen);
-        if (last >= end || seen.enough()) {
+        last = scanBatch(filter.viewOf(batch), batch, last, builder);
+        if (last >= end || builder.isFull()) {
           break;
         }
       }
     }
-    if (!there && seen.events.isEmpty() && last == extent.last()) {
+    if (!rootExists && builder.events.isEmpty() && last == bounds.last()) {
       throw new RejectedException(ErrorCode.STALE, "The watched file or directory was deleted");
     }
-    return new Page(List.copyOf(seen.events), last, extent.last() - last);
+    return new Page(List.copyOf(builder.events), last, bounds.last() - last);
   }
 
   /// Collects events until a limit is reached.
-  private static final class Found {
-    private final List<Seen> events = new ArrayList<>();
-    private final int wanted;
+  private static final class PageBuilder {
+    private final List<VisibleEvent> events = new ArrayList<>();
+    private final int maxEvents;
     private long characters;
     private boolean ended;
 
-    Found(int wanted) {
-      this.wanted = wanted;
+    PageBuilder(int maxEvents) {
+      this.maxEvents = maxEvents;
     }
 
-    void add(Seen event) {
+    void add(VisibleEvent event) {
       events.add(event);
       characters +=
-          event.path().path().length() + event.from().map(way -> way.path().length()).orElse(0);
+          event.path().path().length()
+              + event.from().map(entryPath -> entryPath.path().length()).orElse(0);
     }
 
     /// Ends the page before an event whose visibility cannot be determined. Fails only if there are
@@ -107,7 +114,7 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
     void endBefore(long number) throws RejectedException {
       if (events.isEmpty()) {
         throw new RejectedException(
-            ErrorCode.PLACE_LOST,
+            ErrorCode.CURSOR_EXPIRED,
             "a directory's ACL has changed since event "
                 + number
                 + ", so access to that event can no longer be checked");
@@ -115,41 +122,46 @@ public record FollowFeed(Caller caller, int namespace, InodeId root, long after,
       ended = true;
     }
 
-    boolean enough() {
-      return ended || events.size() >= wanted || characters >= MAX_CHARACTERS;
+    boolean isFull() {
+      return ended || events.size() >= maxEvents || characters >= MAX_CHARACTERS;
     }
   }
 
   /// Collects a batch's events after `from` and returns the last sequence number scanned.
-  private long look(FeedAccessFilter.Glance glance, FeedBatch batch, long from, Found seen)
+  private long scanBatch(
+      FeedAccessFilter.BatchView view, FeedBatch batch, long from, PageBuilder builder)
       throws RejectedException {
     long number = from;
-    while (number < batch.last() && !seen.enough()) {
+    while (number < batch.last() && !builder.isFull()) {
       Event event = batch.events().get((int) (number + 1 - batch.first()));
-      if (glance.unsure(event, event.place()) || glance.unsure(event, event.from())) {
-        seen.endBefore(number + 1);
+      if (view.isAccessUnknown(event, event.location())
+          || view.isAccessUnknown(event, event.from())) {
+        builder.endBefore(number + 1);
         break;
       }
       number++;
-      seen(glance, batch, event, number).ifPresent(seen::add);
+      toVisibleEvent(view, batch, event, number).ifPresent(builder::add);
     }
     return number;
   }
 
-  private static Optional<Seen> seen(
-      FeedAccessFilter.Glance glance, FeedBatch batch, Event event, long number) {
-    Optional<Way> place = glance.way(event, event.place());
-    Optional<Way> from = glance.way(event, event.from());
-    if (place.isPresent()) {
-      boolean arrived = event.from().exists() && from.isEmpty();
-      Kind kind = arrived ? Kind.CREATED : event.kind();
-      return Optional.of(new Seen(number, batch.timeNanos(), kind, place.get(), from, event));
+  private static Optional<VisibleEvent> toVisibleEvent(
+      FeedAccessFilter.BatchView view, FeedBatch batch, Event event, long number) {
+    Optional<EntryPath> location = view.visiblePath(event, event.location());
+    Optional<EntryPath> from = view.visiblePath(event, event.from());
+    if (location.isPresent()) {
+      boolean movedIntoView = event.from().exists() && from.isEmpty();
+      Kind kind = movedIntoView ? Kind.CREATED : event.kind();
+      return Optional.of(
+          new VisibleEvent(number, batch.timeNanos(), kind, location.get(), from, event));
     }
     // An exchange out of view is not a removal: the entry that took over the name has its own
     // event.
     return event.kind() == Kind.EXCHANGED
         ? Optional.empty()
         : from.map(
-            way -> new Seen(number, batch.timeNanos(), Kind.REMOVED, way, Optional.empty(), event));
+            entryPath ->
+                new VisibleEvent(
+                    number, batch.timeNanos(), Kind.REMOVED, entryPath, Optional.empty(), event));
   }
 }

@@ -38,14 +38,14 @@ public record ListDirectory(
   /// @param more whether further entries follow
   public record Page(List<Entry> entries, boolean more) {}
 
-  public Page answer(StateReader state) throws RejectedException {
+  public Page execute(StateReader state) throws RejectedException {
     return page(state, directory(state));
   }
 
   /// Resolves the directory and checks that the caller may list it.
   public Inode directory(StateReader state) throws RejectedException {
     Inode directory = new PathWalk(state, caller).resolve(target);
-    if (!directory.directory()) {
+    if (!directory.isDirectory()) {
       throw new RejectedException(ErrorCode.NOT_A_DIRECTORY);
     }
     // POSIX requires read permission for names, and search permission as well for attributes.
@@ -56,15 +56,15 @@ public record ListDirectory(
 
   /// Reads the page without checking permissions. The result does not depend on the caller.
   public Page page(StateReader state, Inode directory) {
-    int wanted = Math.max(1, Math.min(limit, MAX_LIMIT));
+    int pageSize = Math.max(1, Math.min(limit, MAX_LIMIT));
     RowRange<Dentry> all = Dentry.of(directory.namespace(), directory.id());
     RowRange<Dentry> range =
         after.isEmpty()
             ? all
             : all.after(Dentry.key(directory.namespace(), directory.id(), after.get()));
-    List<Dentry> rows = state.scan(range, wanted + 1);
-    List<Dentry> page = rows.subList(0, Math.min(wanted, rows.size()));
-    return new Page(entries(state, page), rows.size() > wanted);
+    List<Dentry> rows = state.scan(range, pageSize + 1);
+    List<Dentry> page = rows.subList(0, Math.min(pageSize, rows.size()));
+    return new Page(entries(state, page), rows.size() > pageSize);
   }
 
   private static List<Entry> entries(StateReader state, List<Dentry> page) {

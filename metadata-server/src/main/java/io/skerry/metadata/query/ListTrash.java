@@ -27,18 +27,18 @@ public record ListTrash(Caller caller, int namespace, String path, long before, 
   ///
   /// @param path the original path, or only the name if the parent directory no longer exists
   /// @param inPlace whether it can be restored to its original directory
-  public record Found(TrashedInode row, Inode inode, String path, boolean inPlace) {}
+  public record Entry(TrashedInode row, Inode inode, String path, boolean inPlace) {}
 
   /// @param next the value of `before` for the next page; 0 if there is none
-  public record Page(List<Found> found, long next) {}
+  public record Page(List<Entry> entries, long next) {}
 
-  public Page answer(StateReader state) {
-    long gone = counted(state, Counter.Kind.TRASH_GONE);
-    long high = Math.min(before - 1, counted(state, Counter.Kind.TRASH));
-    long end = Math.max(gone, high - MAX_EXAMINED);
-    int wanted = Math.max(1, Math.min(limit, MAX_LIMIT));
-    TrashPermissions rights = new TrashPermissions(state, caller, namespace);
-    List<Found> found = new ArrayList<>();
+  public Page execute(StateReader state) {
+    long trimmed = counterValue(state, Counter.Kind.TRASH_TRIMMED);
+    long high = Math.min(before - 1, counterValue(state, Counter.Kind.TRASH));
+    long end = Math.max(trimmed, high - MAX_EXAMINED);
+    int pageSize = Math.max(1, Math.min(limit, MAX_LIMIT));
+    TrashPermissions permissions = new TrashPermissions(state, caller, namespace);
+    List<Entry> entries = new ArrayList<>();
     while (high > end) {
       long low = Math.max(end, high - MAX_LIMIT);
       for (TrashedInode row :
@@ -46,33 +46,35 @@ public record ListTrash(Caller caller, int namespace, String path, long before, 
         if (row.number() > high) {
           continue; // the scan overshoots if the sequence has gaps
         }
-        look(state, rights, row).ifPresent(found::add);
-        if (found.size() == wanted) {
-          return new Page(found, row.number() > gone + 1 ? row.number() : 0);
+        toVisibleEntry(state, permissions, row).ifPresent(entries::add);
+        if (entries.size() == pageSize) {
+          return new Page(entries, row.number() > trimmed + 1 ? row.number() : 0);
         }
       }
       high = low;
     }
-    return new Page(found, high > gone ? high + 1 : 0);
+    return new Page(entries, high > trimmed ? high + 1 : 0);
   }
 
-  private Optional<Found> look(StateReader state, TrashPermissions rights, TrashedInode row) {
-    Optional<TrashPermissions.Way> way = rights.way(row);
-    String place =
-        way.flatMap(TrashPermissions.Way::path)
+  private Optional<Entry> toVisibleEntry(
+      StateReader state, TrashPermissions permissions, TrashedInode row) {
+    Optional<TrashPermissions.Ancestry> origin = permissions.ancestryOf(row);
+    String originalPath =
+        origin
+            .flatMap(TrashPermissions.Ancestry::path)
             .map(directory -> directory + "/" + row.name())
             .orElse(row.name().value());
-    if (!path.isEmpty() && !place.equals(path) && !place.startsWith(path + "/")) {
+    if (!path.isEmpty() && !originalPath.equals(path) && !originalPath.startsWith(path + "/")) {
       return Optional.empty();
     }
-    boolean inPlace = way.filter(TrashPermissions.Way::inPlace).isPresent();
+    boolean inPlace = origin.filter(TrashPermissions.Ancestry::inPlace).isPresent();
     return state
         .get(Inode.key(namespace, row.inode()))
-        .filter(inode -> rights.sees(row, inode))
-        .map(inode -> new Found(row, inode, place, inPlace));
+        .filter(inode -> permissions.canList(row, inode))
+        .map(inode -> new Entry(row, inode, originalPath, inPlace));
   }
 
-  private long counted(StateReader state, Counter.Kind kind) {
-    return state.get(Counter.key(kind, namespace)).map(Counter::last).orElse(0L);
+  private long counterValue(StateReader state, Counter.Kind kind) {
+    return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
   }
 }

@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Lists one page of a directory together with the chunks that store each file (ADR 0122).
+/// Lists one page of a directory together with the chunks that store each file (ADR 0031).
 ///
 /// @param maxExtents the page ends with the file that reaches this total; no layout is returned for
 ///   a file that exceeds it alone
@@ -26,64 +26,64 @@ public record LocateEntries(ListDirectory listing, int maxExtents) {
 
   /// @param layouts for each entry, runs that cover the whole file; no runs if the caller may not
   ///   read it
-  public record Located(ListDirectory.Page page, List<Optional<List<Run>>> contents) {}
+  public record Located(ListDirectory.Page page, List<Optional<List<Run>>> layouts) {}
 
-  public Located answer(StateReader state) throws RejectedException {
+  public Located execute(StateReader state) throws RejectedException {
     Inode directory = listing.directory(state);
     ListDirectory.Page page = listing.page(state, directory);
     int blockBytes =
         state.get(Namespace.key(directory.namespace())).orElseThrow().policy().blockBytes();
-    List<Optional<List<Run>>> contents = new ArrayList<>();
-    int read = 0;
-    while (contents.size() < page.entries().size() && read < maxExtents) {
-      Inode file = page.entries().get(contents.size()).inode();
+    List<Optional<List<Run>>> layouts = new ArrayList<>();
+    int extentsRead = 0;
+    while (layouts.size() < page.entries().size() && extentsRead < maxExtents) {
+      Inode file = page.entries().get(layouts.size()).inode();
       if (file.type() != FileType.REGULAR
           || file.size() == 0
-          || !Permissions.allow(state, listing.caller(), file, Permissions.READ)) {
-        contents.add(Optional.of(List.of()));
+          || !Permissions.isAllowed(state, listing.caller(), file, Permissions.READ)) {
+        layouts.add(Optional.of(List.of()));
         continue;
       }
       List<Extent> extents = state.scan(Extent.of(file.namespace(), file.id()), maxExtents + 1);
-      read += extents.size();
-      contents.add(
+      extentsRead += extents.size();
+      layouts.add(
           extents.size() > maxExtents
               ? Optional.empty()
               : Optional.of(runs(state, extents, file.size(), blockBytes)));
     }
-    boolean more = page.more() || contents.size() < page.entries().size();
+    boolean more = page.more() || layouts.size() < page.entries().size();
     return new Located(
-        new ListDirectory.Page(page.entries().subList(0, contents.size()), more), contents);
+        new ListDirectory.Page(page.entries().subList(0, layouts.size()), more), layouts);
   }
 
   private static List<Run> runs(
       StateReader state, List<Extent> extents, long size, int blockBytes) {
     List<Run> runs = new ArrayList<>();
-    long at = 0;
+    long offset = 0;
     for (Extent extent : extents) {
       long begin = Math.min(extent.offset(), size);
-      add(runs, begin - at, Optional.empty());
-      at = Math.min(extent.end(), size);
-      Chunk chunk = OpenForRead.toRead(state, extent.chunk());
-      if (chunk.placeless() && chunk.coded().isPresent()) {
-        runs.addAll(inShards(state, chunk, extent.chunkOffset(), at - begin, blockBytes));
+      add(runs, begin - offset, Optional.empty());
+      offset = Math.min(extent.end(), size);
+      Chunk chunk = OpenForRead.chunkForReading(state, extent.chunk());
+      if (chunk.hasNoReplicas() && chunk.shardSet().isPresent()) {
+        runs.addAll(inShards(state, chunk, extent.chunkOffset(), offset - begin, blockBytes));
       } else {
-        add(runs, at - begin, Optional.of(chunk));
+        add(runs, offset - begin, Optional.of(chunk));
       }
     }
-    add(runs, size - at, Optional.empty());
+    add(runs, size - offset, Optional.empty());
     return runs;
   }
 
   private static List<Run> inShards(
       StateReader state, Chunk chunk, long from, long length, int blockBytes) {
-    Chunk.Coded coded = chunk.coded().orElseThrow();
+    Chunk.ShardSet shardSet = chunk.shardSet().orElseThrow();
     int blocks = BlockLayout.blocks(chunk.length(), blockBytes);
     List<Run> runs = new ArrayList<>();
     for (Chunk shard : ErasureCodedChunks.shards(state, chunk)) {
-      int number = coded.number(shard.id());
-      if (number < coded.coding().data()) {
-        long begin = (long) coded.coding().firstBlock(blocks, number) * blockBytes;
-        long end = (long) coded.coding().firstBlock(blocks, number + 1) * blockBytes;
+      int number = shardSet.indexOf(shard.id());
+      if (number < shardSet.scheme().data()) {
+        long begin = (long) shardSet.scheme().firstBlock(blocks, number) * blockBytes;
+        long end = (long) shardSet.scheme().firstBlock(blocks, number + 1) * blockBytes;
         add(runs, Math.min(end, from + length) - Math.max(begin, from), Optional.of(shard));
       }
     }

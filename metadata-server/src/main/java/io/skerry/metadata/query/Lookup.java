@@ -16,7 +16,7 @@ import java.util.Optional;
 /// Resolves one inode.
 ///
 /// @param requiredPermissions permissions that the caller must have on it, as in access(2)
-public record Lookup(Caller caller, FileTarget target, int rights) {
+public record Lookup(Caller caller, FileTarget target, int requiredPermissions) {
   private static final int MAX_SIBLINGS = 1_000;
 
   /// Creates a lookup that requires only search permission along the path.
@@ -25,9 +25,9 @@ public record Lookup(Caller caller, FileTarget target, int rights) {
   }
 
   /// Returns the inode. A trailing symbolic link is not followed.
-  public Inode answer(StateReader state) throws RejectedException {
+  public Inode execute(StateReader state) throws RejectedException {
     Inode found = new PathWalk(state, caller).resolve(target);
-    Permissions.requireAccess(state, caller, found, rights);
+    Permissions.requireAccess(state, caller, found, requiredPermissions);
     return found;
   }
 
@@ -38,7 +38,7 @@ public record Lookup(Caller caller, FileTarget target, int rights) {
   /// list it.
   public Optional<Siblings> siblings(StateReader state) {
     try {
-      Optional<Inode> found = new PathWalk(state, caller).missingIn(target);
+      Optional<Inode> found = new PathWalk(state, caller).parentIfMissing(target);
       if (found.isEmpty() || state.get(found.get().key()).orElseThrow().children() > MAX_SIBLINGS) {
         return Optional.empty();
       }

@@ -36,7 +36,7 @@ import java.util.TreeMap;
 public record OpenForRead(
     Caller caller,
     FileTarget target,
-    boolean held,
+    boolean alreadyOpen,
     long fromOffset,
     int maxExtents,
     long expectedVersion) {
@@ -50,8 +50,9 @@ public record OpenForRead(
   private static final int MAX_CHUNKS = MAX_EXTENTS - ErasureScheme.MAX_SHARDS;
 
   public OpenForRead {
-    if (held && !target.names().isEmpty()) {
-      throw new IllegalArgumentException("an open file must be addressed by inode ID without a path: " + target);
+    if (alreadyOpen && !target.names().isEmpty()) {
+      throw new IllegalArgumentException(
+          "an open file must be addressed by inode ID without a path: " + target);
     }
   }
 
@@ -84,37 +85,37 @@ public record OpenForRead(
   /// Chunks have no back references to files, so erasure coding changes it for every file in the
   /// namespace.
   public static long layout(StateReader state, Inode file) {
-    RowKey<Counter> coded = Counter.key(Counter.Kind.CODED_BYTES, file.namespace());
-    return file.extras().layout() + (state.get(coded).map(Counter::last).orElse(0L) << 16);
+    RowKey<Counter> coded = Counter.key(Counter.Kind.ERASURE_CODED_BYTES, file.namespace());
+    return file.extras().layout() + (state.get(coded).map(Counter::value).orElse(0L) << 16);
   }
 
-  public Content answer(StateReader state) throws RejectedException {
+  public Content execute(StateReader state) throws RejectedException {
     Inode file = FileTypeChecks.requireRegular(file(state));
     Permissions.require(state, caller, file, Permissions.READ);
-    if (expectedVersion != 0 && !file.keeps(expectedVersion)) {
+    if (expectedVersion != 0 && !file.extendsVersion(expectedVersion)) {
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
     }
-    int wanted = Math.max(1, Math.min(maxExtents, MAX_EXTENTS));
-    List<Extent> extents = extents(state, file, wanted + 1);
-    boolean more = extents.size() > wanted;
-    return content(state, file, more ? extents.subList(0, wanted) : extents, more);
+    int limit = Math.max(1, Math.min(maxExtents, MAX_EXTENTS));
+    List<Extent> extents = extents(state, file, limit + 1);
+    boolean more = extents.size() > limit;
+    return content(state, file, more ? extents.subList(0, limit) : extents, more);
   }
 
   private Inode file(StateReader state) throws RejectedException {
-    if (held) {
+    if (alreadyOpen) {
       return state
           .get(Inode.key(target.namespace(), target.base()))
-          .filter(Inode::usable)
+          .filter(Inode::isAccessibleById)
           .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
     }
-    return new PathWalk(state, caller).resolveToReadOn(target);
+    return new PathWalk(state, caller).resolveToContinueReading(target);
   }
 
-  private List<Extent> extents(StateReader state, Inode file, int wanted) {
+  private List<Extent> extents(StateReader state, Inode file, int limit) {
     List<Extent> extents = new ArrayList<>();
     ExtentSearch search = new ExtentSearch(state, file, fromOffset, /* boundary= */ 0);
-    while (extents.size() < wanted && !search.ended()) {
-      extents.addAll(search.next(wanted - extents.size()));
+    while (extents.size() < limit && !search.isExhausted()) {
+      extents.addAll(search.next(limit - extents.size()));
     }
     return extents;
   }
@@ -125,48 +126,50 @@ public record OpenForRead(
     SortedMap<Long, FileKey> keys = new TreeMap<>();
     SortedMap<ChunkId, InlineBytes> inline = new TreeMap<>();
     SortedMap<Integer, PlacementGroup> groups = new TreeMap<>();
-    int taken = 0;
+    int included = 0;
     int inlineBytes = 0;
-    while (taken < extents.size() && inlineBytes < MAX_INLINE_BYTES && chunks.size() < MAX_CHUNKS) {
-      Chunk chunk = toRead(state, extents.get(taken).chunk());
+    while (included < extents.size()
+        && inlineBytes < MAX_INLINE_BYTES
+        && chunks.size() < MAX_CHUNKS) {
+      Chunk chunk = chunkForReading(state, extents.get(included).chunk());
       chunks.put(chunk.id(), chunk);
       if (!keys.containsKey(chunk.fileKey())) {
         RowKey<FileKey> key = FileKey.key(file.namespace(), chunk.fileKey());
         keys.put(chunk.fileKey(), state.get(key).orElseThrow());
       }
-      if (chunk.inline()) {
+      if (chunk.isInline()) {
         InlineBytes bytes = state.get(InlineBytes.key(chunk.id())).orElseThrow();
         inlineBytes += inline.put(chunk.id(), bytes) == null ? bytes.encrypted().length : 0;
       }
-      List<Chunk> placed =
-          chunk.placeless() ? ErasureCodedChunks.shards(state, chunk) : List.of(chunk);
-      for (Chunk one : placed) {
-        chunks.put(one.id(), one);
-        if (!groups.containsKey(one.pg())) {
-          groups.put(one.pg(), state.get(PlacementGroup.key(one.pg())).orElseThrow());
+      List<Chunk> storedChunks =
+          chunk.hasNoReplicas() ? ErasureCodedChunks.shards(state, chunk) : List.of(chunk);
+      for (Chunk stored : storedChunks) {
+        chunks.put(stored.id(), stored);
+        if (!groups.containsKey(stored.pg())) {
+          groups.put(stored.pg(), state.get(PlacementGroup.key(stored.pg())).orElseThrow());
         }
       }
-      taken++;
+      included++;
     }
     return new Content(
         file,
         state.get(Namespace.key(file.namespace())).orElseThrow(),
-        List.copyOf(extents.subList(0, taken)),
+        List.copyOf(extents.subList(0, included)),
         List.copyOf(chunks.values()),
         List.copyOf(keys.values()),
         List.copyOf(inline.values()),
         List.copyOf(groups.values()),
-        more || taken < extents.size(),
+        more || included < extents.size(),
         layout(state, file));
   }
 
   /// Returns a chunk as readers should see it. The replicas of an erasure-coded chunk are retained
   /// for backups and deleted without notice, so they are exposed only while a missing shard
   /// prevents their deletion.
-  static Chunk toRead(StateReader state, ChunkId id) {
+  static Chunk chunkForReading(StateReader state, ChunkId id) {
     Chunk chunk = state.get(Chunk.key(id)).orElseThrow();
-    return !chunk.placeless() && ErasureCodedChunks.betterThanReplicas(state, chunk)
-        ? chunk.withShards(chunk.coded().orElseThrow(), /* keepReplicas= */ false)
+    return !chunk.hasNoReplicas() && ErasureCodedChunks.shouldReadShards(state, chunk)
+        ? chunk.withShards(chunk.shardSet().orElseThrow(), /* keepReplicas= */ false)
         : chunk;
   }
 }

@@ -17,15 +17,15 @@ public record ReadAcl(Caller caller, FileTarget target) {
   /// The complete access and default ACLs.
   ///
   /// @param defaults empty unless the inode is a directory with a default ACL
-  public record Lists(Inode inode, List<Acl.Entry> access, List<Acl.Entry> defaults) {}
+  public record Result(Inode inode, List<Acl.Entry> access, List<Acl.Entry> defaults) {}
 
-  public Lists answer(StateReader state) throws RejectedException {
+  public Result execute(StateReader state) throws RejectedException {
     Inode inode = new PathWalk(state, caller).resolve(target);
     int namespace = inode.namespace();
     List<Acl.Entry> stored = Acls.entries(state, namespace, inode.extras().acl());
-    return new Lists(
+    return new Result(
         inode,
-        AclRules.whole(inode.ownership().mode(), stored),
+        AclRules.expand(inode.ownership().mode(), stored),
         Acls.entries(state, namespace, inode.extras().defaultAcl()));
   }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
 /// @param name the attribute to read; empty to list all names
 public record ReadExtendedAttributes(Caller caller, FileTarget target, Optional<String> name) {
   /// Read permission is checked only if `name` is present, so values must not be exposed otherwise.
-  public List<ExtendedAttribute> answer(StateReader state) throws RejectedException {
+  public List<ExtendedAttribute> execute(StateReader state) throws RejectedException {
     Inode inode = new PathWalk(state, caller).resolve(target);
     if (name.isEmpty()) {
       return state.scan(

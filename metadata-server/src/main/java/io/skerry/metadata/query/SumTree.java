@@ -20,7 +20,7 @@ import java.util.Optional;
 ///
 /// @param cursor relative path of the last entry of the previous page; empty for the first page
 /// @param maxEntries maximum number of entries per page
-public record SumTree(Caller caller, FileTarget tree, List<Name> counted, int maxEntries) {
+public record SumTree(Caller caller, FileTarget tree, List<Name> cursor, int maxEntries) {
   private static final int PAGE = 256;
 
   /// Maximum number of levels that buffer entries while a subdirectory is traversed. Deeper levels
@@ -35,15 +35,16 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> counted, int ma
   /// @param bytes total file size
   /// @param inaccessible directories that the caller may not list
   /// @param cursor where the next page resumes; empty after the last page
-  public record Sum(long files, long directories, long bytes, long closed, List<Name> counted) {}
+  public record Sum(
+      long files, long directories, long bytes, long inaccessible, List<Name> cursor) {}
 
   public SumTree {
-    counted = List.copyOf(counted);
+    cursor = List.copyOf(cursor);
   }
 
-  public Sum answer(StateReader state) throws RejectedException {
+  public Sum execute(StateReader state) throws RejectedException {
     Inode top = new PathWalk(state, caller).resolve(tree);
-    if (top.directory()) {
+    if (top.isDirectory()) {
       Permissions.require(state, caller, top, LIST);
     }
     return new Walk(state).from(top);
@@ -80,17 +81,17 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> counted, int ma
     private long files;
     private long directories;
     private long bytes;
-    private long closed;
+    private long inaccessible;
 
     private Walk(StateReader state) {
       this.state = state;
     }
 
     private Sum from(Inode top) {
-      if (counted.isEmpty()) {
+      if (cursor.isEmpty()) {
         count(top);
       } else {
-        goOn(top);
+        resume(top);
       }
       for (int entries = 0; !levels.isEmpty(); ) {
         Optional<Dentry> next = levels.getLast().next(state);
@@ -104,26 +105,26 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> counted, int ma
         }
       }
       List<Name> reached = levels.stream().flatMap(level -> level.last.stream()).toList();
-      return new Sum(files, directories, bytes, closed, reached);
+      return new Sum(files, directories, bytes, inaccessible, reached);
     }
 
     /// Rebuilds the stack from the cursor. If a component was deleted, traversal resumes at the
     /// next name.
-    private void goOn(Inode top) {
-      Optional<Inode> at = Optional.of(top);
-      for (Name name : counted) {
-        if (at.filter(this::listable).isEmpty()) {
+    private void resume(Inode top) {
+      Optional<Inode> current = Optional.of(top);
+      for (Name name : cursor) {
+        if (current.filter(this::canList).isEmpty()) {
           return;
         }
-        Inode directory = at.get();
+        Inode directory = current.get();
         descend(new Level(directory, Optional.of(name)));
-        at =
+        current =
             state
                 .get(Dentry.key(directory.namespace(), directory.id(), name))
                 .map(this::child)
-                .filter(Inode::directory);
+                .filter(Inode::isDirectory);
       }
-      at.filter(this::listable).ifPresent(last -> descend(new Level(last, Optional.empty())));
+      current.filter(this::canList).ifPresent(last -> descend(new Level(last, Optional.empty())));
     }
 
     private void descend(Level level) {
@@ -137,21 +138,21 @@ public record SumTree(Caller caller, FileTarget tree, List<Name> counted, int ma
       return state.get(Inode.key(entry.namespace(), entry.child())).orElseThrow();
     }
 
-    private boolean listable(Inode directory) {
-      return Permissions.allow(state, caller, directory, LIST);
+    private boolean canList(Inode directory) {
+      return Permissions.isAllowed(state, caller, directory, LIST);
     }
 
     private void count(Inode inode) {
-      if (!inode.directory()) {
+      if (!inode.isDirectory()) {
         files++;
         bytes += inode.size();
         return;
       }
       directories++;
-      if (listable(inode)) {
+      if (canList(inode)) {
         descend(new Level(inode, Optional.empty()));
       } else {
-        closed++;
+        inaccessible++;
       }
     }
   }

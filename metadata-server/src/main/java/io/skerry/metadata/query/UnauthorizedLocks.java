@@ -19,7 +19,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /// Finds sessions that hold a lock which their user's current role no longer permits (P5, ADR
-/// 0072).
+/// 0007).
 ///
 /// @param users looks up a session's principal; empty for administrators and servers
 /// @param namespaces looks up a namespace by ID in the root group
@@ -27,25 +27,25 @@ public record UnauthorizedLocks(
     Function<String, Optional<User>> users, IntFunction<Optional<Namespace>> namespaces) {
   private static final int PAGE = 1_024;
 
-  public Set<Long> answer(StateReader state) {
+  public Set<Long> execute(StateReader state) {
     Set<Long> sessions = new TreeSet<>();
-    RowRange<LockFence> rest = RowRange.all(Table.LOCK_HOLDING, new byte[0]);
+    RowRange<LockFence> remaining = RowRange.all(Table.LOCK_FENCE, new byte[0]);
     while (true) {
-      List<LockFence> page = state.scan(rest, PAGE);
+      List<LockFence> page = state.scan(remaining, PAGE);
       page.stream()
-          .filter(row -> forfeited(state, row))
+          .filter(row -> isUnauthorized(state, row))
           .forEach(row -> sessions.add(row.session()));
       if (page.size() < PAGE) {
         return sessions;
       }
-      rest = rest.after(page.getLast().key());
+      remaining = remaining.after(page.getLast().key());
     }
   }
 
-  private boolean forfeited(StateReader state, LockFence holding) {
-    Optional<String> principal = state.get(Session.key(holding.session())).map(Session::opener);
+  private boolean isUnauthorized(StateReader state, LockFence fence) {
+    Optional<String> principal = state.get(Session.key(fence.session())).map(Session::owner);
     Optional<User> found = principal.flatMap(users);
-    Optional<Namespace> namespace = namespaces.apply(holding.namespace());
+    Optional<Namespace> namespace = namespaces.apply(fence.namespace());
     if (found.isEmpty() || namespace.isEmpty()) {
       return false;
     }
@@ -55,10 +55,10 @@ public record UnauthorizedLocks(
       return true;
     }
     // An impersonating user acquires locks under the roles of other users, which are not recorded.
-    return user.actsFor().isEmpty()
+    return user.impersonatedUids().isEmpty()
         && !Permissions.hasRole(caller, namespace.get(), NamespaceRole.WRITER)
         && state
-            .scan(Lock.of(holding.namespace(), holding.inode(), holding.session()), holding.locks())
+            .scan(Lock.of(fence.namespace(), fence.inode(), fence.session()), fence.locks())
             .stream()
             .anyMatch(Lock::exclusive);
   }

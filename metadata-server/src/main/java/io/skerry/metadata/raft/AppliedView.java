@@ -36,8 +36,8 @@ record AppliedView(StoreView rows) implements View {
   }
 
   @Override
-  public boolean unchanged(ListingDependencies listed) {
-    return rows.unchanged(listed);
+  public boolean isUnchanged(ListingDependencies listed) {
+    return rows.isUnchanged(listed);
   }
 
   @Override

@@ -23,18 +23,20 @@ record BatchCompletion(
   ///
   /// @param lockedFiles the files whose locks the batch changes
   private record Effects(
-      List<PendingBatch.Executed> executed, InFlightBatch flight, Set<LockWaiters.File> locked) {}
+      List<PendingBatch.Executed> executed,
+      InFlightBatch inFlight,
+      Set<LockWaiters.File> lockedFiles) {}
 
   /// Creates a proposal that responds to all commands of the batch when Raft completes it.
-  Proposal whenDecided(PendingBatch draft, LogEntryCodec.Entry entry) {
-    Effects effects = new Effects(draft.executed(), draft.flight(), draft.locked());
-    return new Proposal(entry, result -> answer(effects, result));
+  Proposal newProposal(PendingBatch batch, LogEntryCodec.Entry entry) {
+    Effects effects = new Effects(batch.executed(), batch.inFlight(), batch.lockedFiles());
+    return new Proposal(entry, result -> complete(effects, result));
   }
 
   /// Runs on the apply thread and must not block.
-  private void answer(Effects effects, Proposal.Result result) {
+  private void complete(Effects effects, Proposal.Result result) {
     List<PendingBatch.Executed> executed = effects.executed();
-    effects.flight().over();
+    effects.inFlight().finish();
     if (!result.status().isOk()) {
       LOG.info("{}: batch outcome unknown: {}", identity, result.status());
       refuse(executed, ErrorCode.RETRY, "leadership lost; outcome unknown");
@@ -43,26 +45,27 @@ record BatchCompletion(
     replies.execute(
         () -> {
           try (View view = new AppliedView(store.view())) {
-            for (PendingBatch.Executed one : executed) {
-              one.waiting().committed(new Committed(one.outcome(), result.index()), view);
+            for (PendingBatch.Executed command : executed) {
+              command.pending().complete(new Committed(command.outcome(), result.index()), view);
             }
-            locks.changed(effects.locked(), view);
+            locks.onLocksChanged(effects.lockedFiles(), view);
           } catch (RuntimeException e) {
             LOG.error("{}: failed to deliver the responses of a batch", identity, e);
             executed.forEach(
-                one -> one.waiting().refuse(ErrorCode.RETRY, "failed to build the response"));
+                command ->
+                    command.pending().refuse(ErrorCode.RETRY, "failed to build the response"));
           } finally {
-            executed.forEach(one -> one.waiting().response().delivered());
+            executed.forEach(command -> command.pending().callback().onBatchDelivered());
           }
         });
   }
 
   /// Rejects commands that were never executed with RETRY.
   void refuseWaiting(List<PendingCommand> waiting, String message) {
-    replies.execute(() -> waiting.forEach(one -> one.refuse(ErrorCode.RETRY, message)));
+    replies.execute(() -> waiting.forEach(command -> command.refuse(ErrorCode.RETRY, message)));
   }
 
   void refuse(List<PendingBatch.Executed> executed, ErrorCode code, String message) {
-    replies.execute(() -> executed.forEach(one -> one.waiting().refuse(code, message)));
+    replies.execute(() -> executed.forEach(command -> command.pending().refuse(code, message)));
   }
 }

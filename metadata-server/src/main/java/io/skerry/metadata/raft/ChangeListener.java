@@ -7,5 +7,5 @@ import java.util.List;
 /// apply thread; must not block, read the store or throw.
 @FunctionalInterface
 public interface ChangeListener {
-  void applying(long index, List<EncodedChange> changes);
+  void beforeApply(long index, List<EncodedChange> changes);
 }

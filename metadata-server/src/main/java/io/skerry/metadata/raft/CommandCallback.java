@@ -5,11 +5,11 @@ public interface CommandCallback {
   /// Called when the command has been committed and applied locally.
   ///
   /// @param view the state at or after the command's index; valid only during this call
-  void committed(Committed committed, View view);
+  void onCommitted(Committed committed, View view);
 
   /// Called on the same thread after the results of all commands in the batch have been delivered.
-  default void delivered() {}
+  default void onBatchDelivered() {}
 
   /// Called when the command was rejected or its outcome is unknown.
-  void refused(RefusedException refusal);
+  void onRefused(RefusedException refusal);
 }

@@ -37,35 +37,35 @@ import org.slf4j.LoggerFactory;
 /// once that entry is applied locally.
 ///
 /// One entry is in flight at a time. Meanwhile the next batch executes speculatively on top of it,
-/// and is aborted if the entry fails (ADR 0061).
+/// and is aborted if the entry fails (ADR 0002).
 final class CommitLoop implements AutoCloseable {
   static final int MAX_QUEUE = 8_192;
 
   static final int MAX_ENTRY_BYTES = 48 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(CommitLoop.class);
-  private static final long DECISION_MILLIS = 5_000;
+  private static final long COMMIT_TIMEOUT_MILLIS = 5_000;
   private static final long POLL_MILLIS = 500;
   private static final long CLOSE_MILLIS = 10_000;
 
   /// Initial interval for polling the queue while an entry is in flight. The interval is longer for
   /// a single caller, which sends nothing until it has its response.
-  private static final long LOOK_MICROS = 400;
+  private static final long QUEUE_POLL_MICROS = 400;
 
-  private static final long LOOK_ALONE_MICROS = 3_000;
+  private static final long SINGLE_CALLER_POLL_MICROS = 3_000;
 
   private final GroupIdentity identity;
   private final MetadataStore store;
   private final Node node;
   private final BatchCompletion responses;
   private final Consumer<Throwable> fatal;
-  private final OpenFileTable holds;
+  private final OpenFileTable openFiles;
   private final DelegationTable delegations;
   private final LockWaiters locks;
-  private final ParkedCommands parking;
+  private final ParkedCommands parked;
   private final BlockingQueue<PendingCommand> queue = new LinkedBlockingQueue<>(MAX_QUEUE);
-  private final CommitLoopMetrics meter = new CommitLoopMetrics();
-  private final GroupCommitDelay gathering = new GroupCommitDelay();
+  private final CommitLoopMetrics metrics = new CommitLoopMetrics();
+  private final GroupCommitDelay groupCommitDelay = new GroupCommitDelay();
   private final Thread thread;
 
   /// The cluster map cached from the last batch, because every chunk allocation needs all of it.
@@ -76,13 +76,13 @@ final class CommitLoop implements AutoCloseable {
 
   /// Size of the previous batch. One single-command batch does not imply a single caller: the first
   /// of many callers to return often gets a batch of its own.
-  private int commandsBefore;
+  private int previousBatchSize;
 
   private volatile long openTerm;
   private volatile boolean closed;
 
   /// A proposed log entry that is being replicated.
-  private record Entry(PendingBatch draft, Proposal proposal, int bytes, long proposedNanos) {}
+  private record Entry(PendingBatch pending, Proposal proposal, int bytes, long proposedNanos) {}
 
   /// The leader's in-memory delegation and lock wait state.
   record Waiters(DelegationTable delegations, LockWaiters locks) {}
@@ -91,17 +91,17 @@ final class CommitLoop implements AutoCloseable {
   CommitLoop(
       GroupIdentity identity,
       MetadataStore store,
-      OpenFileTable holds,
+      OpenFileTable openFiles,
       Waiters waiters,
       Node node,
       Executor replies,
       Consumer<Throwable> fatal) {
     this.identity = identity;
     this.store = store;
-    this.holds = holds;
+    this.openFiles = openFiles;
     this.delegations = waiters.delegations();
     this.locks = waiters.locks();
-    this.parking = new ParkedCommands(delegations, identity.group());
+    this.parked = new ParkedCommands(delegations, identity.group());
     this.node = node;
     this.responses = new BatchCompletion(identity, store, locks, replies);
     this.fatal = fatal;
@@ -111,22 +111,23 @@ final class CommitLoop implements AutoCloseable {
   /// Starts accepting commands. All entries of earlier terms must have been applied.
   ///
   /// @param sinceLastRenewal minimum time since an earlier leader last renewed a delegation lease
-  void open(long term, Duration unvouched) {
+  void open(long term, Duration sinceLastRenewal) {
     try (StoreView view = store.view()) {
       List<Session> sessions = view.scan(Session.all(), Integer.MAX_VALUE);
-      holds.lead(!sessions.isEmpty());
+      openFiles.onLeaderStart(!sessions.isEmpty());
       boolean delegated = sessions.stream().anyMatch(Session::delegations);
-      delegations.lead(term, delegated ? DelegationTable.LEASE.minus(unvouched) : Duration.ZERO);
+      delegations.onLeaderStart(
+          term, delegated ? DelegationTable.LEASE.minus(sinceLastRenewal) : Duration.ZERO);
     }
-    locks.lead(term);
+    locks.onLeaderStart(term);
     openTerm = term;
   }
 
   /// Stops accepting commands. Queued commands are rejected with RETRY.
-  void shut() {
+  void stopAccepting() {
     openTerm = 0;
-    delegations.cease();
-    locks.cease();
+    delegations.onLeaderStop();
+    locks.onLeaderStop();
   }
 
   boolean open() {
@@ -140,11 +141,11 @@ final class CommitLoop implements AutoCloseable {
 
   /// Queues a command. The caller must have checked that the loop is open. The callback is invoked
   /// exactly once.
-  void submit(Submission submission, CommandCallback response) {
-    queue(new PendingCommand(submission, response));
+  void submit(Submission submission, CommandCallback callback) {
+    enqueue(new PendingCommand(submission, callback));
   }
 
-  private void queue(PendingCommand waiting) {
+  private void enqueue(PendingCommand waiting) {
     if (!queue.offer(waiting)) {
       waiting.refuse(ErrorCode.BUSY, MAX_QUEUE + " commands are already queued");
     } else if (closed) {
@@ -152,19 +153,19 @@ final class CommitLoop implements AutoCloseable {
     }
   }
 
-  CommitLoopMetrics meter() {
-    return meter;
+  CommitLoopMetrics metrics() {
+    return metrics;
   }
 
-  int queued() {
+  int queueLength() {
     return queue.size();
   }
 
   @Override
   public void close() {
     closed = true;
-    shut();
-    parking.close();
+    stopAccepting();
+    parked.close();
     thread.interrupt();
     try {
       if (!thread.join(Duration.ofMillis(CLOSE_MILLIS))) {
@@ -178,13 +179,14 @@ final class CommitLoop implements AutoCloseable {
 
   private void run() {
     try {
-      Optional<Entry> ahead = Optional.empty();
+      Optional<Entry> preceding = Optional.empty();
       while (!closed) {
-        Optional<PendingBatch> next = ahead.isPresent() ? during(ahead.get()) : awaitCommands();
+        Optional<PendingBatch> next =
+            preceding.isPresent() ? executeWhileReplicating(preceding.get()) : awaitCommands();
         if (next.isPresent()) {
-          gather(next.get());
+          awaitMoreCommands(next.get());
         }
-        ahead = next.flatMap(this::propose);
+        preceding = next.flatMap(this::propose);
       }
     } catch (InterruptedException e) {
       if (!closed) {
@@ -201,34 +203,34 @@ final class CommitLoop implements AutoCloseable {
   private Optional<PendingBatch> awaitCommands() throws InterruptedException {
     PendingCommand first = queue.poll(POLL_MILLIS, TimeUnit.MILLISECONDS);
     if (first == null) {
-      store.write(); // idle: no later entry will trigger the write
+      store.writeBuffered(); // idle: no later entry will trigger the write
       return Optional.empty();
     }
-    return join(Optional.empty(), first);
+    return addToBatch(Optional.empty(), first);
   }
 
-  private Optional<PendingBatch> join(Optional<PendingBatch> present, PendingCommand first) {
-    Optional<PendingBatch> draft =
-        more(present, Optional.empty(), new ArrayDeque<>(List.of(first)));
-    return draft.isEmpty() ? draft : more(draft, Optional.empty(), queue);
+  private Optional<PendingBatch> addToBatch(Optional<PendingBatch> current, PendingCommand first) {
+    Optional<PendingBatch> pending =
+        executeQueued(current, Optional.empty(), new ArrayDeque<>(List.of(first)));
+    return pending.isEmpty() ? pending : executeQueued(pending, Optional.empty(), queue);
   }
 
   /// Briefly delays a batch so that callers that just received a response can join it.
-  private void gather(PendingBatch draft) throws InterruptedException {
+  private void awaitMoreCommands(PendingBatch pending) throws InterruptedException {
     try {
-      while (!draft.full() && !draft.late()) {
-        long timeout = gathering.timeoutNanos(draft.requests(), System.nanoTime());
+      while (!pending.isFull() && !pending.isOverTimeBudget()) {
+        long timeout = groupCommitDelay.timeoutNanos(pending.requests(), System.nanoTime());
         PendingCommand next = timeout == 0 ? null : queue.poll(timeout, TimeUnit.NANOSECONDS);
         if (next == null) {
           break;
         }
-        var _ = join(Optional.of(draft), next);
+        var _ = addToBatch(Optional.of(pending), next);
       }
     } catch (InterruptedException e) {
-      giveUp(draft, "this server is stopping");
+      abort(pending, "this server is stopping");
       throw e;
     }
-    gathering.proposed(draft.requests(), System.nanoTime());
+    groupCommitDelay.onProposed(pending.requests(), System.nanoTime());
   }
 
   /// Waits for an in-flight entry to complete while executing newly queued commands. After the
@@ -236,70 +238,78 @@ final class CommitLoop implements AutoCloseable {
   /// ahead of the log.
   ///
   /// @return the next batch to propose, if any
-  private Optional<PendingBatch> during(Entry ahead) throws InterruptedException {
-    Optional<PendingBatch> draft = Optional.empty();
-    int commands = ahead.draft().executed().size();
-    long look = commands > 1 || commandsBefore > 1 ? LOOK_MICROS : LOOK_ALONE_MICROS;
-    commandsBefore = commands;
+  private Optional<PendingBatch> executeWhileReplicating(Entry preceding)
+      throws InterruptedException {
+    Optional<PendingBatch> pending = Optional.empty();
+    int commands = preceding.pending().executed().size();
+    long pollMicros =
+        commands > 1 || previousBatchSize > 1 ? QUEUE_POLL_MICROS : SINGLE_CALLER_POLL_MICROS;
+    previousBatchSize = commands;
     try {
-      while (!ahead.proposal().decidedWithin(look)) {
-        long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - ahead.proposedNanos());
-        if (waited > DECISION_MILLIS) {
+      while (!preceding.proposal().awaitCompletion(pollMicros)) {
+        long waited = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - preceding.proposedNanos());
+        if (waited > COMMIT_TIMEOUT_MILLIS) {
           String reason = "no response from a quorum for " + waited + " ms";
-          responses.refuse(ahead.draft().executed(), ErrorCode.RETRY, reason);
-          draft.ifPresent(it -> giveUp(it, reason));
-          draft = Optional.empty();
+          responses.refuse(preceding.pending().executed(), ErrorCode.RETRY, reason);
+          pending.ifPresent(it -> abort(it, reason));
+          pending = Optional.empty();
           refuseQueued(reason);
         } else {
-          int before = size(draft);
-          draft = more(draft, Optional.of(ahead), queue);
-          look = size(draft) > before ? LOOK_MICROS / 2 : look;
+          int before = size(pending);
+          pending = executeQueued(pending, Optional.of(preceding), queue);
+          pollMicros = size(pending) > before ? QUEUE_POLL_MICROS / 2 : pollMicros;
         }
-        look = Math.min(2 * look, TimeUnit.MILLISECONDS.toMicros(POLL_MILLIS));
+        pollMicros = Math.min(2 * pollMicros, TimeUnit.MILLISECONDS.toMicros(POLL_MILLIS));
       }
     } catch (InterruptedException e) {
-      responses.refuse(ahead.draft().executed(), ErrorCode.RETRY, "this server is stopping");
-      draft.ifPresent(it -> giveUp(it, "this server is stopping"));
+      responses.refuse(preceding.pending().executed(), ErrorCode.RETRY, "this server is stopping");
+      pending.ifPresent(it -> abort(it, "this server is stopping"));
       throw e;
     }
-    if (!ahead.proposal().applied()) {
+    if (!preceding.proposal().isApplied()) {
       map = Optional.empty();
-      draft.ifPresent(it -> giveUp(it, "the preceding batch was not committed"));
+      pending.ifPresent(it -> abort(it, "the preceding batch was not committed"));
       return Optional.empty();
     }
     long now = System.nanoTime();
-    long replicationNanos = now - ahead.proposedNanos();
-    gathering.applied(
-        ahead.draft().requests(), draft.map(PendingBatch::requests).orElse(0), replicationNanos, now);
-    meter.batch(
+    long replicationNanos = now - preceding.proposedNanos();
+    groupCommitDelay.onApplied(
+        preceding.pending().requests(),
+        pending.map(PendingBatch::requests).orElse(0),
+        replicationNanos,
+        now);
+    metrics.recordBatch(
         new CommitLoopMetrics.Batch(
-            ahead.draft().executed().size(),
-            ahead.bytes(),
-            ahead.draft().waitingNanos(),
-            ahead.draft().executionNanos(), replicationNanos));
-    return draft.filter(PendingBatch::late).isPresent()
-        ? draft
-        : more(draft, Optional.empty(), queue);
+            preceding.pending().executed().size(),
+            preceding.bytes(),
+            preceding.pending().waitingNanos(),
+            preceding.pending().executionNanos(),
+            replicationNanos));
+    return pending.filter(PendingBatch::isOverTimeBudget).isPresent()
+        ? pending
+        : executeQueued(pending, Optional.empty(), queue);
   }
 
-  private static int size(Optional<PendingBatch> draft) {
-    return draft.map(it -> it.executed().size()).orElse(0);
+  private static int size(Optional<PendingBatch> pending) {
+    return pending.map(it -> it.executed().size()).orElse(0);
   }
 
   /// Executes queued commands in the current batch, starting one if necessary and possible.
   ///
   /// @param preceding an entry that may not have been applied yet
-  private Optional<PendingBatch> more(
-      Optional<PendingBatch> present, Optional<Entry> ahead, Queue<PendingCommand> waiting) {
+  private Optional<PendingBatch> executeQueued(
+      Optional<PendingBatch> current, Optional<Entry> preceding, Queue<PendingCommand> waiting) {
     if (waiting.isEmpty()) {
-      return present;
+      return current;
     }
-    Optional<PendingBatch> draft = present.isPresent() ? present : startBatch(ahead, waiting);
-    draft.ifPresent(it -> it.execute(waiting, blocked -> park(blocked, it.flight().blocked())));
-    return draft;
+    Optional<PendingBatch> pending = current.isPresent() ? current : startBatch(preceding, waiting);
+    pending.ifPresent(
+        it -> it.execute(waiting, blocked -> park(blocked, it.inFlight().takeRecallWait())));
+    return pending;
   }
 
-  private Optional<PendingBatch> startBatch(Optional<Entry> ahead, Queue<PendingCommand> waiting) {
+  private Optional<PendingBatch> startBatch(
+      Optional<Entry> preceding, Queue<PendingCommand> waiting) {
     long term = openTerm;
     if (term == 0) {
       PendingCommand first = waiting.poll();
@@ -308,7 +318,7 @@ final class CommitLoop implements AutoCloseable {
       }
       return Optional.empty();
     }
-    if (ahead.isPresent() && ahead.get().draft().term() != term) {
+    if (preceding.isPresent() && preceding.get().pending().term() != term) {
       return Optional.empty();
     }
     StoreView view;
@@ -320,52 +330,55 @@ final class CommitLoop implements AutoCloseable {
           .ifPresent(it -> it.refuse(ErrorCode.INTERNAL, "the command could not be executed"));
       return Optional.empty();
     }
-    Optional<StateReader> below =
-        ahead.isPresent() ? ahead.get().draft().batch().over(view) : Optional.of(view);
-    if (below.isEmpty()) {
+    Optional<StateReader> baseState =
+        preceding.isPresent()
+            ? preceding.get().pending().batch().pendingState(view)
+            : Optional.of(view);
+    if (baseState.isEmpty()) {
       view.close();
       return Optional.empty();
     }
-    InFlightBatch flight = delegations.flight();
+    InFlightBatch inFlight = delegations.startBatch();
     Optional<ClusterMap> known = mapTerm == term ? map : Optional.empty();
     return Optional.of(
-        new PendingBatch(term, view, new Batch(below.get(), holds, known, flight), flight));
+        new PendingBatch(
+            term, view, new Batch(baseState.get(), openFiles, known, inFlight), inFlight));
   }
 
-  private Optional<Entry> propose(PendingBatch draft) {
-    map = draft.batch().unchangedMap();
-    mapTerm = draft.term();
-    if (draft.executed().isEmpty()) {
-      draft.flight().over();
-      draft.close();
+  private Optional<Entry> propose(PendingBatch pending) {
+    map = pending.batch().unchangedMap();
+    mapTerm = pending.term();
+    if (pending.executed().isEmpty()) {
+      pending.inFlight().finish();
+      pending.close();
       return Optional.empty();
     }
     LogEntryCodec.Entry changes;
     byte[] entry;
-    try (draft) {
-      changes = LogEntryCodec.entry(identity, draft.batch().changes());
+    try (pending) {
+      changes = LogEntryCodec.entry(identity, pending.batch().changes());
       entry = encode(changes);
     } catch (RuntimeException e) {
-      LOG.error("{}: a batch of {} commands failed", identity, draft.executed().size(), e);
-      draft.flight().over();
-      responses.refuse(draft.executed(), ErrorCode.INTERNAL, "the batch could not be executed");
+      LOG.error("{}: a batch of {} commands failed", identity, pending.executed().size(), e);
+      pending.inFlight().finish();
+      responses.refuse(pending.executed(), ErrorCode.INTERNAL, "the batch could not be executed");
       return Optional.empty();
     }
-    Proposal proposal = responses.whenDecided(draft, changes);
+    Proposal proposal = responses.newProposal(pending, changes);
     long proposed = System.nanoTime();
-    node.apply(new Task(ByteBuffer.wrap(entry), proposal, draft.term()));
-    return Optional.of(new Entry(draft, proposal, entry.length, proposed));
+    node.apply(new Task(ByteBuffer.wrap(entry), proposal, pending.term()));
+    return Optional.of(new Entry(pending, proposal, entry.length, proposed));
   }
 
   /// Discards a batch that has not been proposed and rejects its commands with RETRY.
-  private void giveUp(PendingBatch draft, String reason) {
-    draft.flight().over();
-    draft.close();
-    responses.refuse(draft.executed(), ErrorCode.RETRY, reason);
+  private void abort(PendingBatch pending, String reason) {
+    pending.inFlight().finish();
+    pending.close();
+    responses.refuse(pending.executed(), ErrorCode.RETRY, reason);
   }
 
   private void park(PendingCommand waiting, RecallWait wait) {
-    if (!parking.park(wait, waiting.queuedNanos(), () -> queue(waiting))) {
+    if (!parked.park(wait, waiting.queuedNanos(), () -> enqueue(waiting))) {
       waiting.refuse(ErrorCode.RETRY, "conflicting client delegations could not be recalled");
     }
   }
@@ -373,7 +386,8 @@ final class CommitLoop implements AutoCloseable {
   private static byte[] encode(LogEntryCodec.Entry changes) {
     byte[] entry = LogEntryCodec.encode(changes);
     if (entry.length > MAX_ENTRY_BYTES) {
-      throw new IllegalStateException("log entry of " + entry.length + " bytes exceeds the size limit");
+      throw new IllegalStateException(
+          "log entry of " + entry.length + " bytes exceeds the size limit");
     }
     return entry;
   }

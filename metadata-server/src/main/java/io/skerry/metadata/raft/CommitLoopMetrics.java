@@ -20,7 +20,7 @@ public final class CommitLoopMetrics {
   record Batch(
       int commands, int bytes, long waitingNanos, long executionNanos, long replicationNanos) {}
 
-  void batch(Batch batch) {
+  void recordBatch(Batch batch) {
     batches.increment();
     commands.add(batch.commands());
     bytes.add(batch.bytes());

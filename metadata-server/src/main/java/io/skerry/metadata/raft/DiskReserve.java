@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 /// once per second.
 final class DiskReserve {
   private static final Logger LOG = LoggerFactory.getLogger(DiskReserve.class);
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CACHE_TTL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Path directory;
   private final long minFreeBytes;
@@ -33,23 +33,23 @@ final class DiskReserve {
   }
 
   /// Returns whether free space is below the reserve.
-  boolean low() {
-    return space().full();
+  boolean isLow() {
+    return space().isFull();
   }
 
   /// Returns the capacity and the free space in excess of the reserve.
   Node.Space space() {
     Reading reading = last;
     long now = System.nanoTime();
-    if (now - reading.atNanos() < FRESH_NANOS) {
+    if (now - reading.atNanos() < CACHE_TTL_NANOS) {
       return reading.space();
     }
     Node.Space space = measure();
-    if (space.full() != reading.space().full()) {
+    if (space.isFull() != reading.space().isFull()) {
       LOG.warn(
           "free space in {} is {} the reserve of {} bytes",
           directory,
-          space.full() ? "below" : "above",
+          space.isFull() ? "below" : "above",
           minFreeBytes);
     }
     last = new Reading(space, now);

@@ -18,24 +18,25 @@ import java.util.function.BooleanSupplier;
 @SPI(priority = 1)
 public final class ElectionTimers extends DefaultRaftTimerFactory {
   /// Passes per-node state to JRaft's JVM-wide factory, which is called during node initialization.
-  private static final ScopedValue<LeadershipTransfer> OF_NODE = ScopedValue.newInstance();
+  private static final ScopedValue<LeadershipTransfer> NODE_LEADERSHIP = ScopedValue.newInstance();
 
   /// Runs a node's initialization with its election timer bound to `leadership`.
-  static boolean with(LeadershipTransfer succession, BooleanSupplier init) {
-    return ScopedValue.where(OF_NODE, succession).call(init::getAsBoolean);
+  static boolean initNode(LeadershipTransfer leadership, BooleanSupplier init) {
+    return ScopedValue.where(NODE_LEADERSHIP, leadership).call(init::getAsBoolean);
   }
 
   @Override
   public Timer getElectionTimer(boolean shared, String name) {
-    return new ByTurns(super.getElectionTimer(shared, name), OF_NODE.get());
+    return new StaggeredTimer(super.getElectionTimer(shared, name), NODE_LEADERSHIP.get());
   }
 
-  private record ByTurns(Timer timer, LeadershipTransfer succession) implements Timer {
+  private record StaggeredTimer(Timer timer, LeadershipTransfer leadership) implements Timer {
     @Override
-    public Timeout newTimeout(TimerTask task, long byChance, TimeUnit unit) {
-      Look look = new Look(this, task, Duration.of(byChance, unit.toChronoUnit()));
-      look.schedule();
-      return look;
+    public Timeout newTimeout(TimerTask task, long randomDelay, TimeUnit unit) {
+      ElectionCheck check =
+          new ElectionCheck(this, task, Duration.of(randomDelay, unit.toChronoUnit()));
+      check.schedule();
+      return check;
     }
 
     @Override
@@ -45,31 +46,36 @@ public final class ElectionTimers extends DefaultRaftTimerFactory {
   }
 
   /// A timeout that is postponed while the leader is responsive or this replica must not campaign.
-  private static final class Look implements Timeout {
-    private final ByTurns timer;
+  private static final class ElectionCheck implements Timeout {
+    private final StaggeredTimer timer;
     private final TimerTask task;
-    private final Duration byChance;
-    private final AtomicBoolean decided = new AtomicBoolean();
+    private final Duration randomDelay;
+    private final AtomicBoolean done = new AtomicBoolean();
     private volatile boolean expired;
 
-    Look(ByTurns timer, TimerTask task, Duration byChance) {
+    ElectionCheck(StaggeredTimer timer, TimerTask task, Duration randomDelay) {
       this.timer = timer;
       this.task = task;
-      this.byChance = byChance;
+      this.randomDelay = randomDelay;
     }
 
     void schedule() {
-      LeadershipTransfer succession = timer.succession();
-      Duration delay = succession.turns().next(succession.silence()).orElse(byChance);
-      timer.timer().newTimeout(this::due, delay.toMillis() + 1, TimeUnit.MILLISECONDS);
+      LeadershipTransfer leadership = timer.leadership();
+      Duration delay =
+          leadership
+              .staggeredTimeout()
+              .nextDelay(leadership.timeSinceLeaderContact())
+              .orElse(randomDelay);
+      timer.timer().newTimeout(this::onTimeout, delay.toMillis() + 1, TimeUnit.MILLISECONDS);
     }
 
-    private void due(Timeout unused) throws Exception {
-      LeadershipTransfer succession = timer.succession();
-      if (!decided.get()
-          && (!succession.turns().begun(succession.silence()) || succession.loneVote().barred())) {
+    private void onTimeout(Timeout unused) throws Exception {
+      LeadershipTransfer leadership = timer.leadership();
+      if (!done.get()
+          && (!leadership.staggeredTimeout().isDue(leadership.timeSinceLeaderContact())
+              || leadership.singleVoterGuard().isBlocked())) {
         schedule();
-      } else if (decided.compareAndSet(false, true)) {
+      } else if (done.compareAndSet(false, true)) {
         expired = true;
         task.run(this);
       }
@@ -92,12 +98,12 @@ public final class ElectionTimers extends DefaultRaftTimerFactory {
 
     @Override
     public boolean isCancelled() {
-      return decided.get() && !expired;
+      return done.get() && !expired;
     }
 
     @Override
     public boolean cancel() {
-      return decided.compareAndSet(false, true);
+      return done.compareAndSet(false, true);
     }
   }
 }

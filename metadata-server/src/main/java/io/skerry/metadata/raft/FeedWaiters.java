@@ -21,50 +21,50 @@ public final class FeedWaiters implements ChangeListener {
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /// The latest event number per namespace that may not be in the store yet.
-  private final Map<Integer, Long> coming = new ConcurrentHashMap<>();
+  private final Map<Integer, Long> pendingEvents = new ConcurrentHashMap<>();
 
   /// The latest event number per namespace that is in the store.
-  private final Map<Integer, Long> there = new ConcurrentHashMap<>();
+  private final Map<Integer, Long> appliedEvents = new ConcurrentHashMap<>();
 
   private final Map<Integer, CompletableFuture<Boolean>> signals = new ConcurrentHashMap<>();
   private final AtomicInteger readers = new AtomicInteger();
-  private final AtomicLong lost = new AtomicLong();
-  private Slowest slowest = new Slowest(0, 0, 0);
+  private final AtomicLong expiredCursors = new AtomicLong();
+  private MaxLag maxLag = new MaxLag(0, 0, 0);
 
   /// The maximum reader lag, in events, in one period and in the preceding period.
-  private record Slowest(long period, long events, long before) {}
+  private record MaxLag(long period, long events, long previousEvents) {}
 
   /// Scans backwards because feed rows come last in an entry.
   @Override
-  public void applying(long index, List<EncodedChange> changes) {
+  public void beforeApply(long index, List<EncodedChange> changes) {
     for (int i = changes.size() - 1; i >= 0 && changes.get(i).table() == Table.FEED; i--) {
       EncodedChange change = changes.get(i);
       if (!change.delete()) {
         ByteBuffer key = ByteBuffer.wrap(change.key());
-        coming.put(key.getInt(), key.getLong());
+        pendingEvents.put(key.getInt(), key.getLong());
       }
     }
   }
 
   /// Wakes readers once the pending events are in the store. Runs on the apply thread and is cheap
   /// when no reader is waiting.
-  void applied() {
-    for (int namespace : List.copyOf(coming.keySet())) {
-      Optional.ofNullable(coming.remove(namespace))
-          .ifPresent(number -> there.merge(namespace, number, Math::max));
+  void onApplied() {
+    for (int namespace : List.copyOf(pendingEvents.keySet())) {
+      Optional.ofNullable(pendingEvents.remove(namespace))
+          .ifPresent(number -> appliedEvents.merge(namespace, number, Math::max));
       Optional.ofNullable(signals.remove(namespace)).ifPresent(signal -> signal.complete(true));
     }
   }
 
   /// Waits until the namespace has an event after `number` or the timeout elapses.
-  public void await(int namespace, long number, long millis) throws InterruptedException {
+  public void await(int namespace, long number, long timeoutMillis) throws InterruptedException {
     CompletableFuture<Boolean> signal =
         signals.computeIfAbsent(namespace, any -> new CompletableFuture<>());
-    if (there.getOrDefault(namespace, 0L) > number) {
+    if (appliedEvents.getOrDefault(namespace, 0L) > number) {
       return;
     }
     try {
-      signal.get(millis, TimeUnit.MILLISECONDS);
+      signal.get(timeoutMillis, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       // No new events.
     } catch (ExecutionException e) {
@@ -78,34 +78,34 @@ public final class FeedWaiters implements ChangeListener {
   }
 
   /// Adjusts the reader count when a call starts or ends.
-  public void reading(int delta) {
+  public void addReaders(int delta) {
     readers.addAndGet(delta);
   }
 
   /// Records how many events a reader has yet to read.
-  public synchronized void behind(long events) {
+  public synchronized void readerLag(long events) {
     long now = System.nanoTime() / PERIOD_NANOS;
-    slowest =
-        slowest.period() == now
-            ? new Slowest(now, Math.max(events, slowest.events()), slowest.before())
-            : new Slowest(now, events, slowest.period() == now - 1 ? slowest.events() : 0);
+    maxLag =
+        maxLag.period() == now
+            ? new MaxLag(now, Math.max(events, maxLag.events()), maxLag.previousEvents())
+            : new MaxLag(now, events, maxLag.period() == now - 1 ? maxLag.events() : 0);
   }
 
   /// Returns the maximum reader lag, in events, over the current and the previous period.
-  public synchronized long behind() {
+  public synchronized long readerLag() {
     long now = System.nanoTime() / PERIOD_NANOS;
-    if (slowest.period() == now) {
-      return Math.max(slowest.events(), slowest.before());
+    if (maxLag.period() == now) {
+      return Math.max(maxLag.events(), maxLag.previousEvents());
     }
-    return slowest.period() == now - 1 ? slowest.events() : 0;
+    return maxLag.period() == now - 1 ? maxLag.events() : 0;
   }
 
   /// Returns the number of reads rejected because their cursor had expired.
-  public long lost() {
-    return lost.get();
+  public long expiredCursors() {
+    return expiredCursors.get();
   }
 
-  public void placeLost() {
-    lost.incrementAndGet();
+  public void recordExpiredCursor() {
+    expiredCursors.incrementAndGet();
   }
 }

@@ -45,14 +45,14 @@ public final class GroupReplica implements AutoCloseable {
   private final MetadataStore store;
   private final Node node;
   private final ReplicaEvents events;
-  private final OpenFileTable holds;
+  private final OpenFileTable openFiles;
   private final DelegationTable delegations;
-  private final LockWaiters lockWaits = new LockWaiters();
+  private final LockWaiters lockWaiters = new LockWaiters();
   private final CommitLoop loop;
   private final DiskReserve reserve;
   private final LeaderLeaseTracker lease;
   private final ReadBarrier barrier;
-  private final LeadershipTransfer succession;
+  private final LeadershipTransfer leadership;
   private volatile boolean closed;
 
   private GroupReplica(GroupSettings settings, GroupIdentity identity, MetadataStore store) {
@@ -60,16 +60,17 @@ public final class GroupReplica implements AutoCloseable {
     this.store = store;
     this.node = RaftServiceFactory.createRaftNode(settings.name(), self(settings));
     this.events = new ReplicaEvents(settings, node);
-    this.holds =
-        new OpenFileTable(Duration.ofMillis(settings.holdMillis()), PauseAwareClock::nanos);
+    this.openFiles =
+        new OpenFileTable(
+            Duration.ofMillis(settings.openFileLeaseMillis()), PauseAwareClock::nanos);
     this.delegations = new DelegationTable(System::nanoTime, events.replies(), HeapBudget.bytes());
-    CommitLoop.Waiters waiters = new CommitLoop.Waiters(delegations, lockWaits);
+    CommitLoop.Waiters waiters = new CommitLoop.Waiters(delegations, lockWaiters);
     this.loop =
-        new CommitLoop(identity, store, holds, waiters, node, events.replies(), events::fatal);
+        new CommitLoop(identity, store, openFiles, waiters, node, events.replies(), events::fatal);
     this.reserve = new DiskReserve(settings.directory(), settings.minFreeBytes());
-    this.lease = lease(settings);
+    this.lease = newLeaseTracker(settings);
     this.barrier = new ReadBarrier(node, lease);
-    this.succession = new LeadershipTransfer(settings, node, events, loop, lease);
+    this.leadership = new LeadershipTransfer(settings, node, events, loop, lease);
     events.attach(loop, lease);
   }
 
@@ -87,9 +88,9 @@ public final class GroupReplica implements AutoCloseable {
     boolean started = false;
     try {
       RaftFiles.require(settings.directory(), store);
-      SingleVoterGuard.barIfNew(settings);
+      SingleVoterGuard.blockIfNew(settings);
       GroupReplica replica = new GroupReplica(settings, identity, store);
-      replica.join(identity, transport);
+      replica.startNode(identity, transport);
       started = true;
       return replica;
     } finally {
@@ -104,7 +105,7 @@ public final class GroupReplica implements AutoCloseable {
   }
 
   /// Returns whether this replica is the leader and is accepting commands.
-  public boolean leading() {
+  public boolean isLeader() {
     return loop.open();
   }
 
@@ -123,9 +124,9 @@ public final class GroupReplica implements AutoCloseable {
 
   /// Returns the host:port of each voter, from the last applied configuration or else from the log.
   /// Empty on a new server that has no configuration yet.
-  public List<String> members() {
-    List<String> told = events.members();
-    return told.isEmpty() ? VoterChange.voters(node) : told;
+  public List<String> voters() {
+    List<String> appliedVoters = events.members();
+    return appliedVoters.isEmpty() ? VoterChange.voters(node) : appliedVoters;
   }
 
   /// Returns the host:port of each learner in the latest configuration received.
@@ -134,13 +135,13 @@ public final class GroupReplica implements AutoCloseable {
   }
 
   /// Returns whether the server is a known voter or learner.
-  public boolean has(String address) {
-    return !members().isEmpty() && (members().contains(address) || learners().contains(address));
+  public boolean hasMember(String address) {
+    return !voters().isEmpty() && (voters().contains(address) || learners().contains(address));
   }
 
   /// Returns the host:port of each responsive voter, including this one. Empty on a follower.
-  public List<String> reachable() {
-    if (!leading()) {
+  public List<String> reachableVoters() {
+    if (!isLeader()) {
       return List.of();
     }
     try {
@@ -149,7 +150,7 @@ public final class GroupReplica implements AutoCloseable {
               // JRaft considers all peers alive at the start of a term.
               node.listAlivePeers().stream()
                   .map(peer -> peer.getEndpoint().toString())
-                  .filter(lease::answered))
+                  .filter(lease::hasAcknowledged))
           .distinct()
           .toList();
     } catch (IllegalStateException e) {
@@ -171,12 +172,12 @@ public final class GroupReplica implements AutoCloseable {
         submission,
         new CommandCallback() {
           @Override
-          public void committed(Committed committed, View view) {
+          public void onCommitted(Committed committed, View view) {
             future.complete(committed);
           }
 
           @Override
-          public void refused(RefusedException refusal) {
+          public void onRefused(RefusedException refusal) {
             future.completeExceptionally(refusal);
           }
         });
@@ -186,20 +187,20 @@ public final class GroupReplica implements AutoCloseable {
   /// Callback variant of [#submit(Submission)]. The callback is always invoked within seconds.
   public void submit(Submission submission, CommandCallback response) {
     if (!loop.open()) {
-      response.refused(refusal(ErrorCode.NOT_LEADER, "not the leader"));
-    } else if (reserve.low()
-        && !settings.takenWhenFull().test(submission)
-        && !answered(submission)) {
+      response.onRefused(refusal(ErrorCode.NOT_LEADER, "not the leader"));
+    } else if (reserve.isLow()
+        && !settings.allowedWhenFull().test(submission)
+        && !hasStoredOutcome(submission)) {
       String reason =
           "the metadata server's disk is full; only deletions are accepted (see skerry health)";
-      response.refused(refusal(ErrorCode.NO_SPACE, reason));
+      response.onRefused(refusal(ErrorCode.NO_SPACE, reason));
     } else {
       loop.submit(submission, response);
     }
   }
 
   /// Returns whether the submission is a retry of a command that has already been applied.
-  private boolean answered(Submission submission) {
+  private boolean hasStoredOutcome(Submission submission) {
     return submission.request().stream()
         .anyMatch(
             request -> {
@@ -210,31 +211,32 @@ public final class GroupReplica implements AutoCloseable {
   }
 
   /// Returns the disk capacity and the free space in excess of the reserve.
-  public io.skerry.metadata.model.Node.Space disk() {
+  public io.skerry.metadata.model.Node.Space diskSpace() {
     return reserve.space();
   }
 
-  public LeadershipTransfer succession() {
-    return succession;
+  public LeadershipTransfer leadership() {
+    return leadership;
   }
 
   /// Changes the Raft membership on the leader. The future completes when the change is committed,
   /// or fails with {@link RefusedException} if it was rejected or its outcome is unknown.
-  public CompletableFuture<Void> change(VoterChange change, String address) {
-    if (change == VoterChange.REMOVE_VOTER && !(leading() && succession.loneVote().allow())) {
+  public CompletableFuture<Void> changeMembership(VoterChange change, String address) {
+    if (change == VoterChange.REMOVE_VOTER
+        && !(isLeader() && leadership.singleVoterGuard().unblock())) {
       return CompletableFuture.failedFuture(refusal(ErrorCode.RETRY, "cannot remove a voter now"));
     }
-    return change.make(node, address, this::submit);
+    return change.execute(node, address, this::submit);
   }
 
   /// Returns the number of commands queued for the commit loop.
-  public int queued() {
-    return loop.queued();
+  public int queueLength() {
+    return loop.queueLength();
   }
 
   /// Returns the open-file leases. Meaningful only on the leader.
-  public OpenFileTable holds() {
-    return holds;
+  public OpenFileTable openFiles() {
+    return openFiles;
   }
 
   /// Returns the client delegations. Meaningful only on the leader.
@@ -243,21 +245,21 @@ public final class GroupReplica implements AutoCloseable {
   }
 
   /// Returns the lock wait queues. Meaningful only on the leader.
-  public LockWaiters lockWaits() {
-    return lockWaits;
+  public LockWaiters lockWaiters() {
+    return lockWaiters;
   }
 
-  public FeedWaiters feedWaits() {
-    return events.feedWaits();
+  public FeedWaiters feedWaiters() {
+    return events.feedWaiters();
   }
 
   /// Returns whether this replica holds the leader lease and may grant or renew delegations.
-  public boolean vouches() {
-    return !closed && barrier.vouches(standing(loop.term()));
+  public boolean canDelegate() {
+    return !closed && barrier.canDelegate(replicaState(loop.term()));
   }
 
-  public CommitLoopMetrics meter() {
-    return loop.meter();
+  public CommitLoopMetrics commitMetrics() {
+    return loop.metrics();
   }
 
   /// Returns a view that includes everything committed before this call. Works on any replica and
@@ -270,19 +272,21 @@ public final class GroupReplica implements AutoCloseable {
   /// Returns a linearizable view if one is available without waiting, that is, if this replica
   /// holds the leader lease and has applied all committed entries.
   public Optional<View> leasedView() {
-    return !closed && barrier.passed(standing(loop.term()))
+    return !closed && barrier.tryPass(replicaState(loop.term()))
         ? Optional.of(appliedView())
         : Optional.empty();
   }
 
   /// Returns a view that is at most `maxStaleness` old, if one is available without waiting. Works
   /// on any replica.
-  public Optional<View> recentView(Duration age) {
-    Optional<View> now = leasedView();
+  public Optional<View> recentView(Duration maxStaleness) {
+    Optional<View> leased = leasedView();
     Duration timeout = Duration.ofMillis(settings.readTimeoutMillis());
-    return now.isEmpty() && !closed && barrier.passed(standing(loop.term()), age, timeout)
+    return leased.isEmpty()
+            && !closed
+            && barrier.tryPass(replicaState(loop.term()), maxStaleness, timeout)
         ? Optional.of(appliedView())
-        : now;
+        : leased;
   }
 
   /// Returns a linearizable view that is confirmed by a quorum and does not depend on clocks.
@@ -295,7 +299,7 @@ public final class GroupReplica implements AutoCloseable {
     return new AppliedView(store.view());
   }
 
-  public ReadCounts reads() {
+  public ReadCounts readCounts() {
     return barrier.counts();
   }
 
@@ -337,29 +341,30 @@ public final class GroupReplica implements AutoCloseable {
     if (stopNode(STOP_TIMEOUT)) {
       store.close();
     } else {
-      LOG.error("group {}: timed out stopping the Raft node; leaving the store open", settings.group());
+      LOG.error(
+          "group {}: timed out stopping the Raft node; leaving the store open", settings.group());
     }
     events.close();
   }
 
-  private static LeaderLeaseTracker lease(GroupSettings settings) {
+  private static LeaderLeaseTracker newLeaseTracker(GroupSettings settings) {
     LeaseRules rules = LeaseRules.ofElectionMillis(settings.electionTimeoutMillis());
     // Raft persists the term before it first votes or follows a leader.
     return Files.exists(settings.directory().resolve(NodeTuning.VOTE))
         ? new LeaderLeaseTracker(rules, ClockReading::now)
-        : LeaderLeaseTracker.unbound(rules, ClockReading::now);
+        : LeaderLeaseTracker.forNewReplica(rules, ClockReading::now);
   }
 
-  private void join(GroupIdentity identity, RaftTransport transport) {
+  private void startNode(GroupIdentity identity, RaftTransport transport) {
     GroupStateMachine machine = new GroupStateMachine(identity, store, events);
     NodeManager.getInstance().addAddress(self(settings).getEndpoint());
-    transport.enter(settings.name(), lease);
+    transport.registerLeaseTracker(settings.name(), lease);
     transport.onUnreadable(
         settings.directory().resolve(NodeTuning.SNAPSHOT), events::renewSnapshot);
-    TransportOptions options = new TransportOptions(transport, lease, events::others);
-    SingleVoterGuard vote = succession.loneVote();
-    if (!ElectionTimers.with(
-        succession, () -> node.init(NodeTuning.options(settings, options, machine, vote)))) {
+    TransportOptions options = new TransportOptions(transport, lease, events::otherVoters);
+    SingleVoterGuard voterGuard = leadership.singleVoterGuard();
+    if (!ElectionTimers.initNode(
+        leadership, () -> node.init(NodeTuning.options(settings, options, machine, voterGuard)))) {
       closed = true;
       loop.close();
       if (!stopNode(ABANDON_TIMEOUT)) { // JRaft waits for components it never started
@@ -369,9 +374,10 @@ public final class GroupReplica implements AutoCloseable {
       throw new StoreRefusedException(
           "Raft log or vote in "
               + settings.directory()
-              + " cannot be opened; move this group's whole directory aside and restart the server to fetch the state from its peers");
+              + " cannot be opened; move this group's whole directory aside and restart the server"
+              + " to fetch the state from its peers");
     }
-    lease.listening();
+    lease.onNodeStarted();
   }
 
   /// Checks local rows for corruption. See {@link MetadataStore#verify}.
@@ -397,26 +403,26 @@ public final class GroupReplica implements AutoCloseable {
   ///
   /// @param leaderTerm the term in which this replica accepts commands, or 0 to force a quorum
   ///   check
-  private CompletableFuture<View> viewAfterBarrier(long leading) {
+  private CompletableFuture<View> viewAfterBarrier(long leaderTerm) {
     CompletableFuture<View> response = new CompletableFuture<>();
     if (closed) {
       response.completeExceptionally(refusal(ErrorCode.RETRY, "this server is stopping"));
       return response;
     }
-    ReadBarrier.Standing standing = standing(leading);
-    if (barrier.passed(standing)) {
+    ReadBarrier.ReplicaState state = replicaState(leaderTerm);
+    if (barrier.tryPass(state)) {
       completeRead(response, Status.OK());
       return response;
     }
-    barrier.pass(
-        standing, status -> events.replies().execute(() -> completeRead(response, status)));
+    barrier.passAsync(
+        state, status -> events.replies().execute(() -> completeRead(response, status)));
     return response
         .orTimeout(settings.readTimeoutMillis(), TimeUnit.MILLISECONDS)
         .exceptionally(this::readFailed);
   }
 
-  private ReadBarrier.Standing standing(long leading) {
-    return new ReadBarrier.Standing(leading, events.others(), store.appliedIndex());
+  private ReadBarrier.ReplicaState replicaState(long leaderTerm) {
+    return new ReadBarrier.ReplicaState(leaderTerm, events.otherVoters(), store.appliedIndex());
   }
 
   private View readFailed(Throwable failure) {
@@ -428,7 +434,8 @@ public final class GroupReplica implements AutoCloseable {
   private void completeRead(CompletableFuture<View> response, Status status) {
     if (!status.isOk()) {
       response.completeExceptionally(
-          refusal(ErrorCode.RETRY, "cannot get a read index from the leader: " + status.getErrorMsg()));
+          refusal(
+              ErrorCode.RETRY, "cannot get a read index from the leader: " + status.getErrorMsg()));
       return;
     }
     View view;
@@ -436,7 +443,8 @@ public final class GroupReplica implements AutoCloseable {
       view = appliedView();
     } catch (RuntimeException e) {
       LOG.error("group {}: failed to read the metadata store", settings.group(), e);
-      response.completeExceptionally(refusal(ErrorCode.INTERNAL, "failed to read the metadata store"));
+      response.completeExceptionally(
+          refusal(ErrorCode.INTERNAL, "failed to read the metadata store"));
       return;
     }
     if (!response.complete(view)) {

@@ -29,9 +29,9 @@ public record GroupSettings(
     int electionTimeoutMillis,
     int readTimeoutMillis,
     int snapshotIntervalSeconds,
-    int holdMillis,
+    int openFileLeaseMillis,
     long minFreeBytes,
-    Predicate<Submission> takenWhenFull,
+    Predicate<Submission> allowedWhenFull,
     Consumer<Throwable> fatal) {
   private static final int READ_TIMEOUT_MILLIS = 3_000;
 
@@ -39,7 +39,7 @@ public record GroupSettings(
   /// must finish within this interval.
   private static final int SNAPSHOT_INTERVAL_SECONDS = 6 * 3_600;
 
-  private static final int HOLD_MILLIS = 60_000;
+  private static final int OPEN_FILE_LEASE_MILLIS = 60_000;
   private static final long MIN_FREE_BYTES = 512L << 20;
 
   public GroupSettings {
@@ -76,14 +76,14 @@ public record GroupSettings(
         electionTimeoutMillis,
         READ_TIMEOUT_MILLIS,
         SNAPSHOT_INTERVAL_SECONDS,
-        HOLD_MILLIS,
+        OPEN_FILE_LEASE_MILLIS,
         MIN_FREE_BYTES,
         submission -> submission.request().isEmpty(),
         fatal);
   }
 
   /// Returns a copy with a different disk reserve.
-  public GroupSettings withReserve(long freeBytes, Predicate<Submission> taken) {
+  public GroupSettings withReserve(long freeBytes, Predicate<Submission> allowed) {
     return new GroupSettings(
         group,
         cluster,
@@ -94,14 +94,14 @@ public record GroupSettings(
         electionTimeoutMillis,
         readTimeoutMillis,
         snapshotIntervalSeconds,
-        holdMillis,
+        openFileLeaseMillis,
         freeBytes,
-        taken,
+        allowed,
         fatal);
   }
 
   /// Returns a copy with a different open-file lease duration.
-  public GroupSettings withHolds(int millis) {
+  public GroupSettings withOpenFileLease(int millis) {
     return new GroupSettings(
         group,
         cluster,
@@ -114,7 +114,7 @@ public record GroupSettings(
         snapshotIntervalSeconds,
         millis,
         minFreeBytes,
-        takenWhenFull,
+        allowedWhenFull,
         fatal);
   }
 }

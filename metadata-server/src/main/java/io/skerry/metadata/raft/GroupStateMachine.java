@@ -45,13 +45,13 @@ final class GroupStateMachine extends StateMachineAdapter {
     void applied(long index, long bytes);
 
     /// Called on a new leader once all entries of earlier terms have been applied.
-    void leading(long term);
+    void becameLeader(long term);
 
-    void notLeading();
+    void lostLeadership();
 
-    void following(long term, String leader);
+    void becameFollower(long term, String leader);
 
-    void members(List<String> addresses);
+    void votersChanged(List<String> addresses);
 
     void fatal(Throwable cause);
   }
@@ -81,7 +81,7 @@ final class GroupStateMachine extends StateMachineAdapter {
         return;
       }
       if (done instanceof Proposal proposal) {
-        proposal.appliedAt(index);
+        proposal.setAppliedIndex(index);
       }
       if (done != null) {
         done.run(Status.OK());
@@ -90,7 +90,7 @@ final class GroupStateMachine extends StateMachineAdapter {
     }
     events.applied(index, bytes);
     try {
-      store.makeRoom();
+      store.writeBufferedIfFull();
     } catch (Throwable e) {
       events.fatal(e);
     }
@@ -101,10 +101,15 @@ final class GroupStateMachine extends StateMachineAdapter {
       return; // replayed after a restart, but already in the store
     }
     LogEntryCodec.Entry entry =
-        done instanceof Proposal own ? own.entry() : LogEntryCodec.decode(data);
+        done instanceof Proposal localProposal ? localProposal.entry() : LogEntryCodec.decode(data);
     if (!entry.identity().equals(identity)) {
       throw new IllegalStateException(
-          "entry " + index + " belongs to " + entry.identity() + ", but this replica belongs to " + identity);
+          "entry "
+              + index
+              + " belongs to "
+              + entry.identity()
+              + ", but this replica belongs to "
+              + identity);
     }
     events.applying(index, entry.changes());
     store.commit(index, entry.changes());
@@ -124,7 +129,9 @@ final class GroupStateMachine extends StateMachineAdapter {
       LOG.error("{}: snapshot failed; the log was not truncated", identity, e);
       // JRaft stops the replica on EIO.
       RaftError code =
-          ResourceExhaustion.ofDescriptors(e.getMessage()) ? RaftError.EBUSY : RaftError.EIO;
+          ResourceExhaustion.isOutOfFileDescriptors(e.getMessage())
+              ? RaftError.EBUSY
+              : RaftError.EIO;
       done.run(new Status(code, "snapshot failed: %s", e));
       return;
     }
@@ -153,32 +160,32 @@ final class GroupStateMachine extends StateMachineAdapter {
   /// in order, so the store now contains everything that earlier leaders committed.
   @Override
   public void onLeaderStart(long term) {
-    events.leading(term);
+    events.becameLeader(term);
   }
 
   @Override
   public void onLeaderStop(Status status) {
-    events.notLeading();
+    events.lostLeadership();
   }
 
   @Override
   public void onStartFollowing(LeaderChangeContext context) {
-    events.following(context.getTerm(), context.getLeaderId().getEndpoint().toString());
+    events.becameFollower(context.getTerm(), context.getLeaderId().getEndpoint().toString());
   }
 
   @Override
   public void onConfigurationCommitted(Configuration configuration) {
-    events.members(
+    events.votersChanged(
         configuration.getPeers().stream().map(peer -> peer.getEndpoint().toString()).toList());
   }
 
   @Override
   public void onError(RaftException failure) {
-    failed(failure);
+    fail(failure);
   }
 
   /// Stops the replica. May be called from any thread.
-  void failed(Throwable failure) {
+  void fail(Throwable failure) {
     events.fatal(failure);
   }
 }

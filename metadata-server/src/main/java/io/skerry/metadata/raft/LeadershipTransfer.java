@@ -13,10 +13,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Handles leader changes on one replica: transfers leadership and lets requests wait for an
-/// imminent new leader (ADR 0085).
+/// imminent new leader (ADR 0003).
 public final class LeadershipTransfer {
   /// A target for [#transferTo] that selects the voter with the most up-to-date log.
-  public static final String FURTHEST = PeerId.ANY_PEER.toString();
+  public static final String MOST_UP_TO_DATE = PeerId.ANY_PEER.toString();
 
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipTransfer.class);
 
@@ -24,16 +24,17 @@ public final class LeadershipTransfer {
   private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
   /// Polling is needed because JRaft emits no event when a leader becomes responsive again.
-  private static final long LOOK_MILLIS = 5;
+  private static final long POLL_MILLIS = 5;
 
   private final GroupSettings settings;
   private final Node node;
   private final ReplicaEvents events;
   private final CommitLoop loop;
   private final LeaderLeaseTracker lease;
-  private final Duration election;
-  private final SingleVoterGuard loneVote;
-  private volatile CompletableFuture<Void> handedOver = CompletableFuture.completedFuture(null);
+  private final Duration electionTimeout;
+  private final SingleVoterGuard singleVoterGuard;
+  private volatile CompletableFuture<Void> scheduledTransfer =
+      CompletableFuture.completedFuture(null);
   private CompletableFuture<Void> settled = CompletableFuture.completedFuture(null);
 
   LeadershipTransfer(
@@ -47,8 +48,8 @@ public final class LeadershipTransfer {
     this.events = events;
     this.loop = loop;
     this.lease = lease;
-    this.election = Duration.ofMillis(settings.electionTimeoutMillis());
-    this.loneVote = new SingleVoterGuard(settings, node);
+    this.electionTimeout = Duration.ofMillis(settings.electionTimeoutMillis());
+    this.singleVoterGuard = new SingleVoterGuard(settings, node);
   }
 
   /// Transfers leadership to another voter. This replica first keeps serving until its delegation
@@ -56,17 +57,18 @@ public final class LeadershipTransfer {
   /// target does not take over in time.
   ///
   /// @return a future that completes when the transfer has been initiated or abandoned
-  public CompletableFuture<Void> handOver(String address) {
+  public CompletableFuture<Void> transferTo(String address) {
     long term = loop.term();
-    Duration left = lease.resign(DelegationTable.LEASE);
-    CompletableFuture<Void> asked = after(left.toMillis()).thenRun(() -> transfer(address, term));
-    handedOver = asked;
-    return asked;
+    Duration left = lease.suspendDelegations(DelegationTable.LEASE);
+    CompletableFuture<Void> initiated =
+        after(left.toMillis()).thenRun(() -> transfer(address, term));
+    scheduledTransfer = initiated;
+    return initiated;
   }
 
   /// Returns whether a transfer is scheduled, in which case no other change should be started.
-  public boolean handingOver() {
-    return !handedOver.isDone();
+  public boolean isTransferScheduled() {
+    return !scheduledTransfer.isDone();
   }
 
   private void transfer(String address, long term) {
@@ -81,39 +83,41 @@ public final class LeadershipTransfer {
 
   /// Returns whether a new leader is expected shortly. True only for a limited time, because a
   /// partitioned server must redirect clients promptly.
-  public boolean pending() {
+  public boolean isLeaderChangePending() {
     if (loop.open()) {
       return false;
     }
-    Duration silence = lease.silence();
+    Duration sinceContact = lease.timeSinceLeaderContact();
     PeerId leader = node.getLeaderId();
-    boolean followed =
+    boolean hasLiveLeader =
         leader != null
             && !leader.isEmpty()
             && !leader.getEndpoint().toString().equals(settings.self())
-            && silence.compareTo(election.dividedBy(2)) < 0;
+            && sinceContact.compareTo(electionTimeout.dividedBy(2)) < 0;
     // A leader that lost its quorum is the last to learn of its successor.
-    boolean led = events.leader().equals(settings.self());
-    return !followed
-        && silence.compareTo(led ? election.dividedBy(2) : election.multipliedBy(2)) < 0;
+    boolean wasLeader = events.leader().equals(settings.self());
+    return !hasLiveLeader
+        && sinceContact.compareTo(
+                wasLeader ? electionTimeout.dividedBy(2) : electionTimeout.multipliedBy(2))
+            < 0;
   }
 
   /// Waits up to one second while a leader change is pending.
-  public void await() {
+  public void awaitLeader() {
     settled().copy().completeOnTimeout(null, MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS).join();
   }
 
   private synchronized CompletableFuture<Void> settled() {
     if (settled.isDone()) {
       settled = new CompletableFuture<>();
-      look(settled);
+      poll(settled);
     }
     return settled;
   }
 
-  private void look(CompletableFuture<Void> waiting) {
-    if (pending()) {
-      var _ = after(LOOK_MILLIS).thenRun(() -> look(waiting));
+  private void poll(CompletableFuture<Void> waiting) {
+    if (isLeaderChangePending()) {
+      var _ = after(POLL_MILLIS).thenRun(() -> poll(waiting));
     } else {
       waiting.complete(null);
     }
@@ -127,18 +131,18 @@ public final class LeadershipTransfer {
             CompletableFuture.delayedExecutor(millis + 1, TimeUnit.MILLISECONDS, events.replies()));
   }
 
-  StaggeredElectionTimeout turns() {
+  StaggeredElectionTimeout staggeredTimeout() {
     return new StaggeredElectionTimeout(
-        election,
+        electionTimeout,
         StaggeredElectionTimeout.rank(
             settings.group(), events.members(), events.leader(), settings.self()));
   }
 
-  SingleVoterGuard loneVote() {
-    return loneVote;
+  SingleVoterGuard singleVoterGuard() {
+    return singleVoterGuard;
   }
 
-  Duration silence() {
-    return lease.silence();
+  Duration timeSinceLeaderContact() {
+    return lease.timeSinceLeaderContact();
   }
 }

@@ -68,9 +68,9 @@ public final class NodeTuning {
       GroupSettings settings,
       TransportOptions options,
       GroupStateMachine machine,
-      SingleVoterGuard vote) {
+      SingleVoterGuard voterGuard) {
     Path directory = settings.directory();
-    options.setServiceFactory(new Storages(vote, machine));
+    options.setServiceFactory(new StorageFactory(voterGuard, machine));
     options.setFsm(machine);
     options.setInitialConf(configuration(settings));
     options.setElectionTimeoutMs(settings.electionTimeoutMillis());
@@ -113,7 +113,7 @@ public final class NodeTuning {
     RaftOptions options = new RaftOptions();
     options.setSync(true);
     options.setSyncMeta(true);
-    options.setEnableLogEntryChecksum(false); // the log has its own (ADR 0107)
+    options.setEnableLogEntryChecksum(false); // the log has its own (ADR 0002)
     options.setMaxElectionDelayMs(MAX_ELECTION_DELAY_MILLIS);
     options.setElectionHeartbeatFactor(HEARTBEATS_PER_ELECTION);
     options.setReadOnlyOptions(ReadOnlyOption.ReadOnlySafe);
@@ -127,23 +127,23 @@ public final class NodeTuning {
   }
 
   /// Replaces JRaft's default log storage and vote storage.
-  private static final class Storages extends DefaultJRaftServiceFactory {
-    private final SingleVoterGuard vote;
+  private static final class StorageFactory extends DefaultJRaftServiceFactory {
+    private final SingleVoterGuard voterGuard;
     private final GroupStateMachine machine;
 
-    Storages(SingleVoterGuard vote, GroupStateMachine machine) {
-      this.vote = vote;
+    StorageFactory(SingleVoterGuard voterGuard, GroupStateMachine machine) {
+      this.voterGuard = voterGuard;
       this.machine = machine;
     }
 
     @Override
     public RaftMetaStorage createRaftMetaStorage(String uri, RaftOptions options) {
-      return vote.storage(uri, options);
+      return voterGuard.storage(uri, options);
     }
 
     @Override
     public LogStorage createLogStorage(String uri, RaftOptions options) {
-      return new RaftLogStorage(Path.of(uri), machine::failed);
+      return new RaftLogStorage(Path.of(uri), machine::fail);
     }
   }
 }

@@ -47,9 +47,11 @@ final class ParkedCommands implements AutoCloseable {
     try {
       var _ =
           timer.schedule(
-              () -> table.expire(wait), table.millisUntil(wait.endNanos()), TimeUnit.MILLISECONDS);
+              () -> table.expire(wait),
+              table.millisUntil(wait.deadlineNanos()),
+              TimeUnit.MILLISECONDS);
     } catch (RejectedExecutionException e) {
-      table.cease(); // the replica is closed, so release all waiters
+      table.onLeaderStop(); // the replica is closed, so release all waiters
     }
     return true;
   }
@@ -57,6 +59,6 @@ final class ParkedCommands implements AutoCloseable {
   @Override
   public void close() {
     timer.shutdownNow();
-    table.cease();
+    table.onLeaderStop();
   }
 }

@@ -36,22 +36,22 @@ final class PendingBatch implements AutoCloseable {
   private final long term;
   private final StoreView view;
   private final Batch batch;
-  private final InFlightBatch flight;
+  private final InFlightBatch inFlight;
   private final List<Executed> executed = new ArrayList<>();
   private int requests;
   private long waitingNanos;
   private long executionNanos;
 
-  record Executed(PendingCommand waiting, Outcome outcome) {}
+  record Executed(PendingCommand pending, Outcome outcome) {}
 
   /// @param term the term in which the commands were accepted; the batch may commit only in this
   ///   term
   /// @param view the state that the batch reads; closed with the batch
-  PendingBatch(long term, StoreView view, Batch batch, InFlightBatch flight) {
+  PendingBatch(long term, StoreView view, Batch batch, InFlightBatch inFlight) {
     this.term = term;
     this.view = view;
     this.batch = batch;
-    this.flight = flight;
+    this.inFlight = inFlight;
   }
 
   long term() {
@@ -62,8 +62,8 @@ final class PendingBatch implements AutoCloseable {
     return batch;
   }
 
-  InFlightBatch flight() {
-    return flight;
+  InFlightBatch inFlight() {
+    return inFlight;
   }
 
   /// Returns the commands and their outcomes in execution order.
@@ -85,12 +85,12 @@ final class PendingBatch implements AutoCloseable {
     return executionNanos;
   }
 
-  boolean full() {
+  boolean isFull() {
     return batch.rows() >= MAX_ROWS || batch.inlineBytes() >= MAX_INLINE_BYTES;
   }
 
   /// Returns whether the execution time budget is used up, so the batch should be proposed.
-  boolean late() {
+  boolean isOverTimeBudget() {
     return executionNanos > EXECUTION_NANOS;
   }
 
@@ -100,8 +100,8 @@ final class PendingBatch implements AutoCloseable {
   ///   [InFlightBatch#takeRecallWait]
   void execute(Queue<PendingCommand> queue, Consumer<PendingCommand> blocked) {
     long started = System.nanoTime();
-    long taken = 0;
-    while (!full() && taken <= EXECUTION_NANOS) {
+    long elapsedNanos = 0;
+    while (!isFull() && elapsedNanos <= EXECUTION_NANOS) {
       PendingCommand next = queue.poll();
       if (next == null) {
         break;
@@ -110,14 +110,14 @@ final class PendingBatch implements AutoCloseable {
         waitingNanos = System.nanoTime() - next.queuedNanos();
       }
       execute(next, blocked);
-      taken = System.nanoTime() - started;
+      elapsedNanos = System.nanoTime() - started;
     }
-    executionNanos += taken;
+    executionNanos += elapsedNanos;
   }
 
   private void execute(PendingCommand next, Consumer<PendingCommand> blocked) {
     try {
-      flight.next(next.submission().foreseen());
+      inFlight.beginCommand(next.submission().selfInvalidated());
       Optional<Outcome> outcome = batch.tryExecute(next.submission());
       if (outcome.isPresent()) {
         executed.add(new Executed(next, outcome.get()));
@@ -132,7 +132,7 @@ final class PendingBatch implements AutoCloseable {
   }
 
   /// Returns the files whose locks this batch changes.
-  Set<LockWaiters.File> locked() {
+  Set<LockWaiters.File> lockedFiles() {
     Set<LockWaiters.File> files = new LinkedHashSet<>();
     for (RowKey<?> key : batch.changedKeys(Table.LOCK)) {
       ByteBuffer bytes = ByteBuffer.wrap(key.bytes());

@@ -8,20 +8,20 @@ import java.util.concurrent.atomic.AtomicBoolean;
 ///
 /// @param queuedNanos the arrival time, from `System.nanoTime`
 record PendingCommand(
-    Submission submission, CommandCallback response, AtomicBoolean told, long queuedNanos) {
-  PendingCommand(Submission submission, CommandCallback response) {
-    this(submission, response, new AtomicBoolean(), System.nanoTime());
+    Submission submission, CommandCallback callback, AtomicBoolean completed, long queuedNanos) {
+  PendingCommand(Submission submission, CommandCallback callback) {
+    this(submission, callback, new AtomicBoolean(), System.nanoTime());
   }
 
   void refuse(ErrorCode code, String message) {
-    if (told.compareAndSet(false, true)) {
-      response.refused(new RefusedException(code, message));
+    if (completed.compareAndSet(false, true)) {
+      callback.onRefused(new RefusedException(code, message));
     }
   }
 
-  void committed(Committed committed, View view) {
-    if (told.compareAndSet(false, true)) {
-      response.committed(committed, view);
+  void complete(Committed committed, View view) {
+    if (completed.compareAndSet(false, true)) {
+      callback.onCommitted(committed, view);
     }
   }
 }

@@ -11,15 +11,15 @@ import java.util.function.Consumer;
 /// unknown.
 final class Proposal implements Closure {
   private final LogEntryCodec.Entry entry;
-  private final Consumer<Result> decided;
+  private final Consumer<Result> onComplete;
   private final CountDownLatch done = new CountDownLatch(1);
   private volatile long index;
   private volatile boolean applied;
 
   /// @param onComplete called on the apply thread; must not block
-  Proposal(LogEntryCodec.Entry entry, Consumer<Result> decided) {
+  Proposal(LogEntryCodec.Entry entry, Consumer<Result> onComplete) {
     this.entry = entry;
-    this.decided = decided;
+    this.onComplete = onComplete;
   }
 
   /// Returns the original entry, which saves the leader from decoding it when applying.
@@ -31,7 +31,7 @@ final class Proposal implements Closure {
   record Result(Status status, long index) {}
 
   /// Called by the state machine before the proposal is run with OK.
-  void appliedAt(long entryIndex) {
+  void setAppliedIndex(long entryIndex) {
     index = entryIndex;
   }
 
@@ -39,18 +39,18 @@ final class Proposal implements Closure {
   public void run(Status status) {
     applied = status.isOk();
     try {
-      decided.accept(new Result(status, index));
+      onComplete.accept(new Result(status, index));
     } finally {
       done.countDown();
     }
   }
 
-  boolean decidedWithin(long micros) throws InterruptedException {
+  boolean awaitCompletion(long micros) throws InterruptedException {
     return done.await(micros, TimeUnit.MICROSECONDS);
   }
 
   /// Returns whether the entry was applied locally. Valid after completion.
-  boolean applied() {
+  boolean isApplied() {
     return applied;
   }
 }

@@ -15,7 +15,8 @@ final class RaftFiles {
   private static final String VOTE_FILE = "raft_meta";
 
   private static final String REMEDY =
-      "; move this group's whole directory aside and restart the server to fetch the state from its peers";
+      "; move this group's whole directory aside and restart the server to fetch the state from its"
+          + " peers";
 
   private RaftFiles() {}
 
@@ -62,8 +63,7 @@ final class RaftFiles {
     try {
       new ProtoBufFile(vote.toString()).load();
     } catch (IOException | RuntimeException e) {
-      throw new StoreRefusedException(
-          "Raft vote file " + vote + " is corrupt" + REMEDY, e);
+      throw new StoreRefusedException("Raft vote file " + vote + " is corrupt" + REMEDY, e);
     }
   }
 }

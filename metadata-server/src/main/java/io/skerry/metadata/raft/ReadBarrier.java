@@ -20,16 +20,16 @@ final class ReadBarrier {
 
   /// Disables JRaft's timeout, whose timer fires every millisecond. Callers have their own
   /// deadline.
-  private static final long OWN_DEADLINE = -1;
+  private static final long NO_TIMEOUT = -1;
 
   private final Node node;
   private final LeaderLeaseTracker lease;
-  private final AtomicLong reached = new AtomicLong();
-  private final StalenessTracker freshness = new StalenessTracker(ClockReading::now);
-  private final LongAdder atOnce = new LongAdder();
-  private final LongAdder waited = new LongAdder();
-  private final LongAdder asked = new LongAdder();
-  private final LongAdder recent = new LongAdder();
+  private final AtomicLong confirmedIndex = new AtomicLong();
+  private final StalenessTracker staleness = new StalenessTracker(ClockReading::now);
+  private final LongAdder leaseReads = new LongAdder();
+  private final LongAdder leaseWaitReads = new LongAdder();
+  private final LongAdder readIndexReads = new LongAdder();
+  private final LongAdder staleReads = new LongAdder();
 
   ReadBarrier(Node node, LeaderLeaseTracker lease) {
     this.node = node;
@@ -41,35 +41,36 @@ final class ReadBarrier {
   /// @param term the term in which it accepts commands as leader, or 0
   /// @param otherVoters addresses of the other voters
   /// @param appliedIndex the store's applied index
-  record Standing(long term, List<String> others, long appliedIndex) {}
+  record ReplicaState(long term, List<String> otherVoters, long appliedIndex) {}
 
   /// Returns whether the local state can serve a linearizable read immediately.
-  boolean passed(Standing standing) {
+  boolean tryPass(ReplicaState state) {
     boolean passed =
-        leased(standing) && Math.max(standing.appliedIndex(), reached.get()) >= lease.published();
+        holdsLease(state)
+            && Math.max(state.appliedIndex(), confirmedIndex.get()) >= lease.publishedIndex();
     if (passed) {
-      atOnce.increment();
+      leaseReads.increment();
     }
     return passed;
   }
 
   /// Invokes the callback once the local state can serve a linearizable read, or with an error.
-  void pass(Standing standing, Consumer<Status> then) {
-    boolean leased = leased(standing);
-    (leased ? waited : asked).increment();
-    ClockReading before = freshness.asking();
+  void passAsync(ReplicaState state, Consumer<Status> callback) {
+    boolean leased = holdsLease(state);
+    (leased ? leaseWaitReads : readIndexReads).increment();
+    ClockReading before = staleness.now();
     node.readIndex(
         leased ? ReadOnlyOption.ReadOnlyLeaseBased : ReadOnlyOption.ReadOnlySafe,
         NO_CONTEXT,
-        new ReadIndexClosure(OWN_DEADLINE) {
+        new ReadIndexClosure(NO_TIMEOUT) {
           @Override
           public void run(Status status, long index, byte[] context) {
             if (status.isOk()) {
               // Entries without rows, such as membership changes, do not advance the store's index.
-              reached.accumulateAndGet(index, Math::max);
-              freshness.confirmed(before);
+              confirmedIndex.accumulateAndGet(index, Math::max);
+              staleness.confirm(before);
             }
-            then.accept(status);
+            callback.accept(status);
           }
         });
   }
@@ -78,29 +79,30 @@ final class ReadBarrier {
   /// background before the bound is reached, so that continuous readers never wait.
   ///
   /// @param timeout time after which a refresh is considered lost
-  boolean passed(Standing standing, Duration age, Duration timeout) {
-    boolean passed = freshness.within(age);
+  boolean tryPass(ReplicaState state, Duration maxStaleness, Duration timeout) {
+    boolean passed = staleness.isWithin(maxStaleness);
     if (passed) {
-      recent.increment();
+      staleReads.increment();
     }
-    if (passed && freshness.due(age, timeout)) {
-      pass(standing, status -> {});
+    if (passed && staleness.tryStartRefresh(maxStaleness, timeout)) {
+      passAsync(state, status -> {});
     }
     return passed;
   }
 
   ReadCounts counts() {
-    return new ReadCounts(atOnce.sum(), waited.sum(), asked.sum(), recent.sum());
+    return new ReadCounts(
+        leaseReads.sum(), leaseWaitReads.sum(), readIndexReads.sum(), staleReads.sum());
   }
 
-  private boolean leased(Standing standing) {
-    return standing.term() != 0
-        && lease.holds(standing.term(), standing.others())
+  private boolean holdsLease(ReplicaState state) {
+    return state.term() != 0
+        && lease.holdsLease(state.term(), state.otherVoters())
         && node.isLeader(false);
   }
 
   /// Returns whether this replica holds the leader lease and may grant delegations under it.
-  boolean vouches(Standing standing) {
-    return leased(standing) && lease.vouches(standing.term(), standing.others());
+  boolean canDelegate(ReplicaState state) {
+    return holdsLease(state) && lease.tryDelegate(state.term(), state.otherVoters());
   }
 }

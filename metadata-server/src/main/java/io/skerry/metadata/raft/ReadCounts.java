@@ -6,4 +6,4 @@ package io.skerry.metadata.raft;
 /// @param leaseWait served under the lease after waiting for committed entries to be applied
 /// @param readIndex served after a quorum confirmed the leader
 /// @param stale served immediately within the caller's staleness bound
-public record ReadCounts(long atOnce, long waited, long asked, long recent) {}
+public record ReadCounts(long lease, long leaseWait, long readIndex, long stale) {}

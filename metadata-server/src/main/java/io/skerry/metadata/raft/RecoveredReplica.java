@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /// The state of a stopped replica, rebuilt for quorum-loss recovery from its store and its entire
 /// log. Uncommitted entries are included, because they may have been acknowledged and each is
 /// consistent with its predecessors. Works on a copy, so that the replica can still rejoin if its
-/// group regains a quorum (ADR 0077).
+/// group regains a quorum (ADR 0026).
 public final class RecoveredReplica implements AutoCloseable {
   /// Orders by last term, then last index, as Raft's election restriction does.
   private static final Comparator<RecoveredReplica> NEWEST_LAST =
@@ -43,7 +43,7 @@ public final class RecoveredReplica implements AutoCloseable {
   private final Path source;
   private final GroupIdentity identity;
   private final MetadataStore state;
-  private Optional<String> damage = Optional.empty();
+  private Optional<String> logError = Optional.empty();
   private long term;
   private long index;
 
@@ -83,9 +83,9 @@ public final class RecoveredReplica implements AutoCloseable {
           new RecoveredReplica(source, identity, MetadataStore.open(rows, identity));
       boolean read = false;
       try {
-        replica.takeSnapshot(scratch.resolve(NodeTuning.SNAPSHOT));
+        replica.loadSnapshot(scratch.resolve(NodeTuning.SNAPSHOT));
         replica.committed = replica.state.appliedIndex();
-        replica.takeLog(scratch.resolve(NodeTuning.LOG));
+        replica.replayLog(scratch.resolve(NodeTuning.LOG));
         read = true;
         return replica;
       } finally {
@@ -99,7 +99,7 @@ public final class RecoveredReplica implements AutoCloseable {
     }
   }
 
-  private void takeSnapshot(Path directory) throws IOException {
+  private void loadSnapshot(Path directory) throws IOException {
     LocalSnapshotStorage storage =
         new LocalSnapshotStorage(directory.toString(), "", new RaftOptions());
     if (!storage.init(null)) {
@@ -114,7 +114,7 @@ public final class RecoveredReplica implements AutoCloseable {
     }
   }
 
-  private void takeLog(Path directory) {
+  private void replayLog(Path directory) {
     LogStorageOptions options = new LogStorageOptions();
     options.setConfigurationManager(new ConfigurationManager());
     options.setLogEntryCodecFactory(new DefaultJRaftServiceFactory().createLogEntryCodecFactory());
@@ -123,22 +123,22 @@ public final class RecoveredReplica implements AutoCloseable {
       if (!Files.isDirectory(directory) || !log.init(options)) {
         throw new IOException("the Raft log is missing or corrupt");
       }
-      LogEntry joint = log.getEntry(index);
-      if (joint != null && joint.getId().getTerm() != term) {
+      LogEntry snapshotEntry = log.getEntry(index);
+      if (snapshotEntry != null && snapshotEntry.getId().getTerm() != term) {
         return; // the log was superseded by a snapshot from the leader
       }
       while (index < log.getLastLogIndex()) {
-        take(log.getEntry(index + 1));
+        replay(log.getEntry(index + 1));
       }
     } catch (IOException | LogEntryCorruptedException e) {
-      damage = Optional.of(source + ": " + e.getMessage());
+      logError = Optional.of(source + ": " + e.getMessage());
       index = Math.max(index, state.appliedIndex());
     } finally {
       log.shutdown();
     }
   }
 
-  private void take(@Nullable LogEntry entry) throws IOException {
+  private void replay(@Nullable LogEntry entry) throws IOException {
     if (entry == null) {
       throw new IOException("the Raft log is corrupt after entry " + index);
     }
@@ -150,8 +150,8 @@ public final class RecoveredReplica implements AutoCloseable {
   }
 
   /// Returns the error that prevented replay of the whole log, if any.
-  public Optional<String> damage() {
-    return damage;
+  public Optional<String> logError() {
+    return logError;
   }
 
   public GroupIdentity identity() {
@@ -164,19 +164,20 @@ public final class RecoveredReplica implements AutoCloseable {
   }
 
   /// Applies changes to the working copy.
-  public void change(List<Change> changes) {
+  public void apply(List<Change> changes) {
     ByteBuffer entry = ByteBuffer.wrap(LogEntryCodec.encode(identity, changes));
     state.commit(state.appliedIndex() + 1, LogEntryCodec.decode(entry).changes());
   }
 
   /// Describes the replica's origin and log position for the operator.
   public String describe() throws IOException {
-    Instant written = Instant.EPOCH;
+    Instant lastModified = Instant.EPOCH;
     for (Path file : Directories.list(source.resolve(NodeTuning.LOG))) {
-      written = Collections.max(List.of(written, Files.getLastModifiedTime(file).toInstant()));
+      lastModified =
+          Collections.max(List.of(lastModified, Files.getLastModifiedTime(file).toInstant()));
     }
     return "%s, up to entry %d of term %d, last modified %s"
-        .formatted(source, index, term, written.truncatedTo(ChronoUnit.SECONDS));
+        .formatted(source, index, term, lastModified.truncatedTo(ChronoUnit.SECONDS));
   }
 
   @Override

@@ -33,7 +33,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
 
   /// A snapshot is due when the log has grown by the store size divided by this value. A follower
   /// that downloads a snapshot must still find the subsequent log entries when it finishes.
-  private static final int STATE_SHARE = 4;
+  private static final int STATE_SIZE_DIVISOR = 4;
 
   private static final int REPLY_THREADS = 2;
   private static final int CLOSE_SECONDS = 5;
@@ -46,36 +46,36 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   private final List<Runnable> onFollowing = new CopyOnWriteArrayList<>();
   private final List<LongConsumer> onApplied = new CopyOnWriteArrayList<>();
   private final List<ChangeListener> onApplying = new CopyOnWriteArrayList<>();
-  private final FeedWaiters feedWaits = new FeedWaiters();
+  private final FeedWaiters feedWaiters = new FeedWaiters();
   private final AtomicLong applied = new AtomicLong();
-  private final AtomicBoolean appliedTold = new AtomicBoolean(true);
-  private final AtomicBoolean fatalTold = new AtomicBoolean();
+  private final AtomicBoolean appliedNotified = new AtomicBoolean(true);
+  private final AtomicBoolean fatalReported = new AtomicBoolean();
   private final AtomicLong bytesSinceSnapshot = new AtomicLong();
   private final AtomicLong snapshotAfterBytes = new AtomicLong(SNAPSHOT_LOG_BYTES);
   private volatile Optional<CommitLoop> loop = Optional.empty();
   private volatile Optional<LeaderLeaseTracker> lease = Optional.empty();
   private volatile List<String> members;
-  private volatile List<String> others;
+  private volatile List<String> otherVoters;
   private volatile long term;
   private volatile String leader = "";
 
   /// The leader term last reported to listeners, or 0 if not leader. Confined to the event thread.
-  private long leadingTold;
+  private long notifiedLeaderTerm;
 
   ReplicaEvents(GroupSettings settings, Node node) {
     this.settings = settings;
     this.node = node;
-    onApplying.add(feedWaits);
+    onApplying.add(feedWaiters);
     this.members = settings.voters();
-    this.others = without(settings.voters(), settings.self());
+    this.otherVoters = without(settings.voters(), settings.self());
     String name = "group-" + settings.group();
     this.listeners = Executors.newSingleThreadExecutor(threads(name + "-events"));
     this.replies = Executors.newFixedThreadPool(REPLY_THREADS, threads(name + "-replies-"));
   }
 
   /// Must be called before the Raft node starts.
-  void attach(CommitLoop commitLoop, LeaderLeaseTracker book) {
-    lease = Optional.of(book);
+  void attach(CommitLoop commitLoop, LeaderLeaseTracker leaseTracker) {
+    lease = Optional.of(leaseTracker);
     loop = Optional.of(commitLoop);
   }
 
@@ -93,11 +93,11 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
 
   /// Registers a listener, which is also called immediately if this replica is already the leader.
   void onLeading(LongConsumer action) {
-    tell(
+    dispatch(
         () -> {
           onLeading.add(action);
-          if (leadingTold != 0) {
-            action.accept(leadingTold);
+          if (notifiedLeaderTerm != 0) {
+            action.accept(notifiedLeaderTerm);
           }
         });
   }
@@ -109,15 +109,15 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   /// Registers a listener, which is also called immediately with the current applied index.
   void onApplied(LongConsumer action) {
     onApplied.add(action);
-    tell(() -> action.accept(applied.get()));
+    dispatch(() -> action.accept(applied.get()));
   }
 
   void onApplying(ChangeListener listener) {
     onApplying.add(listener);
   }
 
-  FeedWaiters feedWaits() {
-    return feedWaits;
+  FeedWaiters feedWaiters() {
+    return feedWaiters;
   }
 
   long term() {
@@ -133,8 +133,8 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     return members;
   }
 
-  List<String> others() {
-    return others;
+  List<String> otherVoters() {
+    return otherVoters;
   }
 
   private static List<String> without(List<String> voters, String self) {
@@ -149,7 +149,7 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
 
   /// Replaces an unreadable snapshot. JRaft takes a new one only if the log has advanced since.
   void renewSnapshot() {
-    tell(() -> startSnapshot(made -> {}));
+    dispatch(() -> startSnapshot(succeeded -> {}));
   }
 
   private void startSnapshot(Consumer<Boolean> done) {
@@ -159,25 +159,25 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
 
   @Override
   public void applying(long index, List<EncodedChange> changes) {
-    onApplying.forEach(listener -> listener.applying(index, changes));
+    onApplying.forEach(listener -> listener.beforeApply(index, changes));
   }
 
   @Override
   public void applied(long index, long bytes) {
     applied.set(index);
-    feedWaits.applied();
-    if (!onApplied.isEmpty() && appliedTold.compareAndSet(true, false)) {
-      tell(this::tellApplied);
+    feedWaiters.onApplied();
+    if (!onApplied.isEmpty() && appliedNotified.compareAndSet(true, false)) {
+      dispatch(this::notifyApplied);
     }
     if (bytesSinceSnapshot.addAndGet(bytes) > snapshotAfterBytes.get()) {
       bytesSinceSnapshot.set(0);
-      tell(this::snapshotIfDue);
+      dispatch(this::snapshotIfDue);
     }
   }
 
   private void snapshotIfDue() {
     long before = snapshotAfterBytes.get();
-    long due = Math.max(SNAPSHOT_LOG_BYTES, stateBytes() / STATE_SHARE);
+    long due = Math.max(SNAPSHOT_LOG_BYTES, stateBytes() / STATE_SIZE_DIVISOR);
     snapshotAfterBytes.set(due);
     if (due <= 2 * before) {
       startSnapshot(done -> {});
@@ -193,16 +193,16 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   }
 
   @Override
-  public void leading(long newTerm) {
+  public void becameLeader(long newTerm) {
     term = newTerm;
     leader = settings.self();
     // JRaft reports only configuration changes, but the lease needs the current voters.
-    members(voters()); 
-    loop.ifPresent(it -> it.open(newTerm, lease.orElseThrow().elected(newTerm, others)));
+    votersChanged(voters());
+    loop.ifPresent(it -> it.open(newTerm, lease.orElseThrow().onElected(newTerm, otherVoters)));
     LOG.info("group {}: became leader in term {}", settings.group(), newTerm);
-    tell(
+    dispatch(
         () -> {
-          leadingTold = newTerm;
+          notifiedLeaderTerm = newTerm;
           onLeading.forEach(action -> action.accept(newTerm));
         });
   }
@@ -216,32 +216,32 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
   }
 
   @Override
-  public void notLeading() {
-    loop.ifPresent(CommitLoop::shut);
+  public void lostLeadership() {
+    loop.ifPresent(CommitLoop::stopAccepting);
     LOG.info("group {}: lost leadership", settings.group());
-    tell(
+    dispatch(
         () -> {
-          leadingTold = 0;
+          notifiedLeaderTerm = 0;
           onFollowing.forEach(Runnable::run);
         });
   }
 
   @Override
-  public void following(long newTerm, String address) {
+  public void becameFollower(long newTerm, String address) {
     leader = address;
     term = newTerm;
   }
 
   @Override
-  public void members(List<String> addresses) {
-    others = without(addresses, settings.self());
+  public void votersChanged(List<String> addresses) {
+    otherVoters = without(addresses, settings.self());
     members = List.copyOf(addresses);
   }
 
   @Override
   public void fatal(Throwable cause) {
-    loop.ifPresent(CommitLoop::shut);
-    if (fatalTold.compareAndSet(false, true)) {
+    loop.ifPresent(CommitLoop::stopAccepting);
+    if (fatalReported.compareAndSet(false, true)) {
       LOG.error("group {}: fatal replica error", settings.group(), cause);
       Thread.ofPlatform()
           .name("group-" + settings.group() + "-fatal")
@@ -263,13 +263,13 @@ final class ReplicaEvents implements GroupStateMachine.Events, AutoCloseable {
     }
   }
 
-  private void tellApplied() {
-    appliedTold.set(true); // set first, so that a concurrent apply notifies again
+  private void notifyApplied() {
+    appliedNotified.set(true); // set first, so that a concurrent apply notifies again
     long index = applied.get();
     onApplied.forEach(action -> action.accept(index));
   }
 
-  private void tell(Runnable task) {
+  private void dispatch(Runnable task) {
     try {
       listeners.execute(
           () -> {

@@ -14,7 +14,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Prevents a replica from electing itself under an obsolete single-voter configuration (ADR 0108).
+/// Prevents a replica from electing itself under an obsolete single-voter configuration (ADR 0005).
 /// A replica that lost its data and is catching up may receive old entries in which it was the only
 /// voter, and Raft would act on them.
 ///
@@ -35,36 +35,37 @@ final class SingleVoterGuard {
   /// before Raft starts.
   ///
   /// @throws StoreRefusedException if the marker cannot be written
-  static void barIfNew(GroupSettings settings) {
+  static void blockIfNew(GroupSettings settings) {
     Path directory = settings.directory();
-    if (alone(settings, settings.voters())
+    if (isOnlyVoter(settings, settings.voters())
         || Files.exists(directory.resolve(NodeTuning.LOG))
         || Files.exists(directory.resolve(NodeTuning.SNAPSHOT))) {
       return;
     }
     try {
-      Files.write(file(settings), new byte[0]);
+      Files.write(markerFile(settings), new byte[0]);
       Directories.force(directory);
     } catch (IOException e) {
-      throw new StoreRefusedException(file(settings) + " cannot be written: " + e, e);
+      throw new StoreRefusedException(markerFile(settings) + " cannot be written: " + e, e);
     }
   }
 
   /// Deletes the marker before this leader removes a voter. Returns whether it succeeded.
-  boolean allow() {
+  boolean unblock() {
     try {
-      Files.deleteIfExists(file(settings));
+      Files.deleteIfExists(markerFile(settings));
       Directories.force(settings.directory());
       return true;
     } catch (IOException e) {
-      LOG.warn("group {}: {} cannot be removed", settings.group(), file(settings), e);
+      LOG.warn("group {}: {} cannot be removed", settings.group(), markerFile(settings), e);
       return false;
     }
   }
 
   /// Returns whether the log lists this replica as the only voter in an obsolete configuration.
-  boolean barred() {
-    return alone(settings, VoterChange.voters(node)) && !Files.notExists(file(settings));
+  boolean isBlocked() {
+    return isOnlyVoter(settings, VoterChange.voters(node))
+        && !Files.notExists(markerFile(settings));
   }
 
   /// Returns term and vote storage that enforces the guard. At startup a single voter campaigns
@@ -75,23 +76,23 @@ final class SingleVoterGuard {
       public boolean setTermAndVotedFor(long term, PeerId candidate) {
         // Always persist, because JRaft continues in this term either way.
         boolean written = super.setTermAndVotedFor(term, candidate);
-        if (candidate.isEmpty() || !barred()) {
+        if (candidate.isEmpty() || !isBlocked()) {
           return written;
         }
         LOG.warn(
             "group {}: log is incomplete (marker {} exists); waiting for another metadata server",
             settings.group(),
-            file(settings));
+            markerFile(settings));
         return false;
       }
     };
   }
 
-  private static boolean alone(GroupSettings settings, List<String> voters) {
+  private static boolean isOnlyVoter(GroupSettings settings, List<String> voters) {
     return voters.equals(List.of(settings.self()));
   }
 
-  private static Path file(GroupSettings settings) {
+  private static Path markerFile(GroupSettings settings) {
     return settings.directory().resolve("not-alone");
   }
 }

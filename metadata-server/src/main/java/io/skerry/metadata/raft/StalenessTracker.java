@@ -10,43 +10,44 @@ import java.util.function.Supplier;
 final class StalenessTracker {
   private final Supplier<ClockReading> clock;
   private Optional<ClockReading> confirmed = Optional.empty();
-  private Optional<ClockReading> renewing = Optional.empty();
+  private Optional<ClockReading> refreshStarted = Optional.empty();
 
   StalenessTracker(Supplier<ClockReading> clock) {
     this.clock = clock;
   }
 
   /// Returns the timestamp to take before sending a read index request.
-  ClockReading asking() {
+  ClockReading now() {
     return clock.get();
   }
 
   /// Records that everything committed before `requestedAt` has been applied locally.
-  synchronized void confirmed(ClockReading asked) {
-    if (confirmed.isEmpty() || asked.isAfter(confirmed.get())) {
-      confirmed = Optional.of(asked);
+  synchronized void confirm(ClockReading requestedAt) {
+    if (confirmed.isEmpty() || requestedAt.isAfter(confirmed.get())) {
+      confirmed = Optional.of(requestedAt);
     }
   }
 
-  synchronized boolean within(Duration age) {
-    return confirmed.isPresent() && clock.get().isWithin(age, confirmed.get());
+  synchronized boolean isWithin(Duration maxStaleness) {
+    return confirmed.isPresent() && clock.get().isWithin(maxStaleness, confirmed.get());
   }
 
   /// Returns whether the caller should send a read index request to keep [#isWithin] true. Returns
   /// true to only one caller per refresh.
   ///
   /// @param timeout time after which an outstanding request is considered lost
-  synchronized boolean due(Duration age, Duration timeout) {
+  synchronized boolean tryStartRefresh(Duration maxStaleness, Duration timeout) {
     ClockReading now = clock.get();
-    boolean young = confirmed.isPresent() && now.isWithin(age.dividedBy(2), confirmed.get());
+    boolean fresh =
+        confirmed.isPresent() && now.isWithin(maxStaleness.dividedBy(2), confirmed.get());
     boolean inFlight =
-        renewing.isPresent()
-            && now.isWithin(timeout, renewing.get())
-            && (confirmed.isEmpty() || renewing.get().isAfter(confirmed.get()));
-    if (young || inFlight) {
+        refreshStarted.isPresent()
+            && now.isWithin(timeout, refreshStarted.get())
+            && (confirmed.isEmpty() || refreshStarted.get().isAfter(confirmed.get()));
+    if (fresh || inFlight) {
       return false;
     }
-    renewing = Optional.of(now);
+    refreshStarted = Optional.of(now);
     return true;
   }
 }

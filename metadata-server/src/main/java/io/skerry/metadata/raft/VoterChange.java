@@ -23,49 +23,49 @@ public enum VoterChange {
   /// The new voter catches up before it counts toward the quorum.
   ADD_VOTER {
     @Override
-    void ask(Node node, PeerId server, Closure done) {
+    void start(Node node, PeerId server, Closure done) {
       node.addPeer(server, done);
     }
   },
   REMOVE_VOTER {
     @Override
-    void ask(Node node, PeerId server, Closure done) {
+    void start(Node node, PeerId server, Closure done) {
       node.removePeer(server, done);
     }
   },
   /// A learner receives the log but does not count toward the quorum. It must not be a voter.
   ADD_LEARNER {
     @Override
-    void ask(Node node, PeerId server, Closure done) {
+    void start(Node node, PeerId server, Closure done) {
       node.addLearners(List.of(server), done);
     }
   },
   REMOVE_LEARNER {
     @Override
-    void ask(Node node, PeerId server, Closure done) {
+    void start(Node node, PeerId server, Closure done) {
       node.removeLearners(List.of(server), done);
     }
   };
 
-  private static final Submission NOTHING =
+  private static final Submission NO_OP =
       new Submission(Caller.SERVICE, Optional.empty(), state -> Outcome.done());
 
   private static final Executor IN_A_SECOND =
       CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
-  abstract void ask(Node node, PeerId server, Closure done);
+  abstract void start(Node node, PeerId server, Closure done);
 
   /// @param commit submits a command to this node's group without blocking
-  CompletableFuture<Void> make(
+  CompletableFuture<Void> execute(
       Node node, String address, Function<Submission, CompletableFuture<Committed>> commit) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     try {
-      ask(node, NodeTuning.peer(address), told(done));
+      start(node, NodeTuning.peer(address), completing(done));
     } catch (IllegalArgumentException e) { // already done, or undone concurrently
       done.completeExceptionally(refused(String.valueOf(e.getMessage())));
     }
     if (this == ADD_VOTER) {
-      stirUntil(done, commit);
+      commitNoOpsUntil(done, commit);
     }
     return done;
   }
@@ -73,35 +73,36 @@ public enum VoterChange {
   /// Commits a no-op every second until the change completes. JRaft notices that a new voter has
   /// caught up only when the voter acknowledges entries. If the last acknowledgement arrives before
   /// JRaft starts waiting, an idle group would wait forever.
-  private static void stirUntil(
+  private static void commitNoOpsUntil(
       CompletableFuture<Void> done, Function<Submission, CompletableFuture<Committed>> commit) {
     IN_A_SECOND.execute(
         () -> {
           if (!done.isDone()) {
-            var _ = commit.apply(NOTHING); // a rejection is harmless: this repeats
-            stirUntil(done, commit);
+            var _ = commit.apply(NO_OP); // a rejection is harmless: this repeats
+            commitNoOpsUntil(done, commit);
           }
         });
   }
 
   /// Reads the learners from the node, because JRaft reports only voters to the state machine.
   static List<String> learners(Node node) {
-    return inLog(node, Configuration::getLearners);
+    return fromConfiguration(node, Configuration::getLearners);
   }
 
   /// Reads the voters from the node, because JRaft does not report the initial configuration.
   static List<String> voters(Node node) {
-    return inLog(node, Configuration::getPeers);
+    return fromConfiguration(node, Configuration::getPeers);
   }
 
-  private static List<String> inLog(Node node, Function<Configuration, Collection<PeerId>> which) {
+  private static List<String> fromConfiguration(
+      Node node, Function<Configuration, Collection<PeerId>> selector) {
     return Optional.ofNullable(((NodeImpl) node).getCurrentConf()).stream()
-        .flatMap(configuration -> which.apply(configuration).stream())
+        .flatMap(configuration -> selector.apply(configuration).stream())
         .map(server -> server.getEndpoint().toString())
         .toList();
   }
 
-  private static Closure told(CompletableFuture<Void> done) {
+  private static Closure completing(CompletableFuture<Void> done) {
     return status -> {
       if (status.isOk()) {
         done.complete(null);

@@ -12,7 +12,7 @@ import java.util.Optional;
 /// @param caFingerprint SHA-256 of the CA certificate, embedded in join tokens
 /// @param settings values that must be identical on all metadata servers, by configuration key
 public record AdvertisedServers(
-    String cluster, String authorityFingerprint, Peers peers, Map<String, String> settings) {
+    String cluster, String caFingerprint, Peers peers, Map<String, String> settings) {
   public AdvertisedServers {
     settings = Map.copyOf(settings);
   }
@@ -29,12 +29,12 @@ public record AdvertisedServers(
     return servers().stream().map(Peer::joinAddress).toList();
   }
 
-  public Optional<String> joinOf(String address) {
+  public Optional<String> joinAddressOf(String address) {
     return find(address).map(Peer::joinAddress);
   }
 
   /// Returns the name of the server at this address, or the address if the server is unknown.
-  public String nodeOf(String address) {
+  public String nameOf(String address) {
     return find(address).map(Peer::name).orElse(address);
   }
 
@@ -43,11 +43,11 @@ public record AdvertisedServers(
   }
 
   public static ServerList serverList(Peers peers) {
-    Peers.Known known = peers.known();
+    Peers.Advertised known = peers.advertised();
     ServerList.Builder list = ServerList.newBuilder().setVersion(known.version());
     known
         .servers()
-        .forEach(peer -> list.addAddresses(peer.address()).addSites(peer.place().site()));
+        .forEach(peer -> list.addAddresses(peer.address()).addSites(peer.location().site()));
     return list.build();
   }
 }

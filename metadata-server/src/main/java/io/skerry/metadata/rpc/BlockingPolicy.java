@@ -6,24 +6,24 @@ package io.skerry.metadata.rpc;
 public final class BlockingPolicy {
   private BlockingPolicy() {}
 
-  static boolean allowed() {
+  static boolean mayBlock() {
     return Thread.currentThread().isVirtual();
   }
 
   /// Ensures that the current thread may block. Must be called before the call has any side effect.
   ///
   /// @throws RestartException if the current thread must not block
-  public static void here() {
-    if (!allowed()) {
-      throw new Elsewhere();
+  public static void requireBlockingThread() {
+    if (!mayBlock()) {
+      throw new RestartException();
     }
   }
 
   /// Signals that the call must be restarted on a virtual thread. Control flow, not a failure.
-  public static final class Elsewhere extends RuntimeException {
+  public static final class RestartException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    Elsewhere() {
+    RestartException() {
       super("restart the call on a thread that may block", null, false, false);
     }
   }

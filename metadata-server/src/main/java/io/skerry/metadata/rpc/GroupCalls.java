@@ -30,14 +30,14 @@ public final class GroupCalls {
   private static final long TIMEOUT_MILLIS = 10_000;
 
   private final Executor readers;
-  private final Executor walkers;
+  private final Executor scanners;
 
   /// @param readers platform threads for short database reads
   /// @param scanners a few separate platform threads for long reads, so that these do not delay
   ///   short ones
-  public GroupCalls(Executor readers, Executor walkers) {
+  public GroupCalls(Executor readers, Executor scanners) {
     this.readers = readers;
-    this.walkers = walkers;
+    this.scanners = scanners;
   }
 
   /// The outcome of a successful command and the Raft index at which it is visible.
@@ -51,7 +51,7 @@ public final class GroupCalls {
   /// A read-only query on the rows of one metadata group.
   @FunctionalInterface
   public interface Query<R> {
-    R answer(View view) throws RejectedException;
+    R execute(View view) throws RejectedException;
   }
 
   /// Submits a command and blocks until it is applied. Requires a thread that may block.
@@ -59,36 +59,39 @@ public final class GroupCalls {
   /// @throws RpcException if the command is rejected, or its outcome is still unknown at the
   ///   deadline
   public Applied submit(GroupReplica replica, Submission submission) {
-    BlockingPolicy.here();
+    BlockingPolicy.requireBlockingThread();
     Committed committed = await(replica.submit(submission), replica);
     return applied(committed);
   }
 
   /// Builds a response from the state after a command was applied.
   @FunctionalInterface
-  public interface Reply<R> {
-    R make(Applied applied, View view);
+  public interface ReplyBuilder<R> {
+    R build(Applied applied, View view);
   }
 
   /// Submits a command without blocking and responds once it is applied. The responses to all
   /// commands of a batch are built from one view.
   public <R> void submit(
-      GroupReplica replica, Submission submission, Responses.Open<R> call, Reply<R> reply) {
+      GroupReplica replica,
+      Submission submission,
+      Responses.PendingCall<R> call,
+      ReplyBuilder<R> reply) {
     replica.submit(
         submission,
         new CommandCallback() {
           @Override
-          public void committed(Committed committed, View view) {
-            ResponseBatcher.hold(() -> call.send(() -> reply.make(applied(committed), view)));
+          public void onCommitted(Committed committed, View view) {
+            ResponseBatcher.buffer(() -> call.send(() -> reply.build(applied(committed), view)));
           }
 
           @Override
-          public void delivered() {
-            ResponseBatcher.release();
+          public void onBatchDelivered() {
+            ResponseBatcher.flush();
           }
 
           @Override
-          public void refused(RefusedException refusal) {
+          public void onRefused(RefusedException refusal) {
             call.fail(refusal);
           }
         });
@@ -112,51 +115,53 @@ public final class GroupCalls {
   ///
   /// @param staleness maximum age of the state; empty for a linearizable read
   public <R> R read(GroupReplica replica, Optional<Duration> staleness, Query<R> query) {
-    if (!BlockingPolicy.allowed()) {
-      Optional<View> now =
+    if (!BlockingPolicy.mayBlock()) {
+      Optional<View> localView =
           staleness.isPresent() ? replica.recentView(staleness.get()) : replica.leasedView();
-      return answer(EventLoopStat.of(now.orElseThrow(BlockingPolicy.Elsewhere::new)), query);
+      return execute(
+          EventLoopStat.restrict(localView.orElseThrow(BlockingPolicy.RestartException::new)),
+          query);
     }
-    return await(later(replica, query, readers), replica);
+    return await(readAsync(replica, query, readers), replica);
   }
 
   /// Performs a linearizable read that takes milliseconds, such as a tree traversal. Requires a
   /// thread that may block.
-  public <R> R walk(GroupReplica replica, Query<R> query) {
-    BlockingPolicy.here();
-    return await(later(replica, query, walkers), replica);
+  public <R> R scan(GroupReplica replica, Query<R> query) {
+    BlockingPolicy.requireBlockingThread();
+    return await(readAsync(replica, query, scanners), replica);
   }
 
   /// Returns the group's current index, confirmed by a quorum. Requires a thread that may block.
   public long confirmedIndex(GroupReplica replica) {
-    BlockingPolicy.here();
-    return await(replica.confirmedView().thenApply(view -> answer(view, View::index)), replica);
+    BlockingPolicy.requireBlockingThread();
+    return await(replica.confirmedView().thenApply(view -> execute(view, View::index)), replica);
   }
 
-  private static <R> CompletableFuture<R> later(
+  private static <R> CompletableFuture<R> readAsync(
       GroupReplica replica, Query<R> query, Executor threads) {
-    return replica.linearizableView().thenApplyAsync(view -> answer(view, query), threads);
+    return replica.linearizableView().thenApplyAsync(view -> execute(view, query), threads);
   }
 
   /// Reads the locally applied state, which includes the changes of commands that this call
   /// submitted.
   public <R> R readApplied(GroupReplica replica, Query<R> query) {
-    if (!BlockingPolicy.allowed()) {
-      return answer(replica.appliedView(), query);
+    if (!BlockingPolicy.mayBlock()) {
+      return execute(replica.appliedView(), query);
     }
     CompletableFuture<R> response =
-        CompletableFuture.supplyAsync(() -> answer(replica.appliedView(), query), readers);
+        CompletableFuture.supplyAsync(() -> execute(replica.appliedView(), query), readers);
     return await(response, replica);
   }
 
   /// Runs a long database operation on the scan pool and waits for its result.
-  public <R> R work(GroupReplica replica, Supplier<R> body) {
-    return await(CompletableFuture.supplyAsync(body, walkers), replica);
+  public <R> R runOnScanPool(GroupReplica replica, Supplier<R> body) {
+    return await(CompletableFuture.supplyAsync(body, scanners), replica);
   }
 
-  private static <R> R answer(View view, Query<R> query) {
+  private static <R> R execute(View view, Query<R> query) {
     try (view) {
-      return query.answer(view);
+      return query.execute(view);
     } catch (RejectedException e) {
       throw new RpcException(e.code(), e.text());
     }
@@ -164,8 +169,9 @@ public final class GroupCalls {
 
   /// Returns how many milliseconds the current call may still block.
   public static long timeoutMillis() {
-    @Nullable Deadline own = MultiplexedCall.DEADLINE.get();
-    @Nullable Deadline deadline = own == null ? Context.current().getDeadline() : own;
+    @Nullable Deadline multiplexedDeadline = MultiplexedCall.DEADLINE.get();
+    @Nullable Deadline deadline =
+        multiplexedDeadline == null ? Context.current().getDeadline() : multiplexedDeadline;
     return deadline == null
         ? TIMEOUT_MILLIS
         : Math.clamp(deadline.timeRemaining(TimeUnit.MILLISECONDS), 0, TIMEOUT_MILLIS);
@@ -181,16 +187,16 @@ public final class GroupCalls {
       Thread.currentThread().interrupt();
       throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");
     } catch (ExecutionException e) {
-      throw failure(e);
+      throw unwrap(e);
     }
   }
 
   /// Unwraps the cause of a failed future, converting a [RefusedException] to an [RpcException].
-  public static RuntimeException failure(Throwable thrown) {
+  public static RuntimeException unwrap(Throwable thrown) {
     @Nullable Throwable cause = thrown.getCause();
     if (cause != null
         && (thrown instanceof ExecutionException || thrown instanceof CompletionException)) {
-      return failure(cause);
+      return unwrap(cause);
     }
     if (thrown instanceof RefusedException refused) {
       return new RpcException(

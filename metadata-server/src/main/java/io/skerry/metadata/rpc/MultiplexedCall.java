@@ -13,7 +13,7 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.skerry.proto.rpc.Call;
-import io.skerry.proto.rpc.CallAnswer;
+import io.skerry.proto.rpc.CallReply;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import io.skerry.transport.security.Impersonation;
@@ -33,34 +33,36 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
 
   private static final Logger LOG = LoggerFactory.getLogger(MultiplexedCall.class);
 
-  private final MultiplexedStream line;
+  private final MultiplexedStream parent;
   private final long number;
-  private final Runnable answered;
+  private final Runnable onCompleted;
   private final MethodDescriptor<Q, R> method;
   private final AtomicBoolean closed = new AtomicBoolean();
   private ByteString reply = ByteString.EMPTY;
 
   private MultiplexedCall(
-      MultiplexedStream line, MultiplexedStream.Arrived arrived, MethodDescriptor<Q, R> method) {
-    this.line = line;
-    this.number = arrived.call().getNumber();
-    this.answered = arrived.answered();
+      MultiplexedStream parent,
+      MultiplexedStream.QueuedCall queued,
+      MethodDescriptor<Q, R> method) {
+    this.parent = parent;
+    this.number = queued.call().getCallId();
+    this.onCompleted = queued.onCompleted();
     this.method = method;
   }
 
   /// Returns whether this thread is starting a multiplexed call. Interceptors cannot use
   /// `instanceof`, because earlier interceptors wrap the call.
-  public static boolean begins() {
+  public static boolean isStarting() {
     return DEADLINE.get() != null;
   }
 
   /// Starts a call, which may complete synchronously or asynchronously.
-  static <Q, R> void run(
-      MultiplexedStream line,
-      MultiplexedStream.Arrived arrived,
+  static <Q, R> void start(
+      MultiplexedStream parent,
+      MultiplexedStream.QueuedCall queued,
       RpcDemultiplexer.Method<Q, R> method) {
-    Call call = arrived.call();
-    MultiplexedCall<Q, R> running = new MultiplexedCall<>(line, arrived, method.descriptor());
+    Call call = queued.call();
+    MultiplexedCall<Q, R> running = new MultiplexedCall<>(parent, queued, method.descriptor());
     Q request;
     try {
       request = running.parse(call.getRequest());
@@ -72,10 +74,10 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
       return;
     }
     Metadata headers = new Metadata();
-    if (!call.getBehalf().isEmpty()) {
-      headers.put(Impersonation.HEADER, call.getBehalf().toByteArray());
+    if (!call.getImpersonation().isEmpty()) {
+      headers.put(Impersonation.HEADER, call.getImpersonation().toByteArray());
     }
-    Deadline deadline = Deadline.after(call.getPatienceMillis(), TimeUnit.MILLISECONDS);
+    Deadline deadline = Deadline.after(call.getTimeoutMillis(), TimeUnit.MILLISECONDS);
     try {
       Context.ROOT
           .withValue(DEADLINE, deadline)
@@ -112,16 +114,16 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
     if (!closed.compareAndSet(false, true)) {
       return;
     }
-    CallAnswer.Builder response =
-        CallAnswer.newBuilder().setNumber(number).setStatus(status.getCode().value());
+    CallReply.Builder response =
+        CallReply.newBuilder().setCallId(number).setStatus(status.getCode().value());
     if (status.isOk()) {
       response.setReply(reply);
     } else {
       Optional.ofNullable(status.getDescription()).ifPresent(response::setDescription);
       ErrorTrailer.detail(trailers).ifPresent(response::setError);
     }
-    answered.run();
-    line.answer(response.build());
+    onCompleted.run();
+    parent.respond(response.build());
   }
 
   /// Does nothing: the only request message has already arrived.
@@ -138,7 +140,7 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
 
   @Override
   public boolean isCancelled() {
-    return line.gone();
+    return parent.isCancelled();
   }
 
   @Override
@@ -148,16 +150,16 @@ public final class MultiplexedCall<Q, R> extends ServerCall<Q, R> {
 
   @Override
   public Attributes getAttributes() {
-    return line.stream().getAttributes();
+    return parent.stream().getAttributes();
   }
 
   @Override
   public @Nullable String getAuthority() {
-    return line.stream().getAuthority();
+    return parent.stream().getAuthority();
   }
 
   @Override
   public SecurityLevel getSecurityLevel() {
-    return line.stream().getSecurityLevel();
+    return parent.stream().getSecurityLevel();
   }
 }

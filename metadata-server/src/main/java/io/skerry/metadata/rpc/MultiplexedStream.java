@@ -5,10 +5,10 @@ import io.grpc.ServerCall;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.skerry.metadata.rpc.admission.MessageMemoryLimiter;
-import io.skerry.proto.rpc.AnswerBatch;
 import io.skerry.proto.rpc.Call;
-import io.skerry.proto.rpc.CallAnswer;
 import io.skerry.proto.rpc.CallBatch;
+import io.skerry.proto.rpc.CallReply;
+import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import java.util.Optional;
@@ -34,71 +34,71 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
   /// Size at which a response batch is sent. A single response may be larger.
   private static final int BATCH_BYTES = 256 << 10;
 
-  private final ServerCall<CallBatch, AnswerBatch> stream;
-  private final RpcDemultiplexer lines;
-  private final EventLoopStat glance = new EventLoopStat(System::nanoTime);
-  private final Queue<CallAnswer> responses = new ConcurrentLinkedQueue<>();
-  private final Queue<Arrived> waiting = new ConcurrentLinkedQueue<>();
+  private final ServerCall<CallBatch, CallReplyBatch> stream;
+  private final RpcDemultiplexer demultiplexer;
+  private final EventLoopStat eventLoopStat = new EventLoopStat(System::nanoTime);
+  private final Queue<CallReply> responses = new ConcurrentLinkedQueue<>();
+  private final Queue<QueuedCall> waiting = new ConcurrentLinkedQueue<>();
 
   /// Total size of the responses that have not been sent yet.
-  private final AtomicLong heldBytes = new AtomicLong();
+  private final AtomicLong unsentBytes = new AtomicLong();
 
-  private final AtomicInteger open = new AtomicInteger();
+  private final AtomicInteger outstandingCalls = new AtomicInteger();
   private final AtomicBoolean paused = new AtomicBoolean();
-  private final Runnable sent = MessageMemoryLimiter.countReplies();
-  private volatile boolean gone;
+  private final Runnable onRepliesSent = MessageMemoryLimiter.chargeReplies();
+  private volatile boolean cancelled;
 
-  private volatile boolean complete;
+  private volatile boolean halfClosed;
 
   private boolean closed;
 
   /// @param onCompleted must run exactly once, when the call completes or is discarded
-  record Arrived(Call call, Runnable answered) {}
+  record QueuedCall(Call call, Runnable onCompleted) {}
 
-  MultiplexedStream(ServerCall<CallBatch, AnswerBatch> stream, RpcDemultiplexer lines) {
+  MultiplexedStream(ServerCall<CallBatch, CallReplyBatch> stream, RpcDemultiplexer demultiplexer) {
     this.stream = stream;
-    this.lines = lines;
+    this.demultiplexer = demultiplexer;
   }
 
-  ServerCall<CallBatch, AnswerBatch> stream() {
+  ServerCall<CallBatch, CallReplyBatch> stream() {
     return stream;
   }
 
-  boolean gone() {
-    return gone;
+  boolean isCancelled() {
+    return cancelled;
   }
 
   @Override
   public void onMessage(CallBatch batch) {
-    if (open.addAndGet(batch.getCallsCount()) > MAX_CALLS) {
+    if (outstandingCalls.addAndGet(batch.getCallsCount()) > MAX_CALLS) {
       close(
           ErrorTrailer.exception(
               ErrorCode.BUSY, "more than " + MAX_CALLS + " outstanding calls on one stream"));
       return;
     }
-    Runnable giveBack = MessageMemoryLimiter.keep();
-    AtomicInteger left = new AtomicInteger(batch.getCallsCount() + 1);
-    Runnable answered =
+    Runnable releaseMemory = MessageMemoryLimiter.retainRequest();
+    AtomicInteger remaining = new AtomicInteger(batch.getCallsCount() + 1);
+    Runnable onCompleted =
         () -> {
-          if (left.decrementAndGet() == 0) {
-            giveBack.run();
+          if (remaining.decrementAndGet() == 0) {
+            releaseMemory.run();
           }
         };
-    boolean alone = waiting.isEmpty();
-    batch.getCallsList().forEach(call -> waiting.add(new Arrived(call, answered)));
-    answered.run(); // the batch may be empty
-    if (alone && glance.takes(batch)) {
-      glance.run(this::begin);
+    boolean queueWasEmpty = waiting.isEmpty();
+    batch.getCallsList().forEach(call -> waiting.add(new QueuedCall(call, onCompleted)));
+    onCompleted.run(); // the batch may be empty
+    if (queueWasEmpty && eventLoopStat.accepts(batch)) {
+      eventLoopStat.run(this::dispatch);
     } else {
-      beginLater();
+      dispatchOnPool();
     }
     paused.set(true);
-    more();
+    requestNextBatch();
   }
 
-  private void beginLater() {
+  private void dispatchOnPool() {
     try {
-      lines.quick().execute(this::begin);
+      demultiplexer.callExecutor().execute(this::dispatch);
     } catch (RejectedExecutionException e) {
       close(ErrorTrailer.exception(ErrorCode.NOT_LEADER, "this metadata server is stopping"));
     }
@@ -106,14 +106,14 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
 
   @Override
   public void onReady() {
-    sent.run();
+    onRepliesSent.run();
     if (!waiting.isEmpty()) {
-      beginLater();
+      dispatchOnPool();
     }
-    more();
+    requestNextBatch();
   }
 
-  private void more() {
+  private void requestNextBatch() {
     if (stream.isReady() && paused.compareAndSet(true, false)) {
       stream.request(1);
     }
@@ -121,53 +121,54 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
 
   /// Starts queued calls while the stream is writable. Otherwise, responses to a client that does
   /// not read would exhaust memory.
-  private void begin() {
-    ResponseBatcher.hold(
+  private void dispatch() {
+    ResponseBatcher.buffer(
         () -> {
-          while (stream.isReady() || gone) {
-            Arrived next = waiting.poll();
+          while (stream.isReady() || cancelled) {
+            QueuedCall next = waiting.poll();
             if (next == null) {
               return;
             }
-            begin(next);
+            dispatch(next);
           }
         });
-    ResponseBatcher.release();
+    ResponseBatcher.flush();
   }
 
-  private void begin(Arrived arrived) {
-    Call call = arrived.call();
-    Optional<RpcDemultiplexer.Method<?, ?>> method = lines.method(call.getMethod());
+  private void dispatch(QueuedCall queued) {
+    Call call = queued.call();
+    Optional<RpcDemultiplexer.Method<?, ?>> method = demultiplexer.method(call.getMethod());
     if (method.isPresent()) {
-      MultiplexedCall.run(this, arrived, method.get());
+      MultiplexedCall.start(this, queued, method.get());
     } else {
-      arrived.answered().run();
-      answer(
-          CallAnswer.newBuilder()
-              .setNumber(call.getNumber())
+      queued.onCompleted().run();
+      respond(
+          CallReply.newBuilder()
+              .setCallId(call.getCallId())
               .setStatus(Status.Code.UNIMPLEMENTED.value())
-              .setDescription("method " + call.getMethod() + " is not available on a multiplexed stream")
+              .setDescription(
+                  "method " + call.getMethod() + " is not available on a multiplexed stream")
               .build());
     }
   }
 
   /// Queues or sends a response. Called exactly once per call.
-  void answer(CallAnswer response) {
+  void respond(CallReply response) {
     responses.add(response);
-    boolean many = heldBytes.addAndGet(response.getSerializedSize()) >= BATCH_BYTES;
-    if (!ResponseBatcher.holds(this) || many) {
+    boolean batchFull = unsentBytes.addAndGet(response.getSerializedSize()) >= BATCH_BYTES;
+    if (!ResponseBatcher.tryDefer(this) || batchFull) {
       send();
     }
   }
 
   /// Sends all queued responses.
   synchronized void send() {
-    AnswerBatch.Builder batch = AnswerBatch.newBuilder();
+    CallReplyBatch.Builder batch = CallReplyBatch.newBuilder();
     int bytes = 0;
-    for (CallAnswer next = responses.poll(); next != null; next = responses.poll()) {
-      batch.addAnswers(next);
+    for (CallReply next = responses.poll(); next != null; next = responses.poll()) {
+      batch.addReplies(next);
       bytes += next.getSerializedSize();
-      heldBytes.addAndGet(-next.getSerializedSize());
+      unsentBytes.addAndGet(-next.getSerializedSize());
       if (bytes >= BATCH_BYTES) {
         send(batch.build());
         batch.clear();
@@ -177,24 +178,27 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
     if (bytes > 0) {
       send(batch.build());
     }
-    end();
+    closeIfDone();
   }
 
-  private void send(AnswerBatch batch) {
-    int left = open.addAndGet(-batch.getAnswersCount());
-    if (gone || closed) {
-      LOG.debug("stream closed: dropped {} responses, {} calls outstanding", batch.getAnswersCount(), left);
+  private void send(CallReplyBatch batch) {
+    int remaining = outstandingCalls.addAndGet(-batch.getRepliesCount());
+    if (cancelled || closed) {
+      LOG.debug(
+          "stream closed: dropped {} responses, {} calls outstanding",
+          batch.getRepliesCount(),
+          remaining);
       return;
     }
     stream.sendMessage(batch);
     if (stream.isReady()) {
-      sent.run();
+      onRepliesSent.run();
     }
   }
 
   /// Closes the stream once the client has half-closed it and all calls have completed.
-  private synchronized void end() {
-    if (complete && !closed && !gone && open.get() == 0) {
+  private synchronized void closeIfDone() {
+    if (halfClosed && !closed && !cancelled && outstandingCalls.get() == 0) {
       closed = true;
       stream.close(Status.OK, new Metadata());
     }
@@ -210,25 +214,25 @@ final class MultiplexedStream extends ServerCall.Listener<CallBatch> {
 
   @Override
   public void onHalfClose() {
-    complete = true;
-    end();
+    halfClosed = true;
+    closeIfDone();
   }
 
   @Override
   public void onCancel() {
-    gone = true;
-    drop();
+    cancelled = true;
+    discardQueued();
   }
 
   @Override
   public void onComplete() {
-    drop();
+    discardQueued();
   }
 
   /// Discards the calls that had not started when the stream ended.
-  private void drop() {
-    for (Arrived next = waiting.poll(); next != null; next = waiting.poll()) {
-      next.answered().run();
+  private void discardQueued() {
+    for (QueuedCall next = waiting.poll(); next != null; next = waiting.poll()) {
+      next.onCompleted().run();
     }
   }
 }

@@ -24,7 +24,7 @@ import java.util.Optional;
 /// [RpcException].
 public final class RequestMapper {
   /// Maximum length of a path relative to its base inode, including separators.
-  static final int PATH_BYTES_MAX = 4_096;
+  static final int MAX_PATH_BYTES = 4_096;
 
   /// Longer targets cannot be read through a FUSE mount.
   private static final int MAX_LINK_TARGET_BYTES = 4_095;
@@ -47,19 +47,19 @@ public final class RequestMapper {
       Name name = name(text);
       names.add(name);
       bytes += name.bytes() + 1L;
-      if (bytes > PATH_BYTES_MAX) {
+      if (bytes > MAX_PATH_BYTES) {
         throw new RpcException(
-            ErrorCode.NAME_TOO_LONG, "path is longer than " + PATH_BYTES_MAX + " bytes");
+            ErrorCode.NAME_TOO_LONG, "path is longer than " + MAX_PATH_BYTES + " bytes");
       }
     }
     FileTarget target = new FileTarget(namespace.id(), base, names, file.getFollow());
-    if (file.getExpected() == 0 && file.getExpectedDirectory() == 0) {
+    if (file.getExpectedInode() == 0 && file.getExpectedParent() == 0) {
       return target;
     }
     if (names.isEmpty()) {
       throw invalid("an expected inode requires a non-empty path");
     }
-    return target.expecting(expected(file.getExpected()), expected(file.getExpectedDirectory()));
+    return target.expecting(expected(file.getExpectedInode()), expected(file.getExpectedParent()));
   }
 
   private static Optional<InodeId> expected(long id) {
@@ -77,12 +77,13 @@ public final class RequestMapper {
     try {
       return new Name(text);
     } catch (IllegalArgumentException e) {
-      throw new RpcException(Name.problem(text).orElseThrow(), '"' + shown(text) + "\" is not a valid name");
+      throw new RpcException(
+          Name.validate(text).orElseThrow(), '"' + sanitize(text) + "\" is not a valid name");
     }
   }
 
   /// Makes untrusted text safe for messages by replacing control characters and truncating it.
-  public static String shown(String text) {
+  public static String sanitize(String text) {
     String printable = text.replaceAll("\\p{Cntrl}", "?");
     return printable.length() <= 64 ? printable : printable.substring(0, 64) + "...";
   }
@@ -96,13 +97,14 @@ public final class RequestMapper {
   }
 
   public static RequestKey request(RequestId id) {
-    if (id.getSession() <= 0 || id.getNumber() <= 0 || id.getAnsweredBelow() < 0) {
+    if (id.getSession() <= 0 || id.getNumber() <= 0 || id.getAcknowledgedBelow() < 0) {
       throw invalid("a mutation requires a session and a request number");
     }
-    return new RequestKey(id.getSession(), id.getNumber(), id.getAnsweredBelow(), id.getHolding());
+    return new RequestKey(
+        id.getSession(), id.getNumber(), id.getAcknowledgedBelow(), id.getFencingToken());
   }
 
-  public static LockRequest lock(io.skerry.proto.rpc.LockWish lock, long session) {
+  public static LockRequest lock(io.skerry.proto.rpc.LockInfo lock, long session) {
     Lock.Kind kind =
         switch (lock.getKind()) {
           case LOCK_RANGE -> Lock.Kind.RANGE;
@@ -115,23 +117,24 @@ public final class RequestMapper {
     Lock.Range range =
         kind == Lock.Kind.FILE ? Lock.Range.ALL : new Lock.Range(lock.getStart(), lock.getEnd());
     Lock.Owner owner = new Lock.Owner(session, kind, lock.getOwner());
-    return new LockRequest(owner, range, lock.getExclusive(), lock.getProcess());
+    return new LockRequest(owner, range, lock.getExclusive(), lock.getPid());
   }
 
-  public static io.skerry.proto.rpc.LockWish lock(Lock lock) {
-    return io.skerry.proto.rpc.LockWish.newBuilder()
+  public static io.skerry.proto.rpc.LockInfo lock(Lock lock) {
+    return io.skerry.proto.rpc.LockInfo.newBuilder()
         .setKindValue(lock.owner().kind().number())
         .setOwner(lock.owner().number())
         .setStart(lock.range().start())
         .setEnd(lock.range().end())
         .setExclusive(lock.exclusive())
-        .setProcess(lock.process())
+        .setPid(lock.process())
         .build();
   }
 
   public static int mode(int mode) {
     if (mode < 0 || mode > MAX_MODE) {
-      throw invalid("mode " + Integer.toOctalString(mode) + " contains bits other than permission bits");
+      throw invalid(
+          "mode " + Integer.toOctalString(mode) + " contains bits other than permission bits");
     }
     return mode;
   }
@@ -140,7 +143,7 @@ public final class RequestMapper {
     return new Mode(mode(bits), mode(umask));
   }
 
-  public static FileType special(io.skerry.proto.rpc.FileType type) {
+  public static FileType specialFileType(io.skerry.proto.rpc.FileType type) {
     return switch (type) {
       case FIFO -> FileType.FIFO;
       case SOCKET -> FileType.SOCKET;
@@ -150,7 +153,7 @@ public final class RequestMapper {
     };
   }
 
-  public static int chunks(int count) {
+  public static int chunkCount(int count) {
     if (count < 0 || count > MAX_CHUNKS) {
       throw invalid("a request can allocate at most " + MAX_CHUNKS + " chunks");
     }
@@ -164,14 +167,16 @@ public final class RequestMapper {
     }
     if (length > MAX_LINK_TARGET_BYTES) {
       throw new RpcException(
-          ErrorCode.NAME_TOO_LONG, "symbolic link target is longer than " + MAX_LINK_TARGET_BYTES + " bytes");
+          ErrorCode.NAME_TOO_LONG,
+          "symbolic link target is longer than " + MAX_LINK_TARGET_BYTES + " bytes");
     }
     return target;
   }
 
   public static long size(long size) {
     if (size < 0) {
-      throw new RpcException(ErrorCode.FILE_TOO_LARGE, "file size out of range: " + Long.toUnsignedString(size));
+      throw new RpcException(
+          ErrorCode.FILE_TOO_LARGE, "file size out of range: " + Long.toUnsignedString(size));
     }
     return size;
   }

@@ -7,34 +7,34 @@ import org.jspecify.annotations.Nullable;
 /// Buffers the responses that one thread produces in a row, so that those for the same client are
 /// sent as one message.
 final class ResponseBatcher {
-  private static final ThreadLocal<Set<MultiplexedStream>> HELD = new ThreadLocal<>();
+  private static final ThreadLocal<Set<MultiplexedStream>> PENDING = new ThreadLocal<>();
 
   private ResponseBatcher() {}
 
   /// Runs the action, buffering this thread's responses until it calls [#flush].
-  static void hold(Runnable answering) {
-    if (HELD.get() == null) {
-      HELD.set(new LinkedHashSet<>());
+  static void buffer(Runnable action) {
+    if (PENDING.get() == null) {
+      PENDING.set(new LinkedHashSet<>());
     }
-    answering.run();
+    action.run();
   }
 
   /// Sends the responses that this thread has buffered and stops buffering.
-  static void release() {
-    @Nullable Set<MultiplexedStream> held = HELD.get();
-    if (held != null) {
-      HELD.remove();
-      held.forEach(MultiplexedStream::send);
+  static void flush() {
+    @Nullable Set<MultiplexedStream> pending = PENDING.get();
+    if (pending != null) {
+      PENDING.remove();
+      pending.forEach(MultiplexedStream::send);
     }
   }
 
   /// Registers the stream for the next [#flush]. Returns false if this thread is not buffering.
-  static boolean holds(MultiplexedStream line) {
-    @Nullable Set<MultiplexedStream> held = HELD.get();
-    if (held == null) {
+  static boolean tryDefer(MultiplexedStream stream) {
+    @Nullable Set<MultiplexedStream> pending = PENDING.get();
+    if (pending == null) {
       return false;
     }
-    held.add(line);
+    pending.add(stream);
     return true;
   }
 }

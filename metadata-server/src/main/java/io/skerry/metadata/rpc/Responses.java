@@ -29,26 +29,27 @@ public final class Responses {
 
   /// Starts a call whose body sends the response itself, possibly asynchronously. An exception from
   /// the body fails the call.
-  public static <R> void begin(StreamObserver<R> observer, String method, Consumer<Open<R>> body) {
-    Open<R> call = new Open<>(observer, method);
+  public static <R> void begin(
+      StreamObserver<R> observer, String method, Consumer<PendingCall<R>> body) {
+    PendingCall<R> call = new PendingCall<>(observer, method);
     try {
       body.accept(call);
-    } catch (BlockingPolicy.Elsewhere e) {
-      Runnable again = Context.current().wrap(() -> begin(observer, method, body));
-      Thread.ofVirtual().name(method).start(again);
+    } catch (BlockingPolicy.RestartException e) {
+      Runnable restart = Context.current().wrap(() -> begin(observer, method, body));
+      Thread.ofVirtual().name(method).start(restart);
     } catch (RuntimeException e) {
       call.fail(e);
     }
   }
 
   /// A call whose response has not been sent yet.
-  public record Open<R>(StreamObserver<R> observer, String method) {
+  public record PendingCall<R>(StreamObserver<R> observer, String method) {
     /// @throws BlockingPolicy.RestartException if the response cannot be built on this thread
     public void send(Supplier<R> body) {
       R reply;
       try {
         reply = body.get();
-      } catch (BlockingPolicy.Elsewhere e) {
+      } catch (BlockingPolicy.RestartException e) {
         throw e;
       } catch (RuntimeException e) {
         fail(e);
@@ -74,19 +75,19 @@ public final class Responses {
   /// Converts an exception to the gRPC error that the caller receives.
   public static StatusRuntimeException translate(RuntimeException thrown, String method) {
     if (thrown instanceof RpcException failure) {
-      return failure.sent();
+      return failure.toStatusException();
     }
     if (thrown instanceof RefusedException refused) {
       return ErrorTrailer.exception(
           refused.code(), String.valueOf(refused.getMessage()), refused.leaderAddress());
     }
-    if (thrown instanceof KeyUnavailableException gone) {
-      ErrorCode code = gone.destroyed() ? ErrorCode.KEY_DESTROYED : ErrorCode.RETRY;
-      return ErrorTrailer.exception(code, String.valueOf(gone.getMessage()));
+    if (thrown instanceof KeyUnavailableException unavailable) {
+      ErrorCode code = unavailable.destroyed() ? ErrorCode.KEY_DESTROYED : ErrorCode.RETRY;
+      return ErrorTrailer.exception(code, String.valueOf(unavailable.getMessage()));
     }
-    if (thrown instanceof KeyServiceException silent) {
+    if (thrown instanceof KeyServiceException serviceFailure) {
       return ErrorTrailer.exception(
-          ErrorCode.UNAVAILABLE, "the key service is unavailable: " + silent.getMessage());
+          ErrorCode.UNAVAILABLE, "the key service is unavailable: " + serviceFailure.getMessage());
     }
     LOG.atError().addKeyValue("method", method).setCause(thrown).log("call failed");
     return ErrorTrailer.exception(ErrorCode.INTERNAL, "internal error, see the server's log");

@@ -8,8 +8,8 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
-import io.skerry.proto.rpc.AnswerBatch;
 import io.skerry.proto.rpc.CallBatch;
+import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.transport.security.MalformedRequests;
@@ -18,38 +18,39 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/// Serves many calls of one client over a single stream (ADR 0034). Each call passes through the
+/// Serves many calls of one client over a single stream (ADR 0014). Each call passes through the
 /// same interceptors and handler as a unary call.
 public final class RpcDemultiplexer {
   private final HandlerRegistry services;
-  private final List<ServerInterceptor> gates;
-  private final Executor quick;
+  private final List<ServerInterceptor> interceptors;
+  private final Executor callExecutor;
 
   /// @param interceptors outermost first
   /// @param callExecutor runs the calls, which must not block except for database reads
-  public RpcDemultiplexer(HandlerRegistry services, List<ServerInterceptor> gates, Executor quick) {
+  public RpcDemultiplexer(
+      HandlerRegistry services, List<ServerInterceptor> interceptors, Executor callExecutor) {
     this.services = services;
-    this.gates = List.copyOf(gates);
-    this.quick = quick;
+    this.interceptors = List.copyOf(interceptors);
+    this.callExecutor = callExecutor;
   }
 
   /// Returns the service definition. Its listener runs directly on the connection's event loop.
   public ServerServiceDefinition service() {
-    return MalformedRequests.refused(
+    return MalformedRequests.guard(
         ServerServiceDefinition.builder(CallServiceGrpc.getServiceDescriptor())
-            .addMethod(CallServiceGrpc.getCallsMethod(), this::open)
+            .addMethod(CallServiceGrpc.getMultiplexMethod(), this::open)
             .build());
   }
 
   private ServerCall.Listener<CallBatch> open(
-      ServerCall<CallBatch, AnswerBatch> stream, Metadata headers) {
+      ServerCall<CallBatch, CallReplyBatch> stream, Metadata headers) {
     stream.sendHeaders(new Metadata());
     stream.request(1);
     return new MultiplexedStream(stream, this);
   }
 
-  Executor quick() {
-    return quick;
+  Executor callExecutor() {
+    return callExecutor;
   }
 
   /// Looks up a method. Returns empty if it is unknown or cannot be multiplexed.
@@ -57,17 +58,17 @@ public final class RpcDemultiplexer {
     if (!NamespaceServiceGrpc.SERVICE_NAME.equals(MethodDescriptor.extractFullServiceName(name))) {
       return Optional.empty();
     }
-    @Nullable ServerMethodDefinition<?, ?> found = services.lookupMethod(name);
-    return Optional.ofNullable(found).map(this::gated);
+    @Nullable ServerMethodDefinition<?, ?> definition = services.lookupMethod(name);
+    return Optional.ofNullable(definition).map(this::intercept);
   }
 
-  private <Q, R> Method<Q, R> gated(ServerMethodDefinition<Q, R> found) {
-    ServerCallHandler<Q, R> handler = found.getServerCallHandler();
-    for (ServerInterceptor gate : gates.reversed()) {
+  private <Q, R> Method<Q, R> intercept(ServerMethodDefinition<Q, R> definition) {
+    ServerCallHandler<Q, R> handler = definition.getServerCallHandler();
+    for (ServerInterceptor interceptor : interceptors.reversed()) {
       ServerCallHandler<Q, R> next = handler;
-      handler = (call, headers) -> gate.interceptCall(call, headers, next);
+      handler = (call, headers) -> interceptor.interceptCall(call, headers, next);
     }
-    return new Method<>(found.getMethodDescriptor(), handler);
+    return new Method<>(definition.getMethodDescriptor(), handler);
   }
 
   /// @param handler the method's handler, wrapped in all interceptors

@@ -10,18 +10,19 @@ public final class RpcException extends RuntimeException {
 
   private final ErrorCode code;
   private final String leaderAddress;
-  private final boolean unexamined;
+  private final boolean beforeDeduplication;
 
   /// @param leaderAddress the server to retry at for `NOT_LEADER`; otherwise empty
   public RpcException(ErrorCode code, String message, String leaderAddress) {
     this(code, message, leaderAddress, /* beforeDeduplication= */ false);
   }
 
-  private RpcException(ErrorCode code, String message, String leaderAddress, boolean unexamined) {
+  private RpcException(
+      ErrorCode code, String message, String leaderAddress, boolean beforeDeduplication) {
     super(message, null, false, false);
     this.code = code;
     this.leaderAddress = leaderAddress;
-    this.unexamined = unexamined;
+    this.beforeDeduplication = beforeDeduplication;
   }
 
   public RpcException(ErrorCode code, String message) {
@@ -30,13 +31,13 @@ public final class RpcException extends RuntimeException {
 
   /// Creates an error raised before deduplication: an earlier attempt of the same request may still
   /// have been applied.
-  public static RpcException unexamined(ErrorCode code, String message) {
+  public static RpcException beforeDeduplication(ErrorCode code, String message) {
     return new RpcException(code, message, "", /* beforeDeduplication= */ true);
   }
 
-  StatusRuntimeException sent() {
+  StatusRuntimeException toStatusException() {
     String message = String.valueOf(getMessage());
-    return unexamined
+    return beforeDeduplication
         ? ErrorTrailer.unexamined(code, message)
         : ErrorTrailer.exception(code, message, leaderAddress);
   }

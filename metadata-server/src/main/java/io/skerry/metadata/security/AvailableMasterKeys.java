@@ -7,11 +7,11 @@ import java.util.List;
 /// @param keyNames the names of the keys in its key store, newest last
 /// @param version the latest master key version that the server has durably recorded
 /// @param problem the most recent error in using a key, or empty if there was none
-public record AvailableMasterKeys(List<String> masters, int version, String problem) {
+public record AvailableMasterKeys(List<String> keyNames, int version, String problem) {
   /// Placeholder for a server that has not reported yet.
   public static final AvailableMasterKeys UNKNOWN = new AvailableMasterKeys(List.of(), 0, "");
 
   public AvailableMasterKeys {
-    masters = List.copyOf(masters);
+    keyNames = List.copyOf(keyNames);
   }
 }

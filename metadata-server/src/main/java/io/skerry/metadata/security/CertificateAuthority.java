@@ -48,17 +48,17 @@ import org.bouncycastle.util.IPAddress;
 /// names that clients verify.
 public final class CertificateAuthority {
   /// Lifetime of the CA certificate, chosen to outlast the cluster.
-  static final Duration AUTHORITY_VALIDITY = Duration.ofDays(20 * 365L);
+  static final Duration CA_VALIDITY = Duration.ofDays(20 * 365L);
 
   /// Server certificates are renewed automatically or by joining again.
   static final Duration SERVER_VALIDITY = Duration.ofDays(365);
 
   /// Shorter than for servers, because users change more often.
-  static final Duration PERSON_VALIDITY = Duration.ofDays(90);
+  static final Duration USER_VALIDITY = Duration.ofDays(90);
 
   /// The CA uses RSA because short-lived clients verify certificates before the JIT has warmed up.
-  /// An RSA signature then takes a few milliseconds, and P-256 several hundred (ADR 0019).
-  private static final int AUTHORITY_BITS = 3072;
+  /// An RSA signature then takes a few milliseconds, and P-256 several hundred (ADR 0023).
+  private static final int CA_KEY_BITS = 3072;
 
   /// The subject alternative name types that denote hosts.
   private static final Set<Integer> HOST_KINDS = Set.of(GeneralName.dNSName, GeneralName.iPAddress);
@@ -82,33 +82,33 @@ public final class CertificateAuthority {
   /// The serial number and issue time of one certificate.
   ///
   /// @param tokenGrant present if the certificate is issued in exchange for an access token
-  public record Issue(BigInteger serial, Instant at, Optional<Pass> pass) {
+  public record Issuance(BigInteger serial, Instant issuedAt, Optional<TokenGrant> tokenGrant) {
     /// @param digest at least 16 pseudorandom bytes, from which the serial number is derived
-    public Issue(byte[] digest, Instant at) {
+    public Issuance(byte[] digest, Instant issuedAt) {
       this(
           new BigInteger(1, Arrays.copyOf(digest, 16)).clearBit(127).add(BigInteger.ONE),
-          at,
+          issuedAt,
           Optional.empty());
     }
 
     /// Creates the parameters of a certificate issued in exchange for an access token.
-    public static Issue passing(Instant at, Pass pass) {
-      return new Issue(CertificateAuthority.serial(), at, Optional.of(pass));
+    public static Issuance forToken(Instant issuedAt, TokenGrant tokenGrant) {
+      return new Issuance(CertificateAuthority.serial(), issuedAt, Optional.of(tokenGrant));
     }
 
-    Instant until(Duration usual) {
-      return pass.map(Pass::until).orElse(at.plus(usual));
+    Instant until(Duration defaultValidity) {
+      return tokenGrant.map(TokenGrant::until).orElse(issuedAt.plus(defaultValidity));
     }
   }
 
   /// The ID and scope of an access token, and the expiry of the certificate issued for it.
-  public record Pass(String token, TokenScope scope, Instant until) {}
+  public record TokenGrant(String token, TokenScope scope, Instant until) {}
 
   /// Creates a self-signed RSA CA.
   public static CertificateAuthority create(String cluster, Instant now)
       throws GeneralSecurityException {
     KeyPairGenerator generator = KeyPairGenerator.getInstance("RSA");
-    generator.initialize(AUTHORITY_BITS);
+    generator.initialize(CA_KEY_BITS);
     KeyPair pair = generator.generateKeyPair();
     X500Name name = name("Skerry authority of " + cluster);
     JcaX509v3CertificateBuilder builder =
@@ -116,7 +116,7 @@ public final class CertificateAuthority {
             name,
             serial(),
             Date.from(now.minus(Revocations.BACKDATING)),
-            Date.from(now.plus(AUTHORITY_VALIDITY)),
+            Date.from(now.plus(CA_VALIDITY)),
             name,
             pair.getPublic());
     try {
@@ -154,9 +154,9 @@ public final class CertificateAuthority {
   /// @param hosts the DNS names and IP addresses of a server; ignored for users
   /// @throws IllegalArgumentException if a host is neither a DNS name nor an IP address
   public X509Certificate issue(
-      PeerIdentity identity, PublicKey holder, List<String> hosts, Instant now)
+      PeerIdentity identity, PublicKey subjectKey, List<String> hosts, Instant now)
       throws GeneralSecurityException {
-    return issue(identity, holder, hosts, new Issue(serial(), now, Optional.empty()));
+    return issue(identity, subjectKey, hosts, new Issuance(serial(), now, Optional.empty()));
   }
 
   /// Issues a certificate with the given serial number and issue time.
@@ -164,30 +164,30 @@ public final class CertificateAuthority {
   /// @param hosts the DNS names and IP addresses of a server; ignored for users
   /// @throws IllegalArgumentException if a host is neither a DNS name nor an IP address
   public X509Certificate issue(
-      PeerIdentity identity, PublicKey holder, List<String> hosts, Issue issue)
+      PeerIdentity identity, PublicKey subjectKey, List<String> hosts, Issuance issuance)
       throws GeneralSecurityException {
-    boolean server = identity.role().server();
+    boolean server = identity.role().isServer();
     JcaX509v3CertificateBuilder builder =
         new JcaX509v3CertificateBuilder(
             certificate,
-            issue.serial(),
-            Date.from(issue.at().minus(Revocations.BACKDATING)),
-            Date.from(issue.until(server ? SERVER_VALIDITY : PERSON_VALIDITY)),
-            new X500Principal(encoded(name(identity.name() + ' ' + identity.role().word()))),
-            holder);
+            issuance.serial(),
+            Date.from(issuance.issuedAt().minus(Revocations.BACKDATING)),
+            Date.from(issuance.until(server ? SERVER_VALIDITY : USER_VALIDITY)),
+            new X500Principal(encoded(name(identity.name() + ' ' + identity.role().label()))),
+            subjectKey);
     try {
       JcaX509ExtensionUtils extensions = new JcaX509ExtensionUtils();
       builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(false));
       builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature));
       builder.addExtension(Extension.extendedKeyUsage, false, usage(server));
       builder.addExtension(
-          Extension.subjectAlternativeName, false, alternativeNames(identity, hosts, issue));
+          Extension.subjectAlternativeName, false, alternativeNames(identity, hosts, issuance));
       builder.addExtension(
           Extension.authorityKeyIdentifier,
           false,
           extensions.createAuthorityKeyIdentifier(certificate.getPublicKey()));
       builder.addExtension(
-          Extension.subjectKeyIdentifier, false, extensions.createSubjectKeyIdentifier(holder));
+          Extension.subjectKeyIdentifier, false, extensions.createSubjectKeyIdentifier(subjectKey));
     } catch (IOException e) {
       throw new GeneralSecurityException("cannot encode the certificate's extensions", e);
     }
@@ -197,40 +197,40 @@ public final class CertificateAuthority {
   /// Reissues a server certificate with the same identity, key and hosts and a new validity period.
   ///
   /// @throws GeneralSecurityException if it is not a server certificate issued by this CA
-  public X509Certificate renew(X509Certificate present, Instant now)
+  public X509Certificate renew(X509Certificate current, Instant now)
       throws GeneralSecurityException {
-    present.verify(certificate.getPublicKey());
+    current.verify(certificate.getPublicKey());
     PeerIdentity identity =
-        PeerIdentity.of(present)
-            .filter(it -> it.role().server())
+        PeerIdentity.of(current)
+            .filter(it -> it.role().isServer())
             .orElseThrow(() -> new GeneralSecurityException("not a server certificate"));
-    Collection<List<?>> names = present.getSubjectAlternativeNames();
+    Collection<List<?>> names = current.getSubjectAlternativeNames();
     List<String> hosts =
         (names == null ? List.<List<?>>of() : names)
             .stream()
                 .filter(name -> name.get(1) instanceof String)
                 .filter(name -> HOST_KINDS.contains(name.get(0)))
                 .map(name -> String.valueOf(name.get(1)))
-                .filter(CertificateAuthority::host) // skips the reserved names
+                .filter(CertificateAuthority::isAllowedHost) // skips the reserved names
                 .toList();
-    return issue(identity, present.getPublicKey(), hosts, now);
+    return issue(identity, current.getPublicKey(), hosts, now);
   }
 
   /// Returns whether a requester may have this host in its certificate. Names that identify a role
   /// or node are reserved, because they would let a storage node impersonate a metadata server.
-  public static boolean host(String text) {
-    return address(text)
+  public static boolean isAllowedHost(String text) {
+    return isIpAddress(text)
         || (DNS.matcher(text).matches()
             && !NUMBERS.matcher(text).matches()
             && !RESERVED.matcher(text).matches());
   }
 
   /// Returns whether the text is valid as a cluster or server name, which is used as a DNS label.
-  public static boolean label(String text) {
+  public static boolean isValidLabel(String text) {
     return LABEL.matcher(text).matches();
   }
 
-  private static boolean address(String text) {
+  private static boolean isIpAddress(String text) {
     return IPAddress.isValid(text);
   }
 
@@ -242,24 +242,25 @@ public final class CertificateAuthority {
   }
 
   private static GeneralNames alternativeNames(
-      PeerIdentity identity, List<String> hosts, Issue issue) {
+      PeerIdentity identity, List<String> hosts, Issuance issuance) {
     List<GeneralName> names = new ArrayList<>();
     names.add(new GeneralName(GeneralName.uniformResourceIdentifier, identity.uri()));
-    issue
-        .pass()
-        .map(pass -> identity.tokenUri(pass.token(), pass.scope()))
+    issuance
+        .tokenGrant()
+        .map(tokenGrant -> identity.tokenUri(tokenGrant.token(), tokenGrant.scope()))
         .ifPresent(uri -> names.add(new GeneralName(GeneralName.uniformResourceIdentifier, uri)));
-    if (identity.role().server()) {
+    if (identity.role().isServer()) {
       names.add(new GeneralName(GeneralName.dNSName, ServerNames.ofRole(identity.role())));
       names.add(
           new GeneralName(
               GeneralName.dNSName, ServerNames.ofNode(identity.role(), identity.name())));
       for (String host : hosts) {
-        if (!host(host)) {
-          throw new IllegalArgumentException("\"" + host + "\" is not a valid host name or IP address");
+        if (!isAllowedHost(host)) {
+          throw new IllegalArgumentException(
+              "\"" + host + "\" is not a valid host name or IP address");
         }
         names.add(
-            new GeneralName(address(host) ? GeneralName.iPAddress : GeneralName.dNSName, host));
+            new GeneralName(isIpAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host));
       }
     }
     return new GeneralNames(names.toArray(GeneralName[]::new));

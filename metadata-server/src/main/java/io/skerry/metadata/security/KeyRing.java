@@ -31,21 +31,21 @@ public final class KeyRing {
   private static final String WRONG_MASTER = "the master key cannot unwrap this cluster's keys";
 
   /// Interval between health probes of a key service.
-  private static final Duration PROBE_PAUSE = Duration.ofSeconds(15);
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(15);
 
-  private final KeyStore masters;
+  private final KeyStore masterKeys;
   private final SecureRandom random = new SecureRandom();
   private final Map<Integer, byte[]> macSecrets = new ConcurrentHashMap<>();
   private final Map<NodeKey, byte[]> nodeKeys = new ConcurrentHashMap<>();
 
   private volatile List<String> names;
   private volatile int version;
-  private volatile Optional<InUse> inUse = Optional.empty();
-  private volatile Optional<Opened> authority = Optional.empty();
+  private volatile Optional<ActiveKey> activeKey = Optional.empty();
+  private volatile Optional<CachedCa> ca = Optional.empty();
   private volatile String problem = "";
-  private volatile long probedAtNanos = System.nanoTime() - PROBE_PAUSE.toNanos();
+  private volatile long probedAtNanos = System.nanoTime() - PROBE_INTERVAL.toNanos();
 
-  private final Map<NamespaceKey, Held> namespaceKeys = new ConcurrentHashMap<>();
+  private final Map<NamespaceKey, CachedKey> namespaceKeys = new ConcurrentHashMap<>();
 
   /// @param version the version of the MAC secret
   private record NodeKey(int version, String purpose, int node) {}
@@ -53,38 +53,37 @@ public final class KeyRing {
   private record NamespaceKey(int namespace, int version) {}
 
   /// @param key empty if the key was destroyed
-  private record Held(Optional<KeyWrap> key) {}
+  private record CachedKey(Optional<KeyWrap> key) {}
 
-  public KeyRing(KeyStore masters) {
-    this.masters = masters;
-    this.names = masters.names();
+  public KeyRing(KeyStore masterKeys) {
+    this.masterKeys = masterKeys;
+    this.names = masterKeys.names();
   }
 
   /// Returns the CA, given its key and certificate as stored in the root group.
   ///
   /// @throws GeneralSecurityException if no available master key unwraps the CA key
-  public CertificateAuthority authority(Secret key, Secret certificate)
-      throws GeneralSecurityException {
-    Optional<Opened> known = authority.filter(last -> Arrays.equals(last.wrapped(), key.wrapped()));
-    if (known.isPresent()) {
-      return known.get().authority();
+  public CertificateAuthority ca(Secret key, Secret certificate) throws GeneralSecurityException {
+    Optional<CachedCa> cached = ca.filter(last -> Arrays.equals(last.wrapped(), key.wrapped()));
+    if (cached.isPresent()) {
+      return cached.get().ca();
     }
-    byte[] pkcs8 = masters.unwrap(key.wrapped());
-    X509Certificate own =
+    byte[] pkcs8 = masterKeys.unwrap(key.wrapped());
+    X509Certificate caCertificate =
         (X509Certificate)
             CertificateFactory.getInstance("X.509")
                 .generateCertificate(new ByteArrayInputStream(certificate.wrapped()));
     PrivateKey unwrapped =
-        KeyFactory.getInstance(own.getPublicKey().getAlgorithm())
+        KeyFactory.getInstance(caCertificate.getPublicKey().getAlgorithm())
             .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
-    CertificateAuthority opened = new CertificateAuthority(unwrapped, own);
-    authority = Optional.of(new Opened(key.wrapped(), opened));
-    return opened;
+    CertificateAuthority loaded = new CertificateAuthority(unwrapped, caCertificate);
+    ca = Optional.of(new CachedCa(key.wrapped(), loaded));
+    return loaded;
   }
 
   /// The CA and the wrapped key from which it was loaded.
   @SuppressWarnings("ArrayRecordComponent") // the array is never modified
-  private record Opened(byte[] wrapped, CertificateAuthority authority) {}
+  private record CachedCa(byte[] wrapped, CertificateAuthority ca) {}
 
   /// Returns the key with which a storage node verifies capabilities.
   public byte[] capabilityKey(Secret mac, int node) {
@@ -103,7 +102,7 @@ public final class KeyRing {
   }
 
   /// Returns the key that signs a metadata group's progress tokens. Never sent to storage nodes.
-  public byte[] markKey(Secret mac, int group) {
+  public byte[] progressTokenKey(Secret mac, int group) {
     return nodeKey(mac, "mark", group);
   }
 
@@ -134,15 +133,15 @@ public final class KeyRing {
   ///
   /// @param macs the root group's MAC secrets, oldest first
   /// @throws IllegalStateException if the key is not in the key store
-  public MasterKey master(List<Secret> macs) {
+  public MasterKey activeMasterKey(List<Secret> macs) {
     byte[] wrapped = newest(macs).wrapped();
-    Optional<InUse> known = inUse.filter(last -> Arrays.equals(last.wrapped(), wrapped));
-    if (known.isPresent()) {
-      return known.get().key(); // works during a key service outage
+    Optional<ActiveKey> cached = activeKey.filter(last -> Arrays.equals(last.wrapped(), wrapped));
+    if (cached.isPresent()) {
+      return cached.get().key(); // works during a key service outage
     }
     try {
-      InUse found = new InUse(wrapped, masters.keyOf(wrapped));
-      inUse = Optional.of(found);
+      ActiveKey found = new ActiveKey(wrapped, masterKeys.keyOf(wrapped));
+      activeKey = Optional.of(found);
       return found.key();
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(WRONG_MASTER, e);
@@ -151,20 +150,20 @@ public final class KeyRing {
 
   /// The newest MAC secret and the master key that wraps it.
   @SuppressWarnings("ArrayRecordComponent") // the array is never modified
-  private record InUse(byte[] wrapped, MasterKey key) {}
+  private record ActiveKey(byte[] wrapped, MasterKey key) {}
 
   /// Returns the master key most recently added to the key store.
-  public MasterKey newestMaster() {
-    return masters.newest();
+  public MasterKey newestMasterKey() {
+    return masterKeys.newest();
   }
 
   /// Rewraps a secret with another master key, or with the latest version of the same key.
-  public byte[] rewrap(byte[] wrapped, MasterKey present, MasterKey anew) {
+  public byte[] rewrap(byte[] wrapped, MasterKey current, MasterKey target) {
     try {
-      return present.name().equals(anew.name())
-          ? anew.rewrap(wrapped)
+      return current.name().equals(target.name())
+          ? target.rewrap(wrapped)
           // After quorum-loss recovery, the secret may be wrapped by a key other than `current`.
-          : anew.wrap(masters.unwrap(wrapped)); 
+          : target.wrap(masterKeys.unwrap(wrapped));
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(WRONG_MASTER, e);
     }
@@ -175,7 +174,7 @@ public final class KeyRing {
   /// @param macs the root group's MAC secrets, oldest first
   /// @param version the version of the active master key
   public WrappedKey newNamespaceKey(List<Secret> macs, int version) {
-    return new WrappedKey(version, master(macs).wrap(KeyWrap.newKey(random)));
+    return new WrappedKey(version, activeMasterKey(macs).wrap(KeyWrap.newKey(random)));
   }
 
   /// Generates a file key, wrapped by the namespace's current key.
@@ -188,13 +187,13 @@ public final class KeyRing {
   /// Returns the plaintext of a file key.
   ///
   /// @throws KeyUnavailableException if the namespace key version that wraps it is unavailable
-  public byte[] open(FileKey key, Namespace namespace) {
-    if (namespace.erased()) {
+  public byte[] unwrapFileKey(FileKey key, Namespace namespace) {
+    if (namespace.isErased()) {
       throw KeyUnavailableException.destroyed(namespace.name());
     }
     int version = key.wrapped().version();
     KeyWrap wrap =
-        version == namespace.keyVersion() ? present(namespace) : former(namespace, version);
+        version == namespace.keyVersion() ? currentKey(namespace) : retiredKey(namespace, version);
     try {
       return wrap.unwrap(key.wrapped().bytes());
     } catch (GeneralSecurityException e) {
@@ -208,9 +207,9 @@ public final class KeyRing {
   /// @throws KeyUnavailableException if either key version is not loaded yet
   public Optional<byte[]> rewrap(FileKey key, Namespace namespace) {
     try {
-      return Optional.of(wrapped(namespace, open(key, namespace)).bytes());
+      return Optional.of(wrapped(namespace, unwrapFileKey(key, namespace)).bytes());
     } catch (KeyUnavailableException e) {
-      if (e.destroyed() && !namespace.erased()) {
+      if (e.destroyed() && !namespace.isErased()) {
         return Optional.empty();
       }
       throw e;
@@ -218,54 +217,54 @@ public final class KeyRing {
   }
 
   private WrappedKey wrapped(Namespace namespace, byte[] fileKey) {
-    return new WrappedKey(namespace.keyVersion(), present(namespace).wrap(fileKey));
+    return new WrappedKey(namespace.keyVersion(), currentKey(namespace).wrap(fileKey));
   }
 
-  private KeyWrap present(Namespace namespace) {
-    if (namespace.erased()) {
+  private KeyWrap currentKey(Namespace namespace) {
+    if (namespace.isErased()) {
       throw KeyUnavailableException.destroyed(namespace.name());
     }
-    NamespaceKey wanted = new NamespaceKey(namespace.id(), namespace.keyVersion());
-    if (masters.remote() && !namespaceKeys.containsKey(wanted)) {
+    NamespaceKey cacheKey = new NamespaceKey(namespace.id(), namespace.keyVersion());
+    if (masterKeys.isRemote() && !namespaceKeys.containsKey(cacheKey)) {
       // Requests never block on a key service; the key is loaded in the background.
-      throw KeyUnavailableException.unknown(namespace.name()); 
+      throw KeyUnavailableException.notLoaded(namespace.name());
     }
     return namespaceKeys
-        .computeIfAbsent(wanted, missing -> unwrapNamespaceKey(namespace.wrappedKey()))
+        .computeIfAbsent(cacheKey, missing -> unwrapNamespaceKey(namespace.wrappedKey()))
         .key()
         .orElseThrow(() -> KeyUnavailableException.destroyed(namespace.name()));
   }
 
-  private KeyWrap former(Namespace namespace, int version) {
+  private KeyWrap retiredKey(Namespace namespace, int version) {
     return Optional.ofNullable(namespaceKeys.get(new NamespaceKey(namespace.id(), version)))
-        .orElseThrow(() -> KeyUnavailableException.unknown(namespace.name()))
+        .orElseThrow(() -> KeyUnavailableException.notLoaded(namespace.name()))
         .key()
         .orElseThrow(() -> KeyUnavailableException.destroyed(namespace.name()));
   }
 
-  private Held unwrapNamespaceKey(byte[] wrapped) {
-    return new Held(Optional.of(new KeyWrap(unwrap(wrapped))));
+  private CachedKey unwrapNamespaceKey(byte[] wrapped) {
+    return new CachedKey(Optional.of(new KeyWrap(unwrap(wrapped))));
   }
 
   /// Reloads the key store, which may change while the server runs, and probes key services.
   public void refresh() {
     try {
-      boolean changed = masters.refresh();
+      boolean changed = masterKeys.refresh();
       if (changed) {
-        inUse = Optional.empty();
+        activeKey = Optional.empty();
       }
-      if (changed || System.nanoTime() - probedAtNanos >= PROBE_PAUSE.toNanos()) {
+      if (changed || System.nanoTime() - probedAtNanos >= PROBE_INTERVAL.toNanos()) {
         probedAtNanos = System.nanoTime();
-        masters.probe();
+        masterKeys.probe();
         problem = "";
       }
     } catch (IOException | KeyServiceException e) {
       problem = String.valueOf(e.getMessage());
     }
-    names = masters.names(); // publish new keys only after probing them
+    names = masterKeys.names(); // publish new keys only after probing them
   }
 
-  public AvailableMasterKeys held() {
+  public AvailableMasterKeys availableMasterKeys() {
     return new AvailableMasterKeys(names, version, problem);
   }
 
@@ -274,23 +273,23 @@ public final class KeyRing {
   /// @param macs also unwrapped now, because the key service may be down when this server becomes
   ///   leader
   /// @param masterVersion the version of the master key that wraps these keys
-  public void follow(
-      List<Namespace> namespaces, List<RetiredKey> former, List<Secret> macs, int masterVersion) {
-    Set<NamespaceKey> wanted = new HashSet<>();
+  public void sync(
+      List<Namespace> namespaces, List<RetiredKey> retired, List<Secret> macs, int masterVersion) {
+    Set<NamespaceKey> live = new HashSet<>();
     for (Namespace row : namespaces) {
-      wanted.add(take(new NamespaceKey(row.id(), row.keyVersion()), row.wrappedKey()));
+      live.add(load(new NamespaceKey(row.id(), row.keyVersion()), row.wrappedKey()));
     }
-    for (RetiredKey row : former) {
-      wanted.add(take(new NamespaceKey(row.namespace(), row.version()), row.wrapped()));
+    for (RetiredKey row : retired) {
+      live.add(load(new NamespaceKey(row.namespace(), row.version()), row.wrapped()));
     }
-    namespaceKeys.keySet().retainAll(wanted);
+    namespaceKeys.keySet().retainAll(live);
     macs.forEach(this::macSecret);
     version = masterVersion;
   }
 
-  private NamespaceKey take(NamespaceKey key, byte[] wrapped) {
+  private NamespaceKey load(NamespaceKey key, byte[] wrapped) {
     if (wrapped.length == 0) {
-      namespaceKeys.put(key, new Held(Optional.empty()));
+      namespaceKeys.put(key, new CachedKey(Optional.empty()));
     } else {
       namespaceKeys.computeIfAbsent(key, missing -> unwrapNamespaceKey(wrapped));
     }
@@ -298,16 +297,16 @@ public final class KeyRing {
   }
 
   /// Returns whether one of this server's master keys unwraps the given MAC secret.
-  public boolean unwraps(byte[] wrapped) {
+  public boolean canUnwrap(byte[] wrapped) {
     try {
-      return masters.unwrap(wrapped).length == KeyWrap.KEY_BYTES;
+      return masterKeys.unwrap(wrapped).length == KeyWrap.KEY_BYTES;
     } catch (GeneralSecurityException e) {
       return false;
     }
   }
 
   /// Returns whether a MAC secret is cached and therefore usable without calling a key service.
-  public boolean holds(Secret mac) {
+  public boolean isCached(Secret mac) {
     return macSecrets.containsKey(mac.version());
   }
 
@@ -317,7 +316,7 @@ public final class KeyRing {
 
   private byte[] unwrap(byte[] wrapped) {
     try {
-      return masters.unwrap(wrapped);
+      return masterKeys.unwrap(wrapped);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException(WRONG_MASTER, e);
     }

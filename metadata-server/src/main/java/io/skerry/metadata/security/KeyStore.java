@@ -49,7 +49,7 @@ public final class KeyStore {
     if (!Files.isRegularFile(file)) {
       throw new IOException("master key file " + file + " is missing");
     }
-    if (SecretFilePermissions.openToOthers(file)) {
+    if (SecretFilePermissions.isAccessibleToOthers(file)) {
       throw new IOException(
           "master key file " + file + " is accessible to other users; run: chmod 600 " + file);
     }
@@ -88,8 +88,8 @@ public final class KeyStore {
   }
 
   /// Returns whether all keys are stored in an external key service.
-  public boolean remote() {
-    return loaded.keys().stream().allMatch(MasterKey::renewable);
+  public boolean isRemote() {
+    return loaded.keys().stream().allMatch(MasterKey::isVersioned);
   }
 
   /// Checks each key service with a wrap and unwrap round trip.
@@ -98,7 +98,7 @@ public final class KeyStore {
   public void probe() {
     for (MasterKey key : loaded.keys()) {
       try {
-        if (key.renewable()) {
+        if (key.isVersioned()) {
           var _ = key.unwrap(key.wrap(new byte[KeyWrap.KEY_BYTES]));
         }
       } catch (GeneralSecurityException e) {
@@ -122,32 +122,32 @@ public final class KeyStore {
   ///
   /// @throws GeneralSecurityException if no key in this store unwraps it
   public MasterKey keyOf(byte[] wrapped) throws GeneralSecurityException {
-    return opened(wrapped).by();
+    return unwrapWithAnyKey(wrapped).masterKey();
   }
 
   /// @throws GeneralSecurityException if no key in this store unwraps the secret
   public byte[] unwrap(byte[] wrapped) throws GeneralSecurityException {
-    return opened(wrapped).secret();
+    return unwrapWithAnyKey(wrapped).secret();
   }
 
   @SuppressWarnings("ArrayRecordComponent") // the array is never modified
-  private record Opened(MasterKey by, byte[] secret) {}
+  private record Unwrapped(MasterKey masterKey, byte[] secret) {}
 
-  private Opened opened(byte[] wrapped) throws GeneralSecurityException {
-    GeneralSecurityException last = new GeneralSecurityException("no master key");
-    Optional<KeyServiceException> silent = Optional.empty();
+  private Unwrapped unwrapWithAnyKey(byte[] wrapped) throws GeneralSecurityException {
+    GeneralSecurityException lastFailure = new GeneralSecurityException("no master key");
+    Optional<KeyServiceException> serviceFailure = Optional.empty();
     for (MasterKey key : loaded.keys()) {
       try {
-        return new Opened(key, key.unwrap(wrapped));
+        return new Unwrapped(key, key.unwrap(wrapped));
       } catch (GeneralSecurityException e) {
-        last = e;
+        lastFailure = e;
       } catch (KeyServiceException e) {
-        silent = Optional.of(e); // this may be a retired key, so try the others
+        serviceFailure = Optional.of(e); // this may be a retired key, so try the others
       }
     }
-    if (silent.isPresent()) {
-      throw silent.get();
+    if (serviceFailure.isPresent()) {
+      throw serviceFailure.get();
     }
-    throw last;
+    throw lastFailure;
   }
 }

@@ -14,11 +14,13 @@ public final class KeyUnavailableException extends RuntimeException {
 
   static KeyUnavailableException destroyed(String namespace) {
     return new KeyUnavailableException(
-        "the key of /" + namespace + " was destroyed; data encrypted with it is unrecoverable", true);
+        "the key of /" + namespace + " was destroyed; data encrypted with it is unrecoverable",
+        true);
   }
 
-  static KeyUnavailableException unknown(String namespace) {
-    return new KeyUnavailableException("the key of /" + namespace + " is being loaded or rotated", false);
+  static KeyUnavailableException notLoaded(String namespace) {
+    return new KeyUnavailableException(
+        "the key of /" + namespace + " is being loaded or rotated", false);
   }
 
   /// Returns whether the key is permanently unavailable.

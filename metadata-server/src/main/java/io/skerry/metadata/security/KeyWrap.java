@@ -13,16 +13,16 @@ public final class KeyWrap {
   /// The length of every symmetric key that Skerry generates.
   public static final int KEY_BYTES = 32;
 
-  private static final String EXACT = "AES/KW/NoPadding";
+  private static final String UNPADDED = "AES/KW/NoPadding";
   private static final String PADDED = "AES/KWP/NoPadding";
 
   private final SecretKeySpec key;
 
   /// Cached because each file creation needs two ciphers, and creating one costs more than using
   /// it.
-  private final Map<Use, Cipher> ciphers = new HashMap<>();
+  private final Map<CipherSpec, Cipher> ciphers = new HashMap<>();
 
-  private record Use(String transformation, int mode) {}
+  private record CipherSpec(String transformation, int mode) {}
 
   public KeyWrap(byte[] key) {
     if (key.length != KEY_BYTES) {
@@ -40,17 +40,17 @@ public final class KeyWrap {
 
   /// Wraps a key whose length is a multiple of 8 bytes.
   public byte[] wrap(byte[] secret) {
-    return mustRun(EXACT, secret);
+    return encrypt(UNPADDED, secret);
   }
 
   /// @throws GeneralSecurityException if the input is corrupt or was wrapped by another key
   public byte[] unwrap(byte[] wrapped) throws GeneralSecurityException {
-    return run(EXACT, Cipher.DECRYPT_MODE, wrapped);
+    return run(UNPADDED, Cipher.DECRYPT_MODE, wrapped);
   }
 
   /// Wraps a secret of any length.
   public byte[] wrapPadded(byte[] secret) {
-    return mustRun(PADDED, secret);
+    return encrypt(PADDED, secret);
   }
 
   /// @throws GeneralSecurityException if the input is corrupt or was wrapped by another key
@@ -58,7 +58,7 @@ public final class KeyWrap {
     return run(PADDED, Cipher.DECRYPT_MODE, wrapped);
   }
 
-  private byte[] mustRun(String transformation, byte[] secret) {
+  private byte[] encrypt(String transformation, byte[] secret) {
     try {
       return run(transformation, Cipher.ENCRYPT_MODE, secret);
     } catch (GeneralSecurityException e) {
@@ -68,14 +68,14 @@ public final class KeyWrap {
 
   private synchronized byte[] run(String transformation, int mode, byte[] input)
       throws GeneralSecurityException {
-    Use use = new Use(transformation, mode);
-    Cipher cipher = ciphers.remove(use); // a cipher that throws must not be reused
+    CipherSpec spec = new CipherSpec(transformation, mode);
+    Cipher cipher = ciphers.remove(spec); // a cipher that throws must not be reused
     if (cipher == null) {
       cipher = Cipher.getInstance(transformation);
       cipher.init(mode, key);
     }
     byte[] output = cipher.doFinal(input);
-    ciphers.put(use, cipher);
+    ciphers.put(spec, cipher);
     return output;
   }
 }

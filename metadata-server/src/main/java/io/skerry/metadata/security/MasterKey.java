@@ -18,7 +18,7 @@ public interface MasterKey {
   byte[] unwrap(byte[] wrapped) throws GeneralSecurityException;
 
   /// Returns whether the key has internal versions, so that it can be rotated in place.
-  default boolean renewable() {
+  default boolean isVersioned() {
     return false;
   }
 

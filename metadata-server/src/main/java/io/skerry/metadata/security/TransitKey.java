@@ -33,23 +33,23 @@ import javax.net.ssl.TrustManagerFactory;
 /// the engine; secrets are sent there over TLS to be wrapped and unwrapped. A ciphertext is text
 /// that starts with `vault:` and the key version.
 final class TransitKey implements MasterKey {
-  private static final String WRAPPED = "vault:";
+  private static final String CIPHERTEXT_PREFIX = "vault:";
   private static final ObjectMapper JSON = new ObjectMapper();
-  private static final Pattern LIST_MARKS = Pattern.compile("[\\s*]+");
+  private static final Pattern BULLETS_AND_WHITESPACE = Pattern.compile("[\\s*]+");
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
 
   /// Short, because server startup and namespace creation block on these requests.
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  private static final int TRIES = 3;
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final int MAX_ATTEMPTS = 3;
+  private static final Duration RETRY_BACKOFF = Duration.ofMillis(200);
   private static final int OK = 200;
   private static final int BAD_REQUEST = 400;
-  private static final int TOO_MANY = 429;
+  private static final int TOO_MANY_REQUESTS = 429;
   private static final int SERVER_ERRORS = 500;
 
   private final KeyStoreText.Transit entry;
-  private volatile Optional<HttpClient> kept = Optional.empty();
+  private volatile Optional<HttpClient> cachedClient = Optional.empty();
 
   TransitKey(KeyStoreText.Transit entry) {
     this.entry = entry;
@@ -61,7 +61,7 @@ final class TransitKey implements MasterKey {
   }
 
   @Override
-  public boolean renewable() {
+  public boolean isVersioned() {
     return true;
   }
 
@@ -69,7 +69,7 @@ final class TransitKey implements MasterKey {
   public byte[] wrap(byte[] secret) {
     String plaintext = Base64.getEncoder().encodeToString(secret);
     try {
-      return ascii(ask("encrypt", "plaintext", plaintext, "ciphertext"));
+      return ascii(call("encrypt", "plaintext", plaintext, "ciphertext"));
     } catch (GeneralSecurityException e) {
       throw new KeyServiceException(name() + " failed to encrypt: " + e.getMessage(), e);
     }
@@ -77,18 +77,19 @@ final class TransitKey implements MasterKey {
 
   @Override
   public byte[] unwrap(byte[] wrapped) throws GeneralSecurityException {
-    return Base64.getDecoder().decode(ask("decrypt", "ciphertext", own(wrapped), "plaintext"));
+    return Base64.getDecoder()
+        .decode(call("decrypt", "ciphertext", ciphertext(wrapped), "plaintext"));
   }
 
   /// Rewraps inside the engine, without exposing the plaintext.
   @Override
   public byte[] rewrap(byte[] wrapped) throws GeneralSecurityException {
-    return ascii(ask("rewrap", "ciphertext", own(wrapped), "ciphertext"));
+    return ascii(call("rewrap", "ciphertext", ciphertext(wrapped), "ciphertext"));
   }
 
-  private static String own(byte[] wrapped) throws GeneralSecurityException {
+  private static String ciphertext(byte[] wrapped) throws GeneralSecurityException {
     String text = new String(wrapped, StandardCharsets.ISO_8859_1);
-    if (!text.startsWith(WRAPPED)) {
+    if (!text.startsWith(CIPHERTEXT_PREFIX)) {
       throw new GeneralSecurityException("not a Transit ciphertext");
     }
     return text;
@@ -99,7 +100,7 @@ final class TransitKey implements MasterKey {
   }
 
   /// @throws GeneralSecurityException if the engine rejects the input as invalid
-  private String ask(String operation, String field, String value, String wanted)
+  private String call(String operation, String field, String value, String resultField)
       throws GeneralSecurityException {
     HttpResponse<String> response = send(request(operation, field, value));
     int status = response.statusCode();
@@ -107,15 +108,17 @@ final class TransitKey implements MasterKey {
       throw new GeneralSecurityException(errors(response.body()));
     }
     try {
-      JsonNode answer = status == OK ? JSON.readTree(response.body()).at("/data/" + wanted) : null;
-      if (answer != null && answer.isTextual()) {
-        return answer.textValue();
+      JsonNode result =
+          status == OK ? JSON.readTree(response.body()).at("/data/" + resultField) : null;
+      if (result != null && result.isTextual()) {
+        return result.textValue();
       }
     } catch (JsonProcessingException e) {
       throw new KeyServiceException(name() + " returned invalid JSON", e);
     }
     throw new KeyServiceException(
-        "%s rejected the %s request: %d %s".formatted(name(), operation, status, errors(response.body())),
+        "%s rejected the %s request: %d %s"
+            .formatted(name(), operation, status, errors(response.body())),
         new IOException("status " + status));
   }
 
@@ -124,7 +127,7 @@ final class TransitKey implements MasterKey {
     try {
       StringBuilder line = new StringBuilder();
       JSON.readTree(body).path("errors").forEach(error -> line.append(error.asText()).append(' '));
-      return LIST_MARKS.matcher(line).replaceAll(" ").strip();
+      return BULLETS_AND_WHITESPACE.matcher(line).replaceAll(" ").strip();
     } catch (JsonProcessingException e) {
       return "";
     }
@@ -155,7 +158,7 @@ final class TransitKey implements MasterKey {
   private String token() {
     Path file = Path.of(entry.tokenFile());
     try {
-      if (SecretFilePermissions.openToOthers(file)) {
+      if (SecretFilePermissions.isAccessibleToOthers(file)) {
         throw new IOException("accessible to other users; run: chmod 600 " + file);
       }
       return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
@@ -180,32 +183,32 @@ final class TransitKey implements MasterKey {
   }
 
   private HttpResponse<String> send(HttpRequest request) {
-    IOException last = new IOException("no response");
+    IOException lastFailure = new IOException("no response");
     try {
-      for (int attempt = 0; attempt < TRIES; attempt++) {
-        LockSupport.parkNanos(PAUSE.toNanos() * attempt);
+      for (int attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {
+        LockSupport.parkNanos(RETRY_BACKOFF.toNanos() * attempt);
         try {
           HttpResponse<String> response = exchange(request);
           int status = response.statusCode();
-          if (status < SERVER_ERRORS && status != TOO_MANY) {
+          if (status < SERVER_ERRORS && status != TOO_MANY_REQUESTS) {
             return response;
           }
-          last = new IOException("status " + status + ' ' + errors(response.body()));
+          lastFailure = new IOException("status " + status + ' ' + errors(response.body()));
         } catch (IOException e) {
-          last = e;
-          kept = Optional.empty(); // the CA file may have changed
+          lastFailure = e;
+          cachedClient = Optional.empty(); // the CA file may have changed
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new KeyServiceException("interrupted while calling " + name(), e);
     }
-    throw new KeyServiceException(name() + " is unavailable: " + last, last);
+    throw new KeyServiceException(name() + " is unavailable: " + lastFailure, lastFailure);
   }
 
   private HttpClient client() {
-    HttpClient client = kept.orElseGet(this::newClient);
-    kept = Optional.of(client);
+    HttpClient client = cachedClient.orElseGet(this::newClient);
+    cachedClient = Optional.of(client);
     return client;
   }
 
@@ -214,13 +217,13 @@ final class TransitKey implements MasterKey {
         HttpClient.newBuilder()
             .version(HttpClient.Version.HTTP_1_1)
             .connectTimeout(CONNECT_TIMEOUT);
-    if (!entry.authorityFile().isEmpty()) {
-      client.sslContext(trusting(Path.of(entry.authorityFile())));
+    if (!entry.caFile().isEmpty()) {
+      client.sslContext(sslContextTrusting(Path.of(entry.caFile())));
     }
     return client.build();
   }
 
-  private SSLContext trusting(Path file) {
+  private SSLContext sslContextTrusting(Path file) {
     try {
       java.security.KeyStore trusted =
           java.security.KeyStore.getInstance(java.security.KeyStore.getDefaultType());

@@ -41,7 +41,7 @@ final class BootstrapFile {
       }
       if (!Files.exists(config.dataDir())) {
         // First start only. Later starts check the key against the secrets in the store.
-        KeyCheck.refuseWrongMasterKey(material, keys); 
+        KeyCheck.refuseWrongMasterKey(material, keys);
       }
       return Optional.of(material);
     } catch (IOException e) {
@@ -59,7 +59,9 @@ final class BootstrapFile {
       LOG.atWarn()
           .addKeyValue("file", file)
           .addKeyValue("error", e.toString())
-          .log("cannot delete the bootstrap file; delete it manually, as it contains cluster secrets");
+          .log(
+              "cannot delete the bootstrap file; delete it manually, as it contains cluster"
+                  + " secrets");
     }
   }
 }

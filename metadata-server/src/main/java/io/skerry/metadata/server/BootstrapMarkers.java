@@ -25,27 +25,31 @@ final class BootstrapMarkers {
     this.config = config;
   }
 
-  boolean has(int group) {
-    boolean founded = Files.exists(note(group));
-    if (founded && !Files.exists(data(group))) {
+  boolean hasBootstrapped(int group) {
+    boolean bootstrapped = Files.exists(bootstrapMarker(group));
+    if (bootstrapped && !Files.exists(groupDirectory(group))) {
       LOG.atWarn()
           .addKeyValue("group", group)
-          .log("group data is missing; waiting for another metadata server (if none is left, restore a backup)");
+          .log(
+              "group data is missing; waiting for another metadata server (if none is left, restore"
+                  + " a backup)");
     }
-    return founded;
+    return bootstrapped;
   }
 
   /// @throws StartRefusedException if the server has run before but its data directory is empty. It
   ///   would vote without knowing its earlier votes and acknowledgements.
   void requireData() throws StartRefusedException {
-    if (Files.exists(started()) && empty(config.dataDir())) {
+    if (Files.exists(startedMarker()) && isEmpty(config.dataDir())) {
       throw new StartRefusedException(
-          ("data directory %s is empty, but this server has run before (%s); mount its volume. If the volume is lost, run skerry node remove %s --lost and join under a new name, or restore a backup if the cluster has no quorum")
-              .formatted(config.dataDir(), started(), config.node()));
+          ("data directory %s is empty, but this server has run before (%s); mount its volume. If"
+               + " the volume is lost, run skerry node remove %s --lost and join under a new name,"
+               + " or restore a backup if the cluster has no quorum")
+              .formatted(config.dataDir(), startedMarker(), config.node()));
     }
   }
 
-  private static boolean empty(Path directory) {
+  private static boolean isEmpty(Path directory) {
     try {
       return Directories.list(directory).stream().allMatch(entry -> entry.endsWith("lost+found"));
     } catch (IOException e) {
@@ -53,61 +57,65 @@ final class BootstrapMarkers {
     }
   }
 
-  void noteStart() {
-    if (!Files.exists(started())) {
-      write(started(), "This server has data and must not start without it.");
+  void markStarted() {
+    if (!Files.exists(startedMarker())) {
+      write(startedMarker(), "This server has data and must not start without it.");
     }
   }
 
   /// @throws StartRefusedException if the group is not bootstrapped yet and its marker cannot be
   ///   written
-  void requireNotes(int group) throws StartRefusedException {
-    Path dir = note(group).toAbsolutePath().resolveSibling("");
-    if (!Files.exists(data(group)) && !Files.exists(note(group)) && !Files.isWritable(dir)) {
+  void requireWritable(int group) throws StartRefusedException {
+    Path dir = bootstrapMarker(group).toAbsolutePath().resolveSibling("");
+    if (!Files.exists(groupDirectory(group))
+        && !Files.exists(bootstrapMarker(group))
+        && !Files.isWritable(dir)) {
       throw new StartRefusedException(
           dir + " must be writable: a single initial server stores its bootstrap markers there");
     }
   }
 
   /// Writes the group's marker after the first apply, when the log records the voters.
-  void noteOnceBegun(GroupReplica replica) {
-    AtomicBoolean noted = new AtomicBoolean();
+  void markAfterFirstApply(GroupReplica replica) {
+    AtomicBoolean marked = new AtomicBoolean();
     replica.onApplied(
         index -> {
-          if (index > 0 && !noted.getAndSet(true)) {
+          if (index > 0 && !marked.getAndSet(true)) {
             write(
-                note(replica.group()),
+                bootstrapMarker(replica.group()),
                 "This server bootstrapped this group and must not do so again.");
           }
         });
   }
 
-  private static void write(Path note, String line) {
+  private static void write(Path marker, String line) {
     try {
       Files.writeString(
-          note,
+          marker,
           line + '\n',
           StandardOpenOption.CREATE,
           StandardOpenOption.WRITE,
           StandardOpenOption.SYNC);
     } catch (IOException e) {
-      LOG.atWarn().addKeyValue("error", e.toString()).log("cannot write marker file; will retry at next start");
+      LOG.atWarn()
+          .addKeyValue("error", e.toString())
+          .log("cannot write marker file; will retry at next start");
     }
   }
 
-  private Path note(int group) {
+  private Path bootstrapMarker(int group) {
     String name = "founded-%s-%s-%s".formatted(config.cluster(), config.incarnation(), group);
     return config.tls().certificate().resolveSibling(name);
   }
 
-  private Path started() {
+  private Path startedMarker() {
     return config
         .tls()
         .certificate()
         .resolveSibling("started-%s-%s".formatted(config.cluster(), config.incarnation()));
   }
 
-  private Path data(int group) {
+  private Path groupDirectory(int group) {
     return config.dataDir().resolve("group-" + group);
   }
 }

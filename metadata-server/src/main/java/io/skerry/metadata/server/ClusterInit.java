@@ -37,11 +37,11 @@ final class ClusterInit {
   }
 
   /// Identifies the created cluster.
-  record Made(String cluster, long incarnation) {}
+  record Result(String cluster, long incarnation) {}
 
   /// @throws StartRefusedException if the specification is invalid or a target file already exists
-  Made run(InitSpec spec) throws StartRefusedException {
-    String cluster = spec.cluster().orElseGet(this::newCluster);
+  Result run(InitSpec spec) throws StartRefusedException {
+    String cluster = spec.cluster().orElseGet(this::newClusterName);
     long incarnation = dirs.newIncarnation();
     List<MetadataConfig> configs =
         ServerDirectories.configs(
@@ -51,16 +51,16 @@ final class ClusterInit {
     ServerDirectories.refuseExisting(spec, List.of());
     try {
       MasterKey master = masterKey(spec.masterKey());
-      CertificateAuthority authority = CertificateAuthority.create(cluster, clock.instant());
-      BootstrapMaterial material = material(spec, cluster, incarnation, master, authority);
+      CertificateAuthority ca = CertificateAuthority.create(cluster, clock.instant());
+      BootstrapMaterial material = material(spec, cluster, incarnation, master, ca);
       for (int i = 0; i < configs.size(); i++) {
         InitSpec.Server server = spec.metadata().get(i);
         SecretFiles.create(server.directory().resolve(BOOTSTRAP), material.encoded());
-        dirs.writeServer(server, configs.get(i), authority);
+        dirs.writeServer(server, configs.get(i), ca);
       }
       PeerIdentity admin = new PeerIdentity(cluster, Role.ADMIN, spec.admin().name());
-      dirs.writeIdentity(spec.admin().directory(), admin, authority, List.of());
-      return new Made(cluster, incarnation);
+      dirs.writeIdentity(spec.admin().directory(), admin, ca, List.of());
+      return new Result(cluster, incarnation);
     } catch (KeyServiceException e) {
       throw new StartRefusedException(String.valueOf(e.getMessage()), e);
     } catch (IOException | GeneralSecurityException e) {
@@ -74,30 +74,26 @@ final class ClusterInit {
       return KeyStore.create(file, random).newest();
     }
     KeyStore store = KeyStore.open(file);
-    if (!store.remote()) {
+    if (!store.isRemote()) {
       throw new StartRefusedException(file + " already exists; refusing to overwrite it");
     }
     return store.newest();
   }
 
-  private String newCluster() {
+  private String newClusterName() {
     return "skerry-%08x".formatted(random.nextInt());
   }
 
   private BootstrapMaterial material(
-      InitSpec spec,
-      String cluster,
-      long incarnation,
-      MasterKey master,
-      CertificateAuthority authority)
+      InitSpec spec, String cluster, long incarnation, MasterKey master, CertificateAuthority ca)
       throws GeneralSecurityException {
     return new BootstrapMaterial(
         cluster,
         incarnation,
         spec.dataGroups(),
         List.of(
-            new Secret(Kind.AUTHORITY_KEY, 1, master.wrap(authority.encodedKey())),
-            new Secret(Kind.AUTHORITY_CERTIFICATE, 1, authority.certificate().getEncoded()),
+            new Secret(Kind.CA_KEY, 1, master.wrap(ca.encodedKey())),
+            new Secret(Kind.CA_CERTIFICATE, 1, ca.certificate().getEncoded()),
             new Secret(Kind.MAC, 1, master.wrap(KeyWrap.newKey(random)))),
         spec.admin().name());
   }

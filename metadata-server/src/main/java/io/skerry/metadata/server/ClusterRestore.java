@@ -40,22 +40,21 @@ final class ClusterRestore {
 
   /// @throws StartRefusedException if the specification is invalid, or the backup is corrupt or
   ///   needs another master key; partial output is removed
-  ClusterInit.Made run(Path file) throws StartRefusedException {
+  ClusterInit.Result run(Path file) throws StartRefusedException {
     ServerDirectories.refuseExisting(spec, List.of());
     Path scratch = spec.metadata().get(0).directory().resolve("data").resolve("restoring");
     boolean done = false;
     try {
-      KeyStore masters = KeyStore.open(spec.masterKey());
-      try (BackupFile backup = BackupFile.open(file, masters)) {
-        ClusterInit.Made made = restore(backup, new KeyRing(masters), scratch);
+      KeyStore masterKeys = KeyStore.open(spec.masterKey());
+      try (BackupFile backup = BackupFile.open(file, masterKeys)) {
+        ClusterInit.Result result = restore(backup, new KeyRing(masterKeys), scratch);
         done = true;
-        return made;
+        return result;
       }
     } catch (IOException | KeyServiceException e) {
       throw new StartRefusedException(String.valueOf(e.getMessage()), e);
     } catch (GeneralSecurityException e) {
-      throw new StartRefusedException(
-          "cannot load the CA from the backup: " + e.getMessage(), e);
+      throw new StartRefusedException("cannot load the CA from the backup: " + e.getMessage(), e);
     } finally {
       delete(scratch);
       if (!done) {
@@ -67,46 +66,45 @@ final class ClusterRestore {
     }
   }
 
-  private ClusterInit.Made restore(BackupFile backup, KeyRing keys, Path scratch)
+  private ClusterInit.Result restore(BackupFile backup, KeyRing keys, Path scratch)
       throws IOException, GeneralSecurityException, StartRefusedException {
-    BackupHeader head = backup.head();
+    BackupHeader header = backup.header();
     // The new incarnation must exceed the old one even if the clock is behind.
-    long incarnation = Math.max(dirs.newIncarnation(), head.incarnation() + (1L << 16));
+    long incarnation = Math.max(dirs.newIncarnation(), header.incarnation() + (1L << 16));
     ServerDirectories.Cluster cluster =
         new ServerDirectories.Cluster(
-            head.cluster(), incarnation, head.dataGroups(), Optional.empty());
+            header.cluster(), incarnation, header.dataGroups(), Optional.empty());
     List<MetadataConfig> configs = ServerDirectories.configs(spec, cluster);
     RestoredRoot root = new RestoredRoot(spec, keys, random);
-    RestoredRows rule =
+    RestoredRows transformer =
         new RestoredRows(
-            incarnation, head.id(), clock.millis() + BackupRetention.COMPLETE.toMillis());
-    try (RestoredStates states = new RestoredStates(scratch, cluster, root, rule)) {
-      states.take(backup);
-      CertificateAuthority authority = root.authority();
+            incarnation, header.id(), clock.millis() + BackupRetention.COMPLETE.toMillis());
+    try (RestoredStates states = new RestoredStates(scratch, cluster, root, transformer)) {
+      states.load(backup);
+      CertificateAuthority ca = root.ca();
       List<String> voters =
           configs.get(0).initialPeers().stream().map(voter -> voter.address().toString()).toList();
       for (int i = 0; i < configs.size(); i++) {
         Path data = spec.metadata().get(i).directory().resolve("data");
-        for (int group = 0; group <= head.dataGroups(); group++) {
-          MetadataStore state = states.of(group);
+        for (int group = 0; group <= header.dataGroups(); group++) {
+          MetadataStore state = states.store(group);
           RestoredSnapshot.write(data.resolve("group-" + group), voters, state);
         }
       }
       for (int i = 0; i < configs.size(); i++) {
-        dirs.writeServer(spec.metadata().get(i), configs.get(i), authority);
+        dirs.writeServer(spec.metadata().get(i), configs.get(i), ca);
       }
-      PeerIdentity admin = new PeerIdentity(head.cluster(), Role.ADMIN, spec.admin().name());
-      dirs.writeIdentity(spec.admin().directory(), admin, authority, List.of());
+      PeerIdentity admin = new PeerIdentity(header.cluster(), Role.ADMIN, spec.admin().name());
+      dirs.writeIdentity(spec.admin().directory(), admin, ca, List.of());
     }
-    return new ClusterInit.Made(head.cluster(), incarnation);
+    return new ClusterInit.Result(header.cluster(), incarnation);
   }
 
   private static void delete(Path tree) throws StartRefusedException {
     try {
       Directories.delete(tree);
     } catch (IOException e) {
-      throw new StartRefusedException(
-          tree + " could not be cleaned up: " + e.getMessage(), e);
+      throw new StartRefusedException(tree + " could not be cleaned up: " + e.getMessage(), e);
     }
   }
 }

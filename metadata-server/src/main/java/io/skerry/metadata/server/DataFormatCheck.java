@@ -23,20 +23,21 @@ final class DataFormatCheck {
 
   /// @throws StartRefusedException if an incompatible version wrote any part of the directory
   static void require(Path directory) throws StartRefusedException {
-    if (incompatible(directory.toFile(), MAX_DEPTH)) {
+    if (isIncompatible(directory.toFile(), MAX_DEPTH)) {
       throw new StartRefusedException(FormatLevel.incompatibleData("data directory " + directory));
     }
   }
 
-  private static boolean incompatible(File file, int depth) {
+  private static boolean isIncompatible(File file, int depth) {
     if (file.getName().equals("identity")) {
-      return GroupIdentity.incompatible(header(file));
+      return GroupIdentity.isIncompatible(header(file));
     }
     if (file.getName().matches("segment-[0-9]+\\.log")) {
-      return RaftLogStorage.incompatible(header(file));
+      return RaftLogStorage.isIncompatible(header(file));
     }
     File[] children = depth == 0 ? null : file.listFiles();
-    return children != null && Arrays.stream(children).anyMatch(it -> incompatible(it, depth - 1));
+    return children != null
+        && Arrays.stream(children).anyMatch(it -> isIncompatible(it, depth - 1));
   }
 
   private static byte[] header(File file) {

@@ -18,7 +18,7 @@ final class DataLock implements AutoCloseable {
   private static final String FILE = "server.lock";
 
   /// The entries allowed in a data directory. `lost+found` appears on a dedicated file system.
-  private static final Pattern OWN =
+  private static final Pattern EXPECTED_ENTRIES =
       Pattern.compile("server\\.lock|removed|set-back|group-\\d+|lost\\+found");
 
   private final FileChannel channel;
@@ -28,12 +28,12 @@ final class DataLock implements AutoCloseable {
   }
 
   /// Returns whether a server has ever run in the directory.
-  static boolean known(Path directory) {
+  static boolean hasLockFile(Path directory) {
     return Files.exists(directory.resolve(FILE));
   }
 
   /// @throws StartRefusedException if the directory is locked by another process or is unusable
-  static DataLock take(Path directory) throws StartRefusedException {
+  static DataLock acquire(Path directory) throws StartRefusedException {
     FileChannel channel;
     try {
       Files.createDirectories(directory);
@@ -45,7 +45,7 @@ final class DataLock implements AutoCloseable {
     } catch (IOException e) {
       throw new StartRefusedException("data directory " + directory + " cannot be used: " + e, e);
     }
-    if (!locked(channel)) {
+    if (!tryLock(channel)) {
       close(channel);
       throw new StartRefusedException(
           "data directory " + directory + " is in use by a running server");
@@ -56,7 +56,7 @@ final class DataLock implements AutoCloseable {
   private static void refuseForeign(Path directory) throws StartRefusedException, IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       for (Path entry : entries) {
-        if (!OWN.matcher(entry.getFileName().toString()).matches()) {
+        if (!EXPECTED_ENTRIES.matcher(entry.getFileName().toString()).matches()) {
           throw new StartRefusedException(
               "data directory %s contains %s, which is not metadata server data; nothing was changed; use an"
                       .formatted(directory, entry.getFileName())
@@ -66,7 +66,7 @@ final class DataLock implements AutoCloseable {
     }
   }
 
-  private static boolean locked(FileChannel channel) {
+  private static boolean tryLock(FileChannel channel) {
     try {
       @Nullable FileLock lock = channel.tryLock();
       return lock != null;

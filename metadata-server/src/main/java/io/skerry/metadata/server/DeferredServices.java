@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// are opened, and after they are closed, calls fail with NOT_LEADER so that clients try another
 /// server. This lets peers reach the Raft service while the stores are still opening.
 final class DeferredServices extends HandlerRegistry implements AutoCloseable {
-  private static final MethodDescriptor.Marshaller<InputStream> UNREAD =
+  private static final MethodDescriptor.Marshaller<InputStream> PASS_THROUGH =
       new MethodDescriptor.Marshaller<>() {
         @Override
         public InputStream stream(InputStream value) {
@@ -35,18 +35,18 @@ final class DeferredServices extends HandlerRegistry implements AutoCloseable {
   private volatile Optional<Map<String, Method>> methods = Optional.empty();
 
   /// @param guarded the same method, wrapped to reject malformed requests from the network
-  private record Method(ServerMethodDefinition<?, ?> plain, ServerMethodDefinition<?, ?> atPort) {}
+  private record Method(ServerMethodDefinition<?, ?> plain, ServerMethodDefinition<?, ?> guarded) {}
 
   void open(List<ServerServiceDefinition> definitions) {
-    Map<String, Method> named = new HashMap<>();
+    Map<String, Method> byName = new HashMap<>();
     for (ServerServiceDefinition definition : definitions) {
       for (ServerMethodDefinition<?, ?> method : definition.getMethods()) {
-        named.put(
+        byName.put(
             method.getMethodDescriptor().getFullMethodName(),
-            new Method(method, MalformedRequests.refused(method)));
+            new Method(method, MalformedRequests.guard(method)));
       }
     }
-    methods = Optional.of(Map.copyOf(named));
+    methods = Optional.of(Map.copyOf(byName));
   }
 
   @Override
@@ -56,24 +56,24 @@ final class DeferredServices extends HandlerRegistry implements AutoCloseable {
   }
 
   /// Returns a registry of the guarded methods, for use on a network port.
-  HandlerRegistry atPort() {
+  HandlerRegistry guarded() {
     return new HandlerRegistry() {
       @Override
       public @Nullable ServerMethodDefinition<?, ?> lookupMethod(
           String method, @Nullable String authority) {
-        return find(method, Method::atPort);
+        return find(method, Method::guarded);
       }
     };
   }
 
   private @Nullable ServerMethodDefinition<?, ?> find(
-      String name, Function<Method, ServerMethodDefinition<?, ?>> form) {
+      String name, Function<Method, ServerMethodDefinition<?, ?>> variant) {
     Optional<Map<String, Method>> ready = methods;
     if (ready.isEmpty()) {
       return refusing(name);
     }
     Method method = ready.get().get(name);
-    return method == null ? null : form.apply(method);
+    return method == null ? null : variant.apply(method);
   }
 
   private static ServerMethodDefinition<?, ?> refusing(String method) {
@@ -81,8 +81,8 @@ final class DeferredServices extends HandlerRegistry implements AutoCloseable {
         MethodDescriptor.<InputStream, InputStream>newBuilder()
             .setType(MethodDescriptor.MethodType.UNKNOWN)
             .setFullMethodName(method)
-            .setRequestMarshaller(UNREAD)
-            .setResponseMarshaller(UNREAD)
+            .setRequestMarshaller(PASS_THROUGH)
+            .setResponseMarshaller(PASS_THROUGH)
             .build();
     return ServerMethodDefinition.create(
         descriptor,

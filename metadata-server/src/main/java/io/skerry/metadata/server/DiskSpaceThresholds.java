@@ -14,20 +14,20 @@ final class DiskSpaceThresholds {
   /// The ENOSPC text, which all libraries include in their error messages.
   private static final String NO_SPACE = "No space left on device";
 
-  private static final int RESERVE_PARTS = 10;
-  private static final int LAST_PARTS = 50;
-  private static final int LAST_OF_RESERVE_PARTS = 5;
+  private static final int RESERVE_DIVISOR = 10;
+  private static final int STOP_DISK_DIVISOR = 50;
+  private static final int STOP_RESERVE_DIVISOR = 5;
 
-  private final Path data;
+  private final Path dataDir;
   private final FileStore disk;
   private final long reserveBytes;
-  private final long lastBytes;
+  private final long stopBytes;
 
-  private DiskSpaceThresholds(Path data, FileStore disk, long reserveBytes, long lastBytes) {
-    this.data = data;
+  private DiskSpaceThresholds(Path dataDir, FileStore disk, long reserveBytes, long stopBytes) {
+    this.dataDir = dataDir;
     this.disk = disk;
     this.reserveBytes = reserveBytes;
-    this.lastBytes = lastBytes;
+    this.stopBytes = stopBytes;
   }
 
   static DiskSpaceThresholds of(MetadataConfig config) throws StartRefusedException {
@@ -35,12 +35,12 @@ final class DiskSpaceThresholds {
       Files.createDirectories(config.dataDir());
       FileStore disk = Files.getFileStore(config.dataDir());
       long diskBytes = disk.getTotalSpace();
-      long reserve = Math.min(config.minFreeSpace().bytes(), diskBytes / RESERVE_PARTS);
+      long reserve = Math.min(config.minFreeSpace().bytes(), diskBytes / RESERVE_DIVISOR);
       return new DiskSpaceThresholds(
           config.dataDir(),
           disk,
           reserve,
-          Math.min(reserve / LAST_OF_RESERVE_PARTS, diskBytes / LAST_PARTS));
+          Math.min(reserve / STOP_RESERVE_DIVISOR, diskBytes / STOP_DISK_DIVISOR));
     } catch (IOException e) {
       throw new StartRefusedException(
           "data directory " + config.dataDir() + " cannot be used: " + e, e);
@@ -54,9 +54,9 @@ final class DiskSpaceThresholds {
   }
 
   /// Returns an error if free space is too low for the server to run.
-  Optional<StartRefusedException> exhausted() {
+  Optional<StartRefusedException> checkExhausted() {
     try {
-      return usableBytes() >= lastBytes ? Optional.empty() : Optional.of(refusal());
+      return usableBytes() >= stopBytes ? Optional.empty() : Optional.of(diskFullError());
     } catch (IOException e) {
       return Optional.empty(); // an inaccessible disk fails elsewhere
     }
@@ -64,30 +64,30 @@ final class DiskSpaceThresholds {
 
   /// Replaces a failure caused by a full disk with an actionable error, because such failures can
   /// look like corruption. Returns other failures unchanged.
-  Throwable explained(Throwable failure) {
-    Optional<StartRefusedException> full = exhausted();
-    for (Throwable at = failure; at != null && full.isEmpty(); at = at.getCause()) {
-      if (String.valueOf(at.getMessage()).contains(NO_SPACE)) {
-        full = refused();
+  Throwable diagnose(Throwable failure) {
+    Optional<StartRefusedException> full = checkExhausted();
+    for (Throwable cause = failure; cause != null && full.isEmpty(); cause = cause.getCause()) {
+      if (String.valueOf(cause.getMessage()).contains(NO_SPACE)) {
+        full = tryDiskFullError();
       }
     }
     full.ifPresent(refusal -> refusal.addSuppressed(failure));
     return full.isPresent() ? full.get() : failure;
   }
 
-  private Optional<StartRefusedException> refused() {
+  private Optional<StartRefusedException> tryDiskFullError() {
     try {
-      return Optional.of(refusal());
+      return Optional.of(diskFullError());
     } catch (IOException e) {
       return Optional.empty();
     }
   }
 
-  private StartRefusedException refusal() throws IOException {
+  private StartRefusedException diskFullError() throws IOException {
     return new StartRefusedException(
         "the disk of %s is full: %d MiB of %d MiB free, at least %d MiB required;"
                 .formatted(
-                    data, usableBytes() >> 20, diskBytes() >> 20, Math.max(1, lastBytes >> 20))
+                    dataDir, usableBytes() >> 20, diskBytes() >> 20, Math.max(1, stopBytes >> 20))
             + " no data was lost; free up space and restart the server");
   }
 

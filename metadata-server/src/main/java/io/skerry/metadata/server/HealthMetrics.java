@@ -8,12 +8,12 @@ import java.util.function.ToDoubleFunction;
 
 /// Derives the cluster health gauges from one briefly cached health report.
 final class HealthMetrics {
-  private static final long FRESH_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long CACHE_TTL_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final GroupReplica root;
   private final HealthCheck health;
   private Optional<HealthCheck.Report> last = Optional.empty();
-  private long lookedAtNanos;
+  private long refreshedAtNanos;
 
   HealthMetrics(GroupReplica root, HealthCheck health) {
     this.root = root;
@@ -21,15 +21,15 @@ final class HealthMetrics {
   }
 
   /// Returns a value from the report, or NaN if this server is not the leader of the root group.
-  synchronized double figure(ToDoubleFunction<HealthCheck.Report> figure) {
-    if (!root.leading()) {
+  synchronized double value(ToDoubleFunction<HealthCheck.Report> extractor) {
+    if (!root.isLeader()) {
       last = Optional.empty();
       return Double.NaN;
     }
-    if (last.isEmpty() || System.nanoTime() - lookedAtNanos > FRESH_NANOS) {
+    if (last.isEmpty() || System.nanoTime() - refreshedAtNanos > CACHE_TTL_NANOS) {
       last = Optional.of(health.report());
-      lookedAtNanos = System.nanoTime();
+      refreshedAtNanos = System.nanoTime();
     }
-    return figure.applyAsDouble(last.get());
+    return extractor.applyAsDouble(last.get());
   }
 }

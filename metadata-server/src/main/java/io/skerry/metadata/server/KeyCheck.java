@@ -13,7 +13,7 @@ import java.util.Optional;
 
 /// Verifies at startup that the master key unwraps the cluster's secrets.
 final class KeyCheck {
-  private static final String WRONG =
+  private static final String WRONG_KEY_MESSAGE =
       "the master key cannot unwrap this cluster's secrets; it may belong to another cluster";
 
   private KeyCheck() {}
@@ -21,20 +21,21 @@ final class KeyCheck {
   /// @param material checked if the cluster has not been bootstrapped yet
   /// @throws StartRefusedException if the local secrets were wrapped by another master key
   static void refuseWrongMasterKey(
-      RootGroupCache directory, Optional<BootstrapMaterial> material, KeyRing keys)
+      RootGroupCache rootCache, Optional<BootstrapMaterial> material, KeyRing keys)
       throws StartRefusedException {
-    RootGroupSnapshot rows = directory.current();
+    RootGroupSnapshot rows = rootCache.current();
     if (rows.cluster().isEmpty() && material.isPresent()) {
       refuseWrongMasterKey(material.get(), keys);
     }
     try {
       check(rows.macSecrets(), keys);
     } catch (StartRefusedException e) {
-      Optional<String> wanted = rows.masterKey().map(ActiveMasterKey::name);
-      if (wanted.isPresent() && !keys.held().masters().contains(wanted.get())) {
+      Optional<String> activeKey = rows.masterKey().map(ActiveMasterKey::name);
+      if (activeKey.isPresent()
+          && !keys.availableMasterKeys().keyNames().contains(activeKey.get())) {
         throw new StartRefusedException(
             "the master key file lacks the key %s, which wraps the cluster's secrets; copy the file"
-                    .formatted(wanted.get())
+                    .formatted(activeKey.get())
                 + " from another metadata server",
             e);
       }
@@ -55,9 +56,10 @@ final class KeyCheck {
       try {
         keys.receiptKey(mac, 0);
       } catch (IllegalStateException e) {
-        throw new StartRefusedException(WRONG, e);
+        throw new StartRefusedException(WRONG_KEY_MESSAGE, e);
       } catch (KeyServiceException e) {
-        throw new StartRefusedException("cannot start without the key service: " + e.getMessage(), e);
+        throw new StartRefusedException(
+            "cannot start without the key service: " + e.getMessage(), e);
       }
     }
   }

@@ -18,16 +18,16 @@ import java.util.function.Consumer;
 /// @param fatal called with the cause when the process must exit
 record LocalServerStatus(
     MetadataConfig config,
-    KeyRing ring,
+    KeyRing keyRing,
     Peers peers,
-    RemovalMarker retirement,
+    RemovalMarker removalMarker,
     CertificateRenewal certificate,
-    MetadataScrubber scrub,
+    MetadataScrubber scrubber,
     Consumer<Throwable> fatal)
-    implements PeerHeartbeatSender.Self {
+    implements PeerHeartbeatSender.LocalServer {
   /// Returns the fields included in every heartbeat.
-  LeaderHeartbeat.Self told() {
-    return new LeaderHeartbeat.Self(
+  LeaderHeartbeat.LocalServer heartbeatIdentity() {
+    return new LeaderHeartbeat.LocalServer(
         config.cluster(),
         config.node(),
         config.site(),
@@ -48,37 +48,37 @@ record LocalServerStatus(
   }
 
   @Override
-  public boolean certificateDue() {
-    return certificate.due();
+  public boolean isRenewalDue() {
+    return certificate.isDue();
   }
 
   @Override
-  public Duration certificateLeft() {
-    return certificate.left();
+  public Duration certificateTtl() {
+    return certificate.remainingLifetime();
   }
 
   @Override
   public AvailableMasterKeys keys() {
-    return ring.held();
+    return keyRing.availableMasterKeys();
   }
 
   @Override
-  public String damage() {
-    return scrub.damage();
+  public String corruption() {
+    return scrubber.corruption();
   }
 
   @Override
-  public boolean unwraps(byte[] wrapped) {
-    return ring.unwraps(wrapped);
+  public boolean canUnwrap(byte[] wrapped) {
+    return keyRing.canUnwrap(wrapped);
   }
 
   @Override
-  public void removed() {
-    fatal.accept(retirement.note());
+  public void onRemoved() {
+    fatal.accept(removalMarker.recordRemoval());
   }
 
   @Override
-  public void refused(String reason) {
+  public void onRejected(String reason) {
     fatal.accept(
         new StartRefusedException("the cluster rejected " + config.node() + ": " + reason));
   }

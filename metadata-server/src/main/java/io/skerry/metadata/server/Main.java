@@ -86,9 +86,9 @@ public final class Main {
   ///
   /// @return the name of the cluster
   /// @throws IOException with a one-line user-facing message, on failure
-  public static String makeCluster(Path spec) throws IOException {
+  public static String createCluster(Path spec) throws IOException {
     try {
-      return make(spec).cluster();
+      return createOrRestore(spec).cluster();
     } catch (StartRefusedException e) {
       throw new IOException(e.line(), e);
     }
@@ -98,7 +98,7 @@ public final class Main {
   ///
   /// @return a report of the replica that each group was recovered from
   /// @throws IOException with a one-line user-facing message, on failure
-  public static List<String> salvage(Path file, Path masterKey, List<Path> data)
+  public static List<String> recoverFromQuorumLoss(Path file, Path masterKey, List<Path> data)
       throws IOException {
     try {
       return QuorumLossRecovery.run(file, masterKey, data, InstantSource.system());
@@ -107,19 +107,19 @@ public final class Main {
     }
   }
 
-  private static ClusterInit.Made make(Path spec) throws StartRefusedException {
-    InitSpec read = InitSpec.read(spec);
+  private static ClusterInit.Result createOrRestore(Path spec) throws StartRefusedException {
+    InitSpec parsed = InitSpec.read(spec);
     InstantSource clock = InstantSource.system();
-    return read.backup().isPresent()
-        ? new ClusterRestore(clock, read).run(read.backup().get())
-        : new ClusterInit(clock).run(read);
+    return parsed.backup().isPresent()
+        ? new ClusterRestore(clock, parsed).run(parsed.backup().get())
+        : new ClusterInit(clock).run(parsed);
   }
 
   private static int init(Path spec) throws StartRefusedException {
-    ClusterInit.Made made = make(spec);
+    ClusterInit.Result result = createOrRestore(spec);
     Map<String, Object> line = new LinkedHashMap<>();
-    line.put("cluster", made.cluster());
-    line.put("incarnation", made.incarnation());
+    line.put("cluster", result.cluster());
+    line.put("incarnation", result.incarnation());
     try {
       Daemon.printAndClose(FileDescriptor.out, new ObjectMapper().writeValueAsString(line));
     } catch (JsonProcessingException e) {
@@ -132,15 +132,15 @@ public final class Main {
     MetadataConfig config = MetadataConfig.read(file);
     CountDownLatch stop = new CountDownLatch(1);
     CountDownLatch stopped = new CountDownLatch(1);
-    AtomicInteger code = new AtomicInteger();
+    AtomicInteger exitCode = new AtomicInteger();
     MetadataServer server =
         MetadataServer.start(
             config,
             InstantSource.system(),
             failure -> {
               LOG.atError().setCause(failure).log("fatal error");
-              if (code.getAndSet(1) == 0) {
-                Daemon.printAndClose(FileDescriptor.err, "skerry metadata: " + line(failure));
+              if (exitCode.getAndSet(1) == 0) {
+                Daemon.printAndClose(FileDescriptor.err, "skerry metadata: " + firstLine(failure));
                 haltIfStuck();
               }
               stop.countDown();
@@ -162,10 +162,10 @@ public final class Main {
     LOG.atInfo().addKeyValue("node", config.node()).log("stopping");
     server.close();
     stopped.countDown();
-    return code.get();
+    return exitCode.get();
   }
 
-  private static String line(Throwable failure) {
+  private static String firstLine(Throwable failure) {
     return String.valueOf(failure.getMessage()).lines().findFirst().orElse(failure.toString());
   }
 

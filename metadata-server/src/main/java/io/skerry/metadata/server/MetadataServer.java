@@ -102,18 +102,18 @@ public final class MetadataServer implements AutoCloseable {
 
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(3);
 
-  private final PeerInterceptor gate = new PeerInterceptor();
-  private final RevocationInterceptor certificates = new RevocationInterceptor();
+  private final PeerInterceptor peerInterceptor = new PeerInterceptor();
+  private final RevocationInterceptor revocations = new RevocationInterceptor();
   private final MetadataConfig config;
   private final InstantSource clock;
-  private final RemovalMarker retirement;
+  private final RemovalMarker removalMarker;
   private final Deque<AutoCloseable> opened = new ArrayDeque<>();
   private final List<Server> listeners = new ArrayList<>();
 
   private MetadataServer(MetadataConfig config, InstantSource clock) {
     this.config = config;
     this.clock = clock;
-    this.retirement = new RemovalMarker(config);
+    this.removalMarker = new RemovalMarker(config);
   }
 
   /// Starts a server. It accepts requests on return, although elections may still be in progress.
@@ -140,235 +140,258 @@ public final class MetadataServer implements AutoCloseable {
     Optional<BootstrapMaterial> material = BootstrapFile.read(config, keys);
     reservePortsAndData();
     DiskSpaceThresholds disk = DiskSpaceThresholds.of(config);
-    Consumer<Throwable> told = failure -> fatal.accept(disk.explained(failure));
-    refuse(disk.exhausted());
-    ExecutorService handlers = keep(Executors.newVirtualThreadPerTaskExecutor());
-    ExecutorService readers = keep(Executors.newFixedThreadPool(READERS, threads("reader-")));
-    RaftTransport transport = keep(new RaftTransport(tls, config.advertise().toString()));
-    AdmissionControl load = new AdmissionControl(MAX_CALLS);
+    Consumer<Throwable> onFatal = failure -> fatal.accept(disk.diagnose(failure));
+    throwIfPresent(disk.checkExhausted());
+    ExecutorService handlers = register(Executors.newVirtualThreadPerTaskExecutor());
+    ExecutorService readers = register(Executors.newFixedThreadPool(READERS, threads("reader-")));
+    RaftTransport transport = register(new RaftTransport(tls, config.advertise().toString()));
+    AdmissionControl admission = new AdmissionControl(MAX_CALLS);
     Ports ports = new Ports(tls, handlers);
     DeferredServices services = new DeferredServices();
-    List<ServerInterceptor> gates = gates(load);
-    List<ServerServiceDefinition> atOnce =
-        List.of(transport.service(), new RpcDemultiplexer(services, gates, readers).service());
-    keepServer(ports.main(config.listen(), new Ports.Offer(readers, gates, atOnce, services)));
-    transport.connect(others());
-    Watch watch = watch(new Replicas(config, transport, disk, told).start(clock, this::keep));
-    LocalGroups groups = watch.groups();
-    KeyCheck.refuseWrongMasterKey(watch.directory(), material, keys);
+    List<ServerInterceptor> interceptors = interceptors(admission);
+    List<ServerServiceDefinition> directServices =
+        List.of(
+            transport.service(), new RpcDemultiplexer(services, interceptors, readers).service());
+    registerServer(
+        ports.startMain(
+            config.listen(),
+            new Ports.MainServices(readers, interceptors, directServices, services)));
+    transport.connect(otherInitialPeers());
+    ClusterState state =
+        clusterState(new Replicas(config, transport, disk, onFatal).start(clock, this::register));
+    LocalGroups groups = state.groups();
+    KeyCheck.refuseWrongMasterKey(state.rootCache(), material, keys);
 
-    gate.know(watch.peers());
-    ImportedNamespaces adoption = new ImportedNamespaces();
+    peerInterceptor.setPeers(state.peers());
+    ImportedNamespaces imports = new ImportedNamespaces();
     var leases = SessionLeases.of(groups, (int) config.sessionLease().toMillis());
-    BackgroundTasks duties = startDuties(watch, leases, material, keys);
-    duties.startCertificates(certificates::sweep);
-    PerGroup<VoterReconciler> steps = duties.startVoters(config.advertise().toString());
+    BackgroundTasks tasks = startBackgroundTasks(state, leases, material, keys);
+    tasks.startCertificateChecks(revocations::sweep);
+    PerGroup<VoterReconciler> reconcilers = tasks.startVoters(config.advertise().toString());
     LeaderClock leaderClock = new LeaderClock(clock);
-    LocalServerStatus own = own(watch, keys, tls, told);
-    duties.startReports(
-        keep(reports(watch, leaderClock, transport, own)), () -> disk.exhausted().ifPresent(told));
-    RequestResolver access = new RequestResolver(groups, watch.directory(), adoption);
+    LocalServerStatus self = localStatus(state, keys, tls, onFatal);
+    tasks.startHeartbeats(
+        register(heartbeatSender(state, leaderClock, transport, self)),
+        () -> disk.checkExhausted().ifPresent(onFatal));
+    RequestResolver resolver = new RequestResolver(groups, state.rootCache(), imports);
     GroupCalls calls = calls(readers);
     Mutations mutations = new Mutations(calls, leases, clock);
-    AdvertisedServers voters = voters(tls, watch.peers());
-    CapabilityIssuer grants = grants(keys, leaderClock);
-    HealthCheck health = duties.startHealth(watch.ledger());
-    Core core = new Core(access, calls, mutations, keys, grants);
-    ClusterHandlers.Sight sight =
-        new ClusterHandlers.Sight(voters, watch.ledger(), health, adoption);
-    keep(services).open(handlers(core, sight, leader(sight, watch, fatal)));
-    JoinHandlers join = new JoinHandlers(access, calls, mutations, keys, voters);
-    List<ServerInterceptor> strangers =
+    AdvertisedServers servers = advertisedServers(tls, state.peers());
+    CapabilityIssuer capabilities = capabilityIssuer(keys, leaderClock);
+    HealthCheck health = tasks.startHealth(state.heartbeats());
+    HandlerDependencies shared =
+        new HandlerDependencies(resolver, calls, mutations, keys, capabilities);
+    ClusterHandlers.ClusterStatus clusterView =
+        new ClusterHandlers.ClusterStatus(servers, state.heartbeats(), health, imports);
+    register(services).open(handlers(shared, clusterView, leader(clusterView, state, fatal)));
+    JoinHandlers join = new JoinHandlers(resolver, calls, mutations, keys, servers);
+    List<ServerInterceptor> joinInterceptors =
         List.of(new AdmissionControl(MAX_CALLS), new RemoteAddressInterceptor());
-    keepServer(ports.join(config.joinListen(), strangers, join.bindService()));
+    registerServer(ports.startJoin(config.joinListen(), joinInterceptors, join.bindService()));
     openStatus(
-        groups, health, keep(new Metrics(groups, watch.convergences(), grants, load, steps)));
-    keep(new StepDownOnShutdown(groups, own.address()));
+        groups,
+        health,
+        register(new Metrics(groups, state.antiEntropy(), capabilities, admission, reconcilers)));
+    register(new StepDownOnShutdown(groups, self.address()));
   }
 
   private GroupCalls calls(Executor readers) {
-    return new GroupCalls(readers, keep(Executors.newFixedThreadPool(WALKERS, threads("walker-"))));
+    return new GroupCalls(
+        readers, register(Executors.newFixedThreadPool(WALKERS, threads("walker-"))));
   }
 
-  private List<ServerInterceptor> gates(AdmissionControl load) {
+  private List<ServerInterceptor> interceptors(AdmissionControl admission) {
     AuthorizationInterceptor roles = new AuthorizationInterceptor(config.cluster());
     return List.of(
         new Audit(config.audit()),
         roles,
-        load,
-        certificates,
-        gate,
+        admission,
+        revocations,
+        peerInterceptor,
         new ImpersonationInterceptor(),
         new RemoteAddressInterceptor());
   }
 
   /// Dependencies shared by all service handlers.
-  private record Core(
-      RequestResolver access,
+  private record HandlerDependencies(
+      RequestResolver resolver,
       GroupCalls calls,
       Mutations mutations,
       KeyRing keys,
-      CapabilityIssuer grants) {}
+      CapabilityIssuer capabilityIssuer) {}
 
   private List<ServerServiceDefinition> handlers(
-      Core core, ClusterHandlers.Sight sight, MembershipHandlers.Leader leader) {
-    RequestResolver access = core.access();
-    GroupCalls calls = core.calls();
-    Mutations mutations = core.mutations();
-    KeyRing keys = core.keys();
-    CapabilityIssuer grants = core.grants();
+      HandlerDependencies shared,
+      ClusterHandlers.ClusterStatus clusterView,
+      MembershipHandlers.LeaderContext leader) {
+    RequestResolver resolver = shared.resolver();
+    GroupCalls calls = shared.calls();
+    Mutations mutations = shared.mutations();
+    KeyRing keys = shared.keys();
+    CapabilityIssuer capabilities = shared.capabilityIssuer();
     return List.of(
-        new NamespaceHandlers(access, calls, mutations, keys, grants).bindService(),
-        new AttributeHandlers(access, calls, mutations, grants).bindService(),
-        new LockHandlers(access, calls, mutations, grants).bindService(),
-        new FeedHandlers(access, calls).bindService(),
-        new TrashHandlers(access, calls, mutations, grants).bindService(),
-        new TaskHandlers(access, calls, mutations, keys, grants).bindService(),
-        new SessionHandlers(access, calls, mutations, sight.voters().peers(), keys, grants)
+        new NamespaceHandlers(resolver, calls, mutations, keys, capabilities).bindService(),
+        new AttributeHandlers(resolver, calls, mutations, capabilities).bindService(),
+        new LockHandlers(resolver, calls, mutations, capabilities).bindService(),
+        new FeedHandlers(resolver, calls).bindService(),
+        new TrashHandlers(resolver, calls, mutations, capabilities).bindService(),
+        new TaskHandlers(resolver, calls, mutations, keys, capabilities).bindService(),
+        new SessionHandlers(
+                resolver, calls, mutations, clusterView.servers().peers(), keys, capabilities)
             .bindService(),
-        new ClusterHandlers(access, calls, mutations, keys, sight).bindService(),
-        new AccessTokenHandlers(access, calls, mutations, keys, sight.voters()).bindService(),
-        keep(new BackupHandlers(access, calls, mutations, keys)).bindService(),
-        new KeyHandlers(access, calls, mutations, keys, sight).bindService(),
-        new MembershipHandlers(access, calls, mutations, keys, grants, leader).bindService());
+        new ClusterHandlers(resolver, calls, mutations, keys, clusterView).bindService(),
+        new AccessTokenHandlers(resolver, calls, mutations, keys, clusterView.servers())
+            .bindService(),
+        register(new BackupHandlers(resolver, calls, mutations, keys)).bindService(),
+        new KeyHandlers(resolver, calls, mutations, keys, clusterView).bindService(),
+        new MembershipHandlers(resolver, calls, mutations, keys, capabilities, leader)
+            .bindService());
   }
 
   /// Fails early if another process is using the ports or the data directory.
   private void reservePortsAndData() throws StartRefusedException {
-    Ports.tryOut(config.listen());
-    Ports.tryOut(config.joinListen());
-    Ports.tryOut(config.statusListen());
+    Ports.requireAvailable(config.listen());
+    Ports.requireAvailable(config.joinListen());
+    Ports.requireAvailable(config.statusListen());
     new BootstrapMarkers(config).requireData();
-    keep(DataLock.take(config.dataDir()));
-    retirement.refuse();
+    register(DataLock.acquire(config.dataDir()));
+    removalMarker.requireAbsent();
   }
 
-  private List<String> others() {
+  private List<String> otherInitialPeers() {
     return config.initialPeers().stream()
         .map(voter -> voter.address().toString())
         .filter(address -> !address.equals(config.advertise().toString()))
         .toList();
   }
 
-  private static void refuse(Optional<StartRefusedException> reason) throws StartRefusedException {
+  private static void throwIfPresent(Optional<StartRefusedException> reason)
+      throws StartRefusedException {
     if (reason.isPresent()) {
       throw reason.get();
     }
   }
 
-  private LocalServerStatus own(
-      Watch watch, KeyRing keys, MutualTls tls, Consumer<Throwable> told) {
+  private LocalServerStatus localStatus(
+      ClusterState state, KeyRing keys, MutualTls tls, Consumer<Throwable> onFatal) {
     CertificateRenewal certificate = new CertificateRenewal(tls, config.tls().certificate(), clock);
     return new LocalServerStatus(
-        config, keys, watch.peers(), retirement, certificate, watch.scrub(), told);
+        config, keys, state.peers(), removalMarker, certificate, state.scrubber(), onFatal);
   }
 
-  private PeerHeartbeatSender reports(
-      Watch watch, LeaderClock leaderClock, RaftTransport transport, LocalServerStatus own) {
+  private PeerHeartbeatSender heartbeatSender(
+      ClusterState state,
+      LeaderClock leaderClock,
+      RaftTransport transport,
+      LocalServerStatus self) {
     return new PeerHeartbeatSender(
-        watch.groups(),
-        watch.ledger(),
+        state.groups(),
+        state.heartbeats(),
         leaderClock,
         new LeaderEligibility(
-            own.address(), new PreferredLeaderSites(watch.directory(), watch.peers())),
+            self.address(), new PreferredLeaderSites(state.rootCache(), state.peers())),
         new LeaderHeartbeat(
-            own.told(), to -> transport.peer(config.dialAddress(to)), own.certificate(), clock),
-        transport.probes(),
-        own);
+            self.heartbeatIdentity(),
+            to -> transport.peer(config.dialAddress(to)),
+            self.certificate(),
+            clock),
+        transport.pings(),
+        self);
   }
 
   /// The cluster state on which background tasks operate.
-  private record Watch(
+  private record ClusterState(
       LocalGroups groups,
-      RootGroupCache directory,
-      HeartbeatTracker ledger,
+      RootGroupCache rootCache,
+      HeartbeatTracker heartbeats,
       Peers peers,
-      AntiEntropyGroups convergences,
-      MetadataScrubber scrub) {}
+      AntiEntropyGroups antiEntropy,
+      MetadataScrubber scrubber) {}
 
-  private Watch watch(Replicas.Started started) {
+  private ClusterState clusterState(Replicas.Started started) {
     LocalGroups groups = started.groups();
-    RootGroupCache directory = started.directory();
-    Peers peers = new Peers(configuredPeers(), directory);
-    peers.follow(groups.root());
-    AntiEntropyGroups convergences = keep(new AntiEntropyGroups(groups, directory, clock));
-    MetadataScrubber scrub = MetadataScrubber.of(groups, directory);
-    HeartbeatTracker ledger = ledger(groups.root(), peers, directory);
-    return new Watch(groups, directory, ledger, peers, convergences, scrub);
+    RootGroupCache rootCache = started.rootCache();
+    Peers peers = new Peers(configuredPeers(), rootCache);
+    peers.watch(groups.root());
+    AntiEntropyGroups antiEntropy = register(new AntiEntropyGroups(groups, rootCache, clock));
+    MetadataScrubber scrubber = MetadataScrubber.of(groups, rootCache);
+    HeartbeatTracker heartbeats = heartbeats(groups.root(), peers, rootCache);
+    return new ClusterState(groups, rootCache, heartbeats, peers, antiEntropy, scrubber);
   }
 
-  private BackgroundTasks startDuties(
-      Watch watch,
+  private BackgroundTasks startBackgroundTasks(
+      ClusterState state,
       PerGroup<SessionLeases> leases,
       Optional<BootstrapMaterial> material,
       KeyRing keys) {
-    LocalGroups groups = watch.groups();
-    RootGroupCache directory = watch.directory();
-    HeartbeatTracker ledger = watch.ledger();
-    BackgroundTasks duties =
-        new BackgroundTasks(groups, directory, keep(new PeriodicTaskRunner()), clock);
+    LocalGroups groups = state.groups();
+    RootGroupCache rootCache = state.rootCache();
+    HeartbeatTracker heartbeats = state.heartbeats();
+    BackgroundTasks tasks =
+        new BackgroundTasks(groups, rootCache, register(new PeriodicTaskRunner()), clock);
     NodeMonitor.Rules rules =
         new NodeMonitor.Rules(
             config.nodeLease(),
             config.placement().settleDelay(),
             config.placement().groupsPerNode());
-    duties.startRoot(
-        new NodeMonitor(groups.root(), directory, ledger, rules),
+    tasks.startRoot(
+        new NodeMonitor(groups.root(), rootCache, heartbeats, rules),
         new RepairMonitor(
-            groups, directory, ledger, new RebalanceMonitor(groups, ledger, balanceRule())),
-        new PeerMonitor(config.advertise().toString(), groups, directory, watch.peers()),
+            groups,
+            rootCache,
+            heartbeats,
+            new RebalanceMonitor(groups, heartbeats, rebalanceRule())),
+        new PeerMonitor(config.advertise().toString(), groups, rootCache, state.peers()),
         material,
         () -> config.bootstrap().ifPresent(BootstrapFile::remove));
-    duties.startGroups(
+    tasks.startGroups(
         leases,
         new FeedRetention(
             config.changeFeed().retention().toNanos(), config.changeFeed().maxEvents()));
-    duties.startKeys(keys);
-    duties.startConvergence(watch.convergences());
-    duties.startScrub(watch.scrub());
-    return duties;
+    tasks.startKeys(keys);
+    tasks.startAntiEntropy(state.antiEntropy());
+    tasks.startScrub(state.scrubber());
+    return tasks;
   }
 
-  private RebalancePlanner.Rule balanceRule() {
+  private RebalancePlanner.Rule rebalanceRule() {
     return new RebalancePlanner.Rule(
         config.rebalance().threshold(),
         config.rebalance().maxConcurrentMoves(),
         config.placement().groupsPerNode());
   }
 
-  private HeartbeatTracker ledger(GroupReplica root, Peers peers, RootGroupCache directory) {
+  private HeartbeatTracker heartbeats(GroupReplica root, Peers peers, RootGroupCache rootCache) {
     return new HeartbeatTracker(
         root::term,
         peers::present,
         config.nodeLease(),
         config.nodeOutTimeout(),
-        directory::absence);
+        rootCache::remainingMaintenance);
   }
 
-  private CapabilityIssuer grants(KeyRing keys, LeaderClock leaderClock) {
+  private CapabilityIssuer capabilityIssuer(KeyRing keys, LeaderClock leaderClock) {
     return new CapabilityIssuer(
         keys, leaderClock, config.incarnation(), (int) config.capabilityTtl().toMillis());
   }
 
-  private MembershipHandlers.Leader leader(
-      ClusterHandlers.Sight sight, Watch watch, Consumer<Throwable> fatal) {
-    return new MembershipHandlers.Leader(
+  private MembershipHandlers.LeaderContext leader(
+      ClusterHandlers.ClusterStatus clusterView, ClusterState state, Consumer<Throwable> fatal) {
+    return new MembershipHandlers.LeaderContext(
         config.cluster(),
         config.incarnation(),
-        sight.ledger(),
-        sight.voters().peers(),
+        clusterView.heartbeats(),
+        clusterView.servers().peers(),
         config.nodeLease(),
-        watch.convergences(),
-        reason -> fatal.accept(retirement.setBack(reason)));
+        state.antiEntropy(),
+        reason -> fatal.accept(removalMarker.recordRollback(reason)));
   }
 
-  private AdvertisedServers voters(MutualTls tls, Peers peers) throws StartRefusedException {
+  private AdvertisedServers advertisedServers(MutualTls tls, Peers peers)
+      throws StartRefusedException {
     try {
       return new AdvertisedServers(
-          config.cluster(),
-          JoinToken.fingerprint(tls.authority()),
-          peers,
-          config.clusterWideSettings());
+          config.cluster(), JoinToken.fingerprint(tls.ca()), peers, config.clusterWideSettings());
     } catch (GeneralSecurityException e) {
       throw new StartRefusedException("cannot encode the CA certificate", e);
     }
@@ -378,7 +401,7 @@ public final class MetadataServer implements AutoCloseable {
       throws StartRefusedException {
     metrics.bindHealth(groups.root(), health);
     StatusPage page = new StatusPage(config, groups, health);
-    keep(new StatusPort(config.statusListen(), page::health, metrics::scrape));
+    register(new StatusPort(config.statusListen(), page::health, metrics::scrape));
   }
 
   private KeyStore masterKeys() throws StartRefusedException {
@@ -393,12 +416,12 @@ public final class MetadataServer implements AutoCloseable {
     return Thread.ofPlatform().name(prefix, 0).daemon().factory();
   }
 
-  private <T extends AutoCloseable> T keep(T part) {
-    opened.push(part);
-    return part;
+  private <T extends AutoCloseable> T register(T component) {
+    opened.push(component);
+    return component;
   }
 
-  private void keepServer(Server server) {
+  private void registerServer(Server server) {
     listeners.add(server);
     opened.push(
         () -> {
@@ -419,12 +442,12 @@ public final class MetadataServer implements AutoCloseable {
   @Override
   public void close() {
     while (!opened.isEmpty()) {
-      AutoCloseable part = opened.pop();
+      AutoCloseable component = opened.pop();
       try {
-        if (part instanceof ExecutorService executor) {
+        if (component instanceof ExecutorService executor) {
           executor.shutdownNow();
         } else {
-          part.close();
+          component.close();
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
@@ -442,8 +465,8 @@ public final class MetadataServer implements AutoCloseable {
                 new Peer(
                     voter.node(),
                     voter.node().equals(config.node())
-                        ? new Node.Place(config.site(), config.rack())
-                        : new Node.Place("", ""),
+                        ? new Node.Location(config.site(), config.rack())
+                        : new Node.Location("", ""),
                     voter.address().toString(),
                     voter.joinAddress().toString(),
                     Peer.State.SERVING))

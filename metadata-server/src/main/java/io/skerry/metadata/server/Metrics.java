@@ -27,11 +27,11 @@ final class Metrics implements AutoCloseable {
 
   Metrics(
       LocalGroups groups,
-      AntiEntropyGroups convergences,
-      CapabilityIssuer grants,
-      AdmissionControl gate,
+      AntiEntropyGroups antiEntropy,
+      CapabilityIssuer capabilities,
+      AdmissionControl admission,
       PerGroup<VoterReconciler> voters) {
-    groups.prepare(
+    groups.addInitializer(
         replica -> {
           ServerMetrics group = metrics.withLabel("group", Integer.toString(replica.group()));
           bindRaft(replica, group);
@@ -41,29 +41,30 @@ final class Metrics implements AutoCloseable {
           bindFiles(replica, group);
           bindDelegations(replica.delegations(), group);
           bindFeeds(replica, group);
-          convergences.group(replica.group()).ifPresent(it -> bindAntiEntropy(it, group));
+          antiEntropy.group(replica.group()).ifPresent(it -> bindAntiEntropy(it, group));
         });
-    metrics.gauge("skerry_metadata_requests_active", "Requests in progress.", gate::calls);
+    metrics.gauge(
+        "skerry_metadata_requests_active", "Requests in progress.", admission::activeCalls);
     metrics.counter(
         "skerry_receipts_rejected_total",
         "Chunk write receipts that failed verification at commit.",
-        grants::receiptsRefused);
+        capabilities::receiptsRejected);
   }
 
   void bindHealth(GroupReplica root, HealthCheck health) {
-    HealthMetrics figures = new HealthMetrics(root, health);
+    HealthMetrics gauges = new HealthMetrics(root, health);
     metrics.gauge(
         "skerry_health_status",
         "Cluster health: 0 ok, 1 degraded, 2 failed. NaN except on the leader of group 0.",
-        () -> figures.figure(Metrics::severity));
+        () -> gauges.value(Metrics::severity));
     metrics.gauge(
         "skerry_health_problems",
         "Problems that skerry health reports. NaN except on the leader of group 0.",
-        () -> figures.figure(report -> report.problems().size()));
+        () -> gauges.value(report -> report.problems().size()));
     metrics.gauge(
         "skerry_replicas_missing",
         "Missing replicas that await repair. NaN except on the leader of group 0.",
-        () -> figures.figure(HealthCheck.Report::missingReplicas));
+        () -> gauges.value(HealthCheck.Report::missingReplicas));
   }
 
   private static double severity(HealthCheck.Report report) {
@@ -78,50 +79,52 @@ final class Metrics implements AutoCloseable {
     group.gauge(
         "skerry_raft_is_leader",
         "1 if this server is the leader of the group, otherwise 0.",
-        () -> replica.leading() ? 1 : 0);
+        () -> replica.isLeader() ? 1 : 0);
     group.gauge(
         "skerry_raft_applied_index",
         "Index of the last log entry applied on this server.",
         replica::appliedIndex);
     group.gauge("skerry_raft_term", "Current Raft term.", replica::term);
     group.gauge(
-        "skerry_raft_voters", "Voting members of the group.", () -> replica.members().size());
+        "skerry_raft_voters", "Voting members of the group.", () -> replica.voters().size());
     group.gauge(
         "skerry_raft_learners",
         "Non-voting members of the group.",
         () -> replica.learners().size());
   }
 
-  private void bindVoters(VoterReconciler steps, ServerMetrics group) {
+  private void bindVoters(VoterReconciler reconciler, ServerMetrics group) {
     group.gauge(
         "skerry_raft_voter_change_status",
         "Voter change on this leader: 0 none, 1 in progress, 2 overdue.",
-        steps::changing);
+        reconciler::changeStatus);
     String name = "skerry_raft_voter_changes_total";
     String help = "Completed voter changes, by result: success or failure.";
-    group.withLabel("result", "success").counter(name, help, steps::made);
-    group.withLabel("result", "failure").counter(name, help, steps::failed);
+    group.withLabel("result", "success").counter(name, help, reconciler::completedChanges);
+    group.withLabel("result", "failure").counter(name, help, reconciler::failedChanges);
   }
 
   private void bindCommits(GroupReplica replica, ServerMetrics group) {
-    CommitLoopMetrics meter = replica.meter();
+    CommitLoopMetrics commits = replica.commitMetrics();
     group.gauge(
-        "skerry_commit_queue_length", "Commands waiting for the commit loop.", replica::queued);
-    group.counter("skerry_commit_batches_total", "Batches committed.", meter::batches);
-    group.counter("skerry_commit_commands_total", "Commands committed.", meter::commands);
-    group.counter("skerry_commit_bytes_total", "Bytes of committed log entries.", meter::bytes);
+        "skerry_commit_queue_length",
+        "Commands waiting for the commit loop.",
+        replica::queueLength);
+    group.counter("skerry_commit_batches_total", "Batches committed.", commits::batches);
+    group.counter("skerry_commit_commands_total", "Commands committed.", commits::commands);
+    group.counter("skerry_commit_bytes_total", "Bytes of committed log entries.", commits::bytes);
     group.counter(
         "skerry_commit_queue_wait_seconds_total",
         "Time that the first command of each batch spent in the queue.",
-        () -> meter.waitingNanos() / NANOS_PER_SECOND);
+        () -> commits.waitingNanos() / NANOS_PER_SECOND);
     group.counter(
         "skerry_commit_execution_seconds_total",
         "Time spent executing batches.",
-        () -> meter.executionNanos() / NANOS_PER_SECOND);
+        () -> commits.executionNanos() / NANOS_PER_SECOND);
     group.counter(
         "skerry_commit_replication_seconds_total",
         "Time from proposing each batch to applying it on this server.",
-        () -> meter.replicationNanos() / NANOS_PER_SECOND);
+        () -> commits.replicationNanos() / NANOS_PER_SECOND);
   }
 
   private void bindReads(GroupReplica replica, ServerMetrics group) {
@@ -130,17 +133,21 @@ final class Metrics implements AutoCloseable {
         "Metadata reads, by mode: lease (leader lease), lease_wait (leader lease, after applying"
             + " committed entries), read_index (confirmed by a quorum) or stale (bounded"
             + " staleness).";
-    group.withLabel("mode", "lease").counter(name, help, () -> replica.reads().atOnce());
-    group.withLabel("mode", "lease_wait").counter(name, help, () -> replica.reads().waited());
-    group.withLabel("mode", "read_index").counter(name, help, () -> replica.reads().asked());
-    group.withLabel("mode", "stale").counter(name, help, () -> replica.reads().recent());
+    group.withLabel("mode", "lease").counter(name, help, () -> replica.readCounts().lease());
+    group
+        .withLabel("mode", "lease_wait")
+        .counter(name, help, () -> replica.readCounts().leaseWait());
+    group
+        .withLabel("mode", "read_index")
+        .counter(name, help, () -> replica.readCounts().readIndex());
+    group.withLabel("mode", "stale").counter(name, help, () -> replica.readCounts().stale());
   }
 
   private void bindFiles(GroupReplica replica, ServerMetrics group) {
     group.gauge(
         "skerry_lock_waiters",
         "Clients waiting for a file lock. Leader only.",
-        replica.lockWaits()::count);
+        replica.lockWaiters()::count);
     group.gauge(
         "skerry_inline_data_bytes",
         "Encrypted contents of small files stored inline in the metadata.",
@@ -152,7 +159,7 @@ final class Metrics implements AutoCloseable {
   }
 
   private void bindFeeds(GroupReplica replica, ServerMetrics group) {
-    FeedWaiters waits = replica.feedWaits();
+    FeedWaiters waiters = replica.feedWaiters();
     group.gauge(
         "skerry_feed_retained_events",
         "Events retained in the change feeds.",
@@ -160,27 +167,27 @@ final class Metrics implements AutoCloseable {
     group.gauge(
         "skerry_feed_readers",
         "Requests that are reading or waiting for change feed events. Leader only.",
-        waits::readers);
+        waiters::readers);
     group.gauge(
         "skerry_feed_lag_events",
         "Unread events of the slowest change feed reader in about the last ten seconds.",
-        waits::behind);
+        waiters::readerLag);
     group.counter(
         "skerry_feed_cursors_expired_total",
         "Change feed reads rejected because the cursor had expired.",
-        waits::lost);
+        waiters::expiredCursors);
   }
 
   private static double inlineBytes(GroupReplica replica) {
     try (View view = replica.appliedView()) {
-      return view.get(Counter.key(Counter.Kind.INLINE_BYTES, 0)).map(Counter::last).orElse(0L);
+      return view.get(Counter.key(Counter.Kind.INLINE_BYTES, 0)).map(Counter::value).orElse(0L);
     }
   }
 
   private static double feedEvents(GroupReplica replica) {
     try (View view = replica.appliedView()) {
       return view.scan(Namespace.all(), Integer.MAX_VALUE).stream()
-          .mapToLong(namespace -> FeedRetention.Extent.of(view, namespace.id()).kept())
+          .mapToLong(namespace -> FeedRetention.Bounds.of(view, namespace.id()).size())
           .sum();
     }
   }
@@ -193,7 +200,7 @@ final class Metrics implements AutoCloseable {
     group.gauge(
         "skerry_delegation_inodes",
         "Delegated inodes, counted once per client.",
-        () -> table.counts().held());
+        () -> table.counts().delegatedKeys());
     group.counter(
         "skerry_delegation_grants_total", "Delegations granted.", () -> table.counts().granted());
     group.counter(

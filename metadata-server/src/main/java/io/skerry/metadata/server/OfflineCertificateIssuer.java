@@ -24,7 +24,7 @@ import java.time.InstantSource;
 import java.util.List;
 
 /// Issues a certificate without a running cluster, for use when the certificates needed to request
-/// one have expired (ADR 0088). This grants no extra privilege: a server's data and the master key
+/// one have expired (ADR 0006). This grants no extra privilege: a server's data and the master key
 /// already give access to the CA key.
 ///
 /// @param role `admin` or `metadata`
@@ -33,9 +33,9 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
   /// Issues the certificate in the current process.
   ///
   /// @throws IOException with a one-line user-facing message, on failure
-  public void write(Path masterKey, Path data) throws IOException {
+  public void write(Path masterKey, Path dataDir) throws IOException {
     try {
-      run(masterKey, data, InstantSource.system());
+      run(masterKey, dataDir, InstantSource.system());
     } catch (StartRefusedException e) {
       throw new IOException(e.line(), e);
     }
@@ -43,13 +43,14 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
 
   /// @param dataDir the data directory of a stopped metadata server
   /// @throws StartRefusedException if the certificate could not be issued
-  void run(Path masterKey, Path data, InstantSource clock) throws StartRefusedException {
-    if (Files.exists(dir) || dir.startsWith(data)) {
-      throw new StartRefusedException(dir + ": specify a new directory outside " + data);
+  void run(Path masterKey, Path dataDir, InstantSource clock) throws StartRefusedException {
+    if (Files.exists(dir) || dir.startsWith(dataDir)) {
+      throw new StartRefusedException(dir + ": specify a new directory outside " + dataDir);
     }
     try {
       KeyRing keys = new KeyRing(KeyStore.open(masterKey));
-      QuorumLossRecovery.withRoot(data, Directories.parent(dir), root -> issue(root, keys, clock));
+      QuorumLossRecovery.withRoot(
+          dataDir, Directories.parent(dir), root -> issue(root, keys, clock));
     } catch (IOException | KeyServiceException | StoreFailedException e) {
       throw new StartRefusedException("no certificate was written: " + e, e);
     }
@@ -58,25 +59,21 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
   private void issue(StateReader root, KeyRing keys, InstantSource clock)
       throws IOException, StartRefusedException {
     String cluster =
-        root.get(ClusterIdentity.only())
-            .orElseThrow(
-                () -> new StartRefusedException("this server has no root group data"))
+        root.get(ClusterIdentity.singletonKey())
+            .orElseThrow(() -> new StartRefusedException("this server has no root group data"))
             .cluster();
-    Secret key = newest(root, Secret.Kind.AUTHORITY_KEY);
-    if (!keys.unwraps(newest(root, Secret.Kind.MAC).wrapped())) {
+    Secret key = newest(root, Secret.Kind.CA_KEY);
+    if (!keys.canUnwrap(newest(root, Secret.Kind.MAC).wrapped())) {
       throw new StartRefusedException("the master key does not belong to cluster " + cluster);
     }
-    boolean admin = role.equals(Role.ADMIN.word());
-    List<String> hosts = admin ? administrator(root) : server(root);
+    boolean admin = role.equals(Role.ADMIN.label());
+    List<String> hosts = admin ? adminHosts(root) : serverHosts(root);
     PeerIdentity identity = new PeerIdentity(cluster, admin ? Role.ADMIN : Role.METADATA, name);
     try {
-      CertificateAuthority authority =
-          keys.authority(key, newest(root, Secret.Kind.AUTHORITY_CERTIFICATE));
-      new ServerDirectories(new SecureRandom(), clock)
-          .writeIdentity(dir, identity, authority, hosts);
+      CertificateAuthority ca = keys.ca(key, newest(root, Secret.Kind.CA_CERTIFICATE));
+      new ServerDirectories(new SecureRandom(), clock).writeIdentity(dir, identity, ca, hosts);
     } catch (GeneralSecurityException e) {
-      throw new StartRefusedException(
-          "cannot load the cluster's CA: " + e.getMessage(), e);
+      throw new StartRefusedException("cannot load the cluster's CA: " + e.getMessage(), e);
     }
   }
 
@@ -85,7 +82,7 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
   }
 
   /// Checks that the user exists. Returns no hosts, because user certificates have none.
-  private List<String> administrator(StateReader root) throws StartRefusedException {
+  private List<String> adminHosts(StateReader root) throws StartRefusedException {
     if (root.get(User.key(name)).isEmpty()) {
       throw new StartRefusedException("the cluster has no user \"" + name + '"');
     }
@@ -93,9 +90,9 @@ public record OfflineCertificateIssuer(String role, String name, Path dir) {
   }
 
   /// Returns the hosts for the server's certificate.
-  private List<String> server(StateReader root) throws StartRefusedException {
+  private List<String> serverHosts(StateReader root) throws StartRefusedException {
     return root.scan(Peer.all(), Integer.MAX_VALUE).stream()
-        .filter(peer -> peer.name().equals(name) && peer.present())
+        .filter(peer -> peer.name().equals(name) && peer.isMember())
         .map(peer -> List.of(HostPort.parse(peer.address()).host()))
         .findFirst()
         .orElseThrow(

@@ -53,7 +53,7 @@ final class Ports {
   private static final Duration JOIN_CONNECTION_AGE = Duration.ofSeconds(30);
 
   /// Services whose calls start, and usually finish, on the reader pool, where they must not block.
-  private static final Set<String> QUICK =
+  private static final Set<String> READER_POOL_SERVICES =
       Set.of(
           NamespaceServiceGrpc.SERVICE_NAME,
           SessionServiceGrpc.SERVICE_NAME,
@@ -61,7 +61,8 @@ final class Ports {
 
   /// Shared by the whole process, like gRPC's default event loops.
   private static final EventLoopGroup LOOPS =
-      new MultiThreadIoEventLoopGroup(new DefaultThreadFactory("port", true), Sockets.loops());
+      new MultiThreadIoEventLoopGroup(
+          new DefaultThreadFactory("port", true), Sockets.ioHandlerFactory());
 
   private final MutualTls tls;
   private final Executor handlers;
@@ -78,13 +79,13 @@ final class Ports {
   /// @param interceptors outermost first
   /// @param directServices non-blocking services that run on the event loop and are available from
   ///   the start
-  record Offer(
-      Executor quick,
-      List<ServerInterceptor> gates,
-      List<ServerServiceDefinition> atOnce,
+  record MainServices(
+      Executor readers,
+      List<ServerInterceptor> interceptors,
+      List<ServerServiceDefinition> directServices,
       DeferredServices services) {}
 
-  Server main(HostPort listen, Offer offer) throws StartRefusedException {
+  Server startMain(HostPort listen, MainServices mainServices) throws StartRefusedException {
     NettyServerBuilder builder =
         builder(listen, context(tls))
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
@@ -95,8 +96,8 @@ final class Ports {
             .keepAliveTime(KEEPALIVE.toMillis(), TimeUnit.MILLISECONDS)
             .keepAliveTimeout(KEEPALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .executor(handlers);
-    Set<String> atOnce =
-        offer.atOnce().stream()
+    Set<String> directServices =
+        mainServices.directServices().stream()
             .map(service -> service.getServiceDescriptor().getName())
             .collect(Collectors.toUnmodifiableSet());
     builder.callExecutor(
@@ -104,19 +105,22 @@ final class Ports {
           @Override
           public <A, B> Executor getExecutor(ServerCall<A, B> call, Metadata headers) {
             String service = String.valueOf(call.getMethodDescriptor().getServiceName());
-            if (atOnce.contains(service)) {
+            if (directServices.contains(service)) {
               return Runnable::run;
             }
-            return QUICK.contains(service) ? offer.quick() : handlers;
+            return READER_POOL_SERVICES.contains(service) ? mainServices.readers() : handlers;
           }
         });
     // gRPC runs interceptors in reverse order of registration.
-    offer.gates().reversed().forEach(builder::intercept);
-    builder.addServices(offer.atOnce()).fallbackHandlerRegistry(offer.services().atPort());
+    mainServices.interceptors().reversed().forEach(builder::intercept);
+    builder
+        .addServices(mainServices.directServices())
+        .fallbackHandlerRegistry(mainServices.services().guarded());
     return start(builder.build(), listen);
   }
 
-  Server join(HostPort listen, List<ServerInterceptor> gates, ServerServiceDefinition service)
+  Server startJoin(
+      HostPort listen, List<ServerInterceptor> interceptors, ServerServiceDefinition service)
       throws StartRefusedException {
     NettyServerBuilder builder =
         builder(listen, joinContext(tls))
@@ -125,8 +129,8 @@ final class Ports {
             .maxConnectionAge(JOIN_CONNECTION_AGE.toMillis(), TimeUnit.MILLISECONDS)
             .maxConnectionAgeGrace(JOIN_CONNECTION_AGE.toMillis(), TimeUnit.MILLISECONDS)
             .executor(handlers)
-            .addService(MalformedRequests.refused(service));
-    gates.reversed().forEach(builder::intercept);
+            .addService(MalformedRequests.guard(service));
+    interceptors.reversed().forEach(builder::intercept);
     return start(builder.build(), listen);
   }
 
@@ -161,23 +165,23 @@ final class Ports {
     try {
       return server.start();
     } catch (IOException e) {
-      throw refusal(listen, e);
+      throw bindError(listen, e);
     }
   }
 
   /// Binds a port briefly, to detect a conflict before any data is opened.
   ///
   /// @throws StartRefusedException if the port cannot be bound
-  static void tryOut(HostPort listen) throws StartRefusedException {
+  static void requireAvailable(HostPort listen) throws StartRefusedException {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(listen.socketAddress());
     } catch (IOException e) {
-      throw refusal(listen, e);
+      throw bindError(listen, e);
     }
   }
 
-  static StartRefusedException refusal(HostPort listen, IOException e) {
+  static StartRefusedException bindError(HostPort listen, IOException e) {
     Throwable cause = e;
     while (cause != null) {
       if (cause instanceof BindException) {

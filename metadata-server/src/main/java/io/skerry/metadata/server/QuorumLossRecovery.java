@@ -34,41 +34,41 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Builds a backup from the data directories of stopped metadata servers after a permanent loss of
-/// quorum (ADR 0077). The source data is not modified.
+/// quorum (ADR 0026). The source data is not modified.
 final class QuorumLossRecovery implements AutoCloseable {
   private final Path scratch;
-  private final List<Path> servers;
+  private final List<Path> dataDirs;
   private final List<DataLock> locks = new ArrayList<>();
   private final List<RecoveredReplica> opened = new ArrayList<>();
   private final List<View> views = new ArrayList<>();
   private final List<String> report = new ArrayList<>();
 
-  private QuorumLossRecovery(Path scratch, List<Path> servers) {
+  private QuorumLossRecovery(Path scratch, List<Path> dataDirs) {
     this.scratch = scratch;
-    this.servers = servers;
+    this.dataDirs = dataDirs;
   }
 
   /// @param dataDirs the data directories of the surviving servers
   /// @return a report for the operator of the replica that each group was recovered from
   /// @throws StartRefusedException if no backup was written
-  static List<String> run(Path file, Path masterKey, List<Path> servers, InstantSource clock)
+  static List<String> run(Path file, Path masterKey, List<Path> dataDirs, InstantSource clock)
       throws StartRefusedException {
     Path dir = Directories.parent(file);
     if (Files.exists(file) || !Files.isDirectory(dir)) {
       throw new StartRefusedException(file + ": specify a new file in an existing directory");
     }
-    for (Path data : servers) {
+    for (Path data : dataDirs) {
       if (dir.startsWith(data.toAbsolutePath())) {
         throw new StartRefusedException(file + ": specify a file outside " + data);
       }
     }
-    try (QuorumLossRecovery salvage =
-        new QuorumLossRecovery(Files.createTempDirectory(dir, "salvaging-"), servers)) {
+    try (QuorumLossRecovery recovery =
+        new QuorumLossRecovery(Files.createTempDirectory(dir, "salvaging-"), dataDirs)) {
       KeyRing keys = new KeyRing(KeyStore.open(masterKey));
-      salvage.lock();
-      Files.move(salvage.write(salvage.reading(keys, clock.millis())), file);
+      recovery.lock();
+      Files.move(recovery.write(recovery.prepareScan(keys, clock.millis())), file);
       Directories.force(dir);
-      return salvage.report;
+      return recovery.report;
     } catch (IOException | KeyServiceException | StoreFailedException e) {
       throw new StartRefusedException(
           "no backup was written: " + (e instanceof FileSystemException ? e : e.getMessage()), e);
@@ -76,80 +76,84 @@ final class QuorumLossRecovery implements AutoCloseable {
   }
 
   /// An action on the rows of the root group.
-  interface RootUse {
-    void with(StateReader root) throws IOException, StartRefusedException;
+  interface RootAction {
+    void accept(StateReader root) throws IOException, StartRefusedException;
   }
 
   /// Runs an action on the root group of a stopped server.
   ///
   /// @param dir the directory in which to create a temporary copy
-  static void withRoot(Path data, Path dir, RootUse use) throws IOException, StartRefusedException {
-    try (QuorumLossRecovery salvage =
+  static void withRoot(Path data, Path dir, RootAction action)
+      throws IOException, StartRefusedException {
+    try (QuorumLossRecovery recovery =
         new QuorumLossRecovery(Files.createTempDirectory(dir, "reading-"), List.of(data))) {
-      salvage.lock();
-      use.with(salvage.rows(salvage.newest(0)));
+      recovery.lock();
+      action.accept(recovery.rows(recovery.newest(0)));
     }
   }
 
   private void lock() throws StartRefusedException {
-    for (Path data : servers) {
-      if (!DataLock.known(data)) {
+    for (Path data : dataDirs) {
+      if (!DataLock.hasLockFile(data)) {
         throw new StartRefusedException(
             data + " is not an initialized metadata server data directory");
       }
-      locks.add(DataLock.take(data));
+      locks.add(DataLock.acquire(data));
     }
   }
 
-  private BackupScan reading(KeyRing keys, long now) throws IOException, StartRefusedException {
-    RecoveredReplica zero = newest(0);
-    Overlay root = new Overlay(rows(zero));
+  private BackupScan prepareScan(KeyRing keys, long now) throws IOException, StartRefusedException {
+    RecoveredReplica rootReplica = newest(0);
+    Overlay root = new Overlay(rows(rootReplica));
     ClusterIdentity cluster =
-        root.get(ClusterIdentity.only())
+        root.get(ClusterIdentity.singletonKey())
             .orElseThrow(
-                () ->
-                    new StartRefusedException(
-                        "none of these servers has root group data"));
+                () -> new StartRefusedException("none of these servers has root group data"));
     Replicas.requireFormat(cluster.formatLevel());
     List<Secret> macs = root.scan(Secret.of(Secret.Kind.MAC), Integer.MAX_VALUE);
-    if (!keys.unwraps(KeyRing.newest(macs).wrapped())) {
-      throw new StartRefusedException("the master key does not belong to cluster " + cluster.cluster());
+    if (!keys.canUnwrap(KeyRing.newest(macs).wrapped())) {
+      throw new StartRefusedException(
+          "the master key does not belong to cluster " + cluster.cluster());
     }
     long id = root.next(Counter.Kind.BACKUP, 0);
     report.add("last known backup: " + (id == 1 ? "none" : Long.toString(id - 1)));
     root.put(new Backup(id, now, now, "quorum-loss-recovery", false));
-    BackupPins holds = new BackupPins(List.of(new BackupPins.Hold(id, BackupPins.ANY)));
+    BackupPins pins = new BackupPins(List.of(new BackupPins.Pin(id, BackupPins.UNBOUNDED)));
 
-    int last = MetadataGroup.last(cluster, root.scan(MetadataGroup.all(), Integer.MAX_VALUE));
-    while (anywhere(last + 1)) {
-      root.put(MetadataGroup.usual(++last));
+    int last =
+        MetadataGroup.highestNumber(cluster, root.scan(MetadataGroup.all(), Integer.MAX_VALUE));
+    while (existsOnAnyServer(last + 1)) {
+      root.put(MetadataGroup.withDefaults(++last));
     }
     List<BackupScan.Source> sources = new ArrayList<>();
     for (int group = 1; group <= last; group++) {
       RecoveredReplica data =
-          group <= cluster.dataGroups() || anywhere(group) ? newest(group) : empty(cluster, group);
-      data.change(List.of(new Change.Put(holds)));
+          group <= cluster.dataGroups() || existsOnAnyServer(group)
+              ? newest(group)
+              : empty(cluster, group);
+      data.apply(List.of(new Change.Put(pins)));
       sources.add(new BackupScan.Source(data.identity(), rows(data)));
     }
     List<View> data = sources.stream().map(BackupScan.Source::rows).toList();
     RecoveredRows.catchUp(root, data);
     root.scan(Namespace.all(), Integer.MAX_VALUE)
-        .forEach(namespace -> examine(namespace, root, data.get(namespace.group() - 1)));
-    zero.change(root.changes());
-    sources.add(new BackupScan.Source(zero.identity(), rows(zero)));
+        .forEach(namespace -> checkNamespace(namespace, root, data.get(namespace.group() - 1)));
+    rootReplica.apply(root.changes());
+    sources.add(new BackupScan.Source(rootReplica.identity(), rows(rootReplica)));
 
     byte[] key = KeyWrap.newKey(new SecureRandom());
-    byte[] wrapped = keys.master(macs).wrap(key);
+    byte[] wrapped = keys.activeMasterKey(macs).wrap(key);
     return new BackupScan(
         new BackupHeader(id, cluster.cluster(), cluster.incarnation(), last, now, wrapped),
         key,
         sources);
   }
 
-  private void examine(Namespace namespace, Overlay root, StateReader data) {
+  private void checkNamespace(Namespace namespace, Overlay root, StateReader data) {
     if (data.get(namespace.key()).isEmpty()) {
-      report.add("warning: no metadata found for /" + namespace.name() + "; the namespace will be empty");
-    } else if (RecoveredRows.giveUpKeys(root, data, namespace)) {
+      report.add(
+          "warning: no metadata found for /" + namespace.name() + "; the namespace will be empty");
+    } else if (RecoveredRows.markMissingKeysDestroyed(root, data, namespace)) {
       report.add("warning: a key of /" + namespace.name() + " is missing; files may be unreadable");
     }
   }
@@ -159,8 +163,8 @@ final class QuorumLossRecovery implements AutoCloseable {
     return views.getLast();
   }
 
-  private boolean anywhere(int group) {
-    return servers.stream().anyMatch(data -> Files.isDirectory(dir(data, group)));
+  private boolean existsOnAnyServer(int group) {
+    return dataDirs.stream().anyMatch(data -> Files.isDirectory(dir(data, group)));
   }
 
   private static Path dir(Path data, int group) {
@@ -176,25 +180,25 @@ final class QuorumLossRecovery implements AutoCloseable {
 
   private RecoveredReplica newest(int group) throws IOException, StartRefusedException {
     List<RecoveredReplica> found = new ArrayList<>();
-    List<String> unread = new ArrayList<>();
-    for (int i = 0; i < servers.size(); i++) {
-      Path source = dir(servers.get(i), group);
+    List<String> unreadable = new ArrayList<>();
+    for (int i = 0; i < dataDirs.size(); i++) {
+      Path source = dir(dataDirs.get(i), group);
       Path copy = scratch.resolve(group + "-" + i);
       // Outside the try block: a space or permission error must not select an older replica.
-      Directories.copy(source, copy); 
+      Directories.copy(source, copy);
       try {
         found.add(read(source, copy));
-        found.getLast().damage().ifPresent(reason -> report.add("warning: " + reason));
+        found.getLast().logError().ifPresent(reason -> report.add("warning: " + reason));
       } catch (IOException e) {
-        unread.add(source + ": " + e.getMessage());
+        unreadable.add(source + ": " + e.getMessage());
       }
     }
     if (found.isEmpty()) {
       throw new StartRefusedException(
-          "group " + group + " cannot be read: " + String.join("; ", unread));
+          "group " + group + " cannot be read: " + String.join("; ", unreadable));
     }
     RecoveredReplica newest = RecoveredReplica.newest(found);
-    unread.forEach(reason -> report.add("warning: skipped " + reason));
+    unreadable.forEach(reason -> report.add("warning: skipped " + reason));
     report.add("group " + group + " from " + newest.describe());
     return newest;
   }
@@ -207,16 +211,17 @@ final class QuorumLossRecovery implements AutoCloseable {
     GroupIdentity first = opened.getFirst().identity();
     GroupIdentity found = opened.getLast().identity();
     if (!found.cluster().equals(first.cluster()) || found.incarnation() != first.incarnation()) {
-      throw new StartRefusedException(source + " belongs to " + found + ", but the other directories belong to " + first);
+      throw new StartRefusedException(
+          source + " belongs to " + found + ", but the other directories belong to " + first);
     }
     return opened.getLast();
   }
 
-  private Path write(BackupScan reading) throws IOException {
+  private Path write(BackupScan scan) throws IOException {
     Path file = Files.createTempFile(scratch, "backup", "");
     try (DataOutputStream out = new DataOutputStream(Files.newOutputStream(file))) {
-      while (!reading.ended()) {
-        byte[] part = reading.next();
+      while (!scan.isFinished()) {
+        byte[] part = scan.next();
         out.writeInt(part.length);
         out.write(part);
       }

@@ -15,54 +15,55 @@ final class RemovalMarker {
 
   private final String node;
   private final Path file;
-  private final Path setBack;
+  private final Path rollbackFile;
 
   RemovalMarker(MetadataConfig config) {
     this.node = config.node();
     this.file = config.dataDir().resolve(FILE);
-    this.setBack = config.dataDir().resolve("set-back");
+    this.rollbackFile = config.dataDir().resolve("set-back");
   }
 
   /// @throws StartRefusedException if either marker exists
-  void refuse() throws StartRefusedException {
+  void requireAbsent() throws StartRefusedException {
     if (Files.exists(file)) {
-      throw line();
+      throw removedError();
     }
-    if (Files.exists(setBack)) {
-      throw new StartRefusedException(setBackLine("see " + setBack));
+    if (Files.exists(rollbackFile)) {
+      throw new StartRefusedException(rollbackMessage("see " + rollbackFile));
     }
   }
 
   /// Records a rollback and returns the error to exit with. Without the marker, each restart would
   /// extend the log until the rollback became undetectable.
-  StartRefusedException setBack(String proof) {
+  StartRefusedException recordRollback(String evidence) {
     try {
-      Files.writeString(setBack, proof + '\n');
-      Directories.force(setBack);
-      return new StartRefusedException(setBackLine(proof));
+      Files.writeString(rollbackFile, evidence + '\n');
+      Directories.force(rollbackFile);
+      return new StartRefusedException(rollbackMessage(evidence));
     } catch (IOException e) {
-      return new StartRefusedException(setBackLine(proof), e);
+      return new StartRefusedException(rollbackMessage(evidence), e);
     }
   }
 
-  private static String setBackLine(String proof) {
+  private static String rollbackMessage(String evidence) {
     return "the metadata was rolled back to an earlier state ("
-        + proof
-        + "): stop all metadata servers and give each its most recent data directory, or run skerry backup recover --quorum-lost and restore the result";
+        + evidence
+        + "): stop all metadata servers and give each its most recent data directory, or run skerry"
+        + " backup recover --quorum-lost and restore the result";
   }
 
   /// Records the removal and returns the error to exit with. A failed write is harmless, because
   /// the peers report the removal again at the next start.
-  StartRefusedException note() {
+  StartRefusedException recordRemoval() {
     try {
       Files.writeString(file, node + " was removed from the cluster\n");
-      return line();
+      return removedError();
     } catch (IOException e) {
-      return new StartRefusedException(line().line(), e);
+      return new StartRefusedException(removedError().line(), e);
     }
   }
 
-  private StartRefusedException line() {
+  private StartRefusedException removedError() {
     return new StartRefusedException(
         "%s was removed from the cluster and can no longer run; its directory can be deleted"
             .formatted(node));

@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 
 /// Starts this server's replica of each metadata group, each in its own directory.
 final class Replicas {
-  private static final Duration OPENING = Duration.ofSeconds(10);
+  private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(10);
 
   private final MetadataConfig config;
   private final RaftTransport transport;
@@ -48,27 +48,28 @@ final class Replicas {
   }
 
   /// The running replicas and the cached state of the root group.
-  record Started(LocalGroups groups, RootGroupCache directory) {}
+  record Started(LocalGroups groups, RootGroupCache rootCache) {}
 
   /// Starts the existing groups and arranges to start groups that are created later.
   ///
   /// @param opened receives the groups as soon as one is running, so that the caller can close them
   /// @throws StartRefusedException if a group's data cannot be opened
   Started start(InstantSource clock, Consumer<LocalGroups> opened) throws StartRefusedException {
-    if (firstVoters(MetadataGroup.usual(0)).size() == 1) {
-      new BootstrapMarkers(config).requireNotes(0);
+    if (initialVoters(MetadataGroup.withDefaults(0)).size() == 1) {
+      new BootstrapMarkers(config).requireWritable(0);
     }
     try {
-      GroupReplica root = open(MetadataGroup.usual(0));
-      RootGroupCache directory = new RootGroupCache(root, clock);
-      LocalGroups groups = new LocalGroups(root, () -> directory.current().lastGroup(), OPENING);
+      GroupReplica root = open(MetadataGroup.withDefaults(0));
+      RootGroupCache rootCache = new RootGroupCache(root, clock);
+      LocalGroups groups =
+          new LocalGroups(root, () -> rootCache.current().lastGroup(), OPEN_TIMEOUT);
       opened.accept(groups);
-      follow(groups, directory.current());
-      root.onApplied(index -> followOrEnd(groups, directory.current()));
-      new BootstrapMarkers(config).noteStart();
-      return new Started(groups, directory);
+      openNewGroups(groups, rootCache.current());
+      root.onApplied(index -> openNewGroupsOrFail(groups, rootCache.current()));
+      new BootstrapMarkers(config).markStarted();
+      return new Started(groups, rootCache);
     } catch (StoreRefusedException e) {
-      throw disk.explained(e) instanceof StartRefusedException full
+      throw disk.diagnose(e) instanceof StartRefusedException full
           ? full
           : new StartRefusedException(String.valueOf(e.getMessage()), e);
     }
@@ -83,37 +84,40 @@ final class Replicas {
     }
   }
 
-  private void followOrEnd(LocalGroups groups, RootGroupSnapshot rows) {
+  private void openNewGroupsOrFail(LocalGroups groups, RootGroupSnapshot rows) {
     try {
-      follow(groups, rows);
+      openNewGroups(groups, rows);
     } catch (StartRefusedException | RuntimeException e) {
       fatal.accept(e);
     }
   }
 
-  private void follow(LocalGroups groups, RootGroupSnapshot rows) throws StartRefusedException {
+  private void openNewGroups(LocalGroups groups, RootGroupSnapshot rows)
+      throws StartRefusedException {
     requireFormat(rows.formatLevel());
     groups.openUpTo(
         Math.max(config.dataGroups(), rows.lastGroup()), group -> open(rows.metadataGroup(group)));
   }
 
   private GroupReplica open(MetadataGroup group) {
-    BootstrapMarkers foundings = new BootstrapMarkers(config);
+    BootstrapMarkers markers = new BootstrapMarkers(config);
     int number = group.number();
-    List<String> voters = foundings.has(number) ? List.of() : firstVoters(group);
+    List<String> voters = markers.hasBootstrapped(number) ? List.of() : initialVoters(group);
     GroupReplica replica = GroupReplica.start(settings(number, voters), transport);
     if (voters.size() == 1) {
-      foundings.noteOnceBegun(replica);
+      markers.markAfterFirstApply(replica);
     }
     return replica;
   }
 
   /// Returns the initial voters, or an empty list if this server must wait to be added by a leader.
-  private List<String> firstVoters(MetadataGroup group) {
+  private List<String> initialVoters(MetadataGroup group) {
     if (config.isInitialPeer() && group.number() <= config.dataGroups()) {
       return config.initialPeers().stream().map(voter -> voter.address().toString()).toList();
     }
-    return group.founders().contains(config.advertise().toString()) ? group.founders() : List.of();
+    return group.initialVoters().contains(config.advertise().toString())
+        ? group.initialVoters()
+        : List.of();
   }
 
   private GroupSettings settings(int group, List<String> voters) {
@@ -126,16 +130,16 @@ final class Replicas {
             voters,
             (int) config.electionTimeout().toMillis(),
             fatal)
-        .withHolds((int) config.openFileLease().toMillis())
-        .withReserve(disk.reserveBytes(), submission -> takenWhenFull(group, submission));
+        .withOpenFileLease((int) config.openFileLease().toMillis())
+        .withReserve(disk.reserveBytes(), submission -> isAllowedWhenFull(group, submission));
   }
 
   /// Allows commands that free space, internal commands, and administrative commands, which write
   /// few rows and include revoking access. Creating a metadata group is not allowed, because a
   /// server exits if it cannot open one.
-  static boolean takenWhenFull(int group, Submission submission) {
+  static boolean isAllowedWhenFull(int group, Submission submission) {
     Command command = submission.command();
-    if (command instanceof CreateNamespace create && create.founders().isPresent()) {
+    if (command instanceof CreateNamespace create && create.dedicatedGroup().isPresent()) {
       return false;
     }
     boolean administration = group == 0 && submission.caller().superuser();

@@ -38,15 +38,15 @@ final class RestoredRoot {
   }
 
   /// Collects what is needed from one root group row of the backup.
-  void see(Row row) throws StartRefusedException {
+  void observe(Row row) throws StartRefusedException {
     switch (row) {
       case ClusterIdentity cluster -> Replicas.requireFormat(cluster.formatLevel());
       case Secret secret -> newest.put(secret.kind(), secret); // in ascending version order
       case Peer peer -> {
-        if (!peer.present()) {
+        if (!peer.isMember()) {
           removed.add(peer.name());
         }
-        peers.put(peer.name(), peer.in(Peer.State.REMOVED));
+        peers.put(peer.name(), peer.withState(Peer.State.REMOVED));
       }
       case User user -> adminKnown |= user.name().equals(spec.admin().name());
       default -> {
@@ -58,7 +58,7 @@ final class RestoredRoot {
   /// Returns the rows to write after those of the backup.
   ///
   /// @throws StartRefusedException if the requested administrator is not a user in the backup
-  List<Row> rows() throws StartRefusedException {
+  List<Row> additionalRows() throws StartRefusedException {
     if (!adminKnown) {
       throw new StartRefusedException(
           "the backup has no user \""
@@ -71,36 +71,37 @@ final class RestoredRoot {
         throw new StartRefusedException(
             "metadata server \""
                 + server.node()
-                + "\" was removed from the cluster and its certificate revoked; choose another name");
+                + "\" was removed from the cluster and its certificate revoked; choose another"
+                + " name");
       }
       String address = new HostPort(server.host(), server.port()).toString();
       peers.put(
           server.node(),
           new Peer(
               server.node(),
-              new Node.Place(server.site(), server.rack()),
+              new Node.Location(server.site(), server.rack()),
               address,
               new HostPort(server.host(), server.joinPort()).toString(),
               Peer.State.SERVING));
     }
     List<Row> rows = new ArrayList<>(peers.values());
-    Secret former = newest.get(Secret.Kind.MAC);
-    if (former == null) {
+    Secret previous = newest.get(Secret.Kind.MAC);
+    if (previous == null) {
       throw new StartRefusedException(
           "the backup has no MAC secret; its cluster was never bootstrapped");
     }
-    byte[] fresh = keys.master(List.of(former)).wrap(KeyWrap.newKey(random));
-    rows.add(new Secret(Secret.Kind.MAC, former.version() + 1, fresh));
+    byte[] fresh = keys.activeMasterKey(List.of(previous)).wrap(KeyWrap.newKey(random));
+    rows.add(new Secret(Secret.Kind.MAC, previous.version() + 1, fresh));
     return rows;
   }
 
   /// Returns the cluster's CA, which a restore preserves.
-  CertificateAuthority authority() throws GeneralSecurityException {
-    Secret key = newest.get(Secret.Kind.AUTHORITY_KEY);
-    Secret certificate = newest.get(Secret.Kind.AUTHORITY_CERTIFICATE);
+  CertificateAuthority ca() throws GeneralSecurityException {
+    Secret key = newest.get(Secret.Kind.CA_KEY);
+    Secret certificate = newest.get(Secret.Kind.CA_CERTIFICATE);
     if (key == null || certificate == null) {
       throw new GeneralSecurityException("the CA key or certificate is missing");
     }
-    return keys.authority(key, certificate);
+    return keys.ca(key, certificate);
   }
 }

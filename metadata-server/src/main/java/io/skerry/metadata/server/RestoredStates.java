@@ -23,21 +23,24 @@ final class RestoredStates implements AutoCloseable {
   private final Path directory;
   private final ServerDirectories.Cluster cluster;
   private final RestoredRoot root;
-  private final RestoredRows rule;
+  private final RestoredRows transformer;
   private final Map<Integer, MetadataStore> states = new TreeMap<>();
 
   RestoredStates(
-      Path directory, ServerDirectories.Cluster cluster, RestoredRoot root, RestoredRows rule) {
+      Path directory,
+      ServerDirectories.Cluster cluster,
+      RestoredRoot root,
+      RestoredRows transformer) {
     this.directory = directory;
     this.cluster = cluster;
     this.root = root;
-    this.rule = rule;
+    this.transformer = transformer;
   }
 
   /// Loads the whole backup.
   ///
   /// @throws IOException if the backup is corrupt
-  void take(BackupFile backup) throws IOException, StartRefusedException {
+  void load(BackupFile backup) throws IOException, StartRefusedException {
     for (Optional<LogEntryCodec.Entry> next = backup.next();
         next.isPresent();
         next = backup.next()) {
@@ -47,21 +50,21 @@ final class RestoredStates implements AutoCloseable {
       }
       List<Row> rows = new ArrayList<>();
       for (EncodedChange change : next.get().changes()) {
-        Row row = decoded(change);
+        Row row = decode(change);
         if (group == 0) {
-          root.see(row);
+          root.observe(row);
         }
-        rule.restored(row).ifPresent(rows::add);
+        transformer.transform(row).ifPresent(rows::add);
       }
       put(group, rows);
     }
-    put(0, root.rows());
+    put(0, root.additionalRows());
     for (int group = 1; group <= cluster.dataGroups(); group++) {
       put(group, List.of()); // even an empty store needs an applied index
     }
   }
 
-  private static Row decoded(EncodedChange change) throws IOException {
+  private static Row decode(EncodedChange change) throws IOException {
     try {
       return RowCodec.decode(change.table(), change.body());
     } catch (CodecException e) {
@@ -75,12 +78,12 @@ final class RestoredStates implements AutoCloseable {
       byte[] key = row.key().bytes();
       changes.add(new EncodedChange(row.key().table(), key, RowCodec.encode(row), false));
     }
-    MetadataStore state = of(group);
+    MetadataStore state = store(group);
     state.commit(state.appliedIndex() + 1, changes);
   }
 
   /// Returns the store of a group, creating it if necessary.
-  MetadataStore of(int group) {
+  MetadataStore store(int group) {
     return states.computeIfAbsent(
         group,
         missing ->

@@ -29,7 +29,7 @@ import java.util.Optional;
 /// Writes the directories of a cluster's initial metadata servers and the administrator's
 /// credentials. Never overwrites existing files.
 final class ServerDirectories {
-  private static final String LISTEN_EVERYWHERE = "0.0.0.0";
+  private static final String WILDCARD_ADDRESS = "0.0.0.0";
   private static final String LOOPBACK = "127.0.0.1";
 
   private final SecureRandom random;
@@ -52,7 +52,7 @@ final class ServerDirectories {
 
   static List<MetadataConfig> configs(InitSpec spec, Cluster cluster) throws StartRefusedException {
     try {
-      if (!CertificateAuthority.label(spec.admin().name())) {
+      if (!CertificateAuthority.isValidLabel(spec.admin().name())) {
         throw new IllegalArgumentException("admin name \"" + spec.admin().name() + "\" is invalid");
       }
       List<InitialPeer> voters = new ArrayList<>();
@@ -75,10 +75,11 @@ final class ServerDirectories {
 
   private static MetadataConfig config(
       InitSpec spec, InitSpec.Server server, Cluster cluster, List<InitialPeer> voters) {
-    if (!CertificateAuthority.host(server.host())) {
-      throw new IllegalArgumentException("host \"" + server.host() + "\" is not a valid host name or IP address");
+    if (!CertificateAuthority.isAllowedHost(server.host())) {
+      throw new IllegalArgumentException(
+          "host \"" + server.host() + "\" is not a valid host name or IP address");
     }
-    String bind = server.host().startsWith("127.") ? server.host() : LISTEN_EVERYWHERE;
+    String bind = server.host().startsWith("127.") ? server.host() : WILDCARD_ADDRESS;
     Map<String, Object> values = new HashMap<>();
     values.put("cluster", cluster.name());
     values.put("incarnation", cluster.incarnation());
@@ -101,47 +102,44 @@ final class ServerDirectories {
   /// Returns a relative path if the key is next to the server's directory, so that both can be
   /// moved together.
   private static Path masterKey(InitSpec spec, InitSpec.Server server) {
-    Path beside = server.directory().getParent();
-    return beside != null && spec.masterKey().startsWith(beside)
+    Path parent = server.directory().getParent();
+    return parent != null && spec.masterKey().startsWith(parent)
         ? server.directory().relativize(spec.masterKey())
         : spec.masterKey();
   }
 
   static void refuseExisting(InitSpec spec, List<Path> others) throws StartRefusedException {
-    List<Path> places = new ArrayList<>(others);
-    places.add(spec.admin().directory().resolve("key.pem"));
+    List<Path> paths = new ArrayList<>(others);
+    paths.add(spec.admin().directory().resolve("key.pem"));
     for (InitSpec.Server server : spec.metadata()) {
-      places.add(server.directory().resolve("conf"));
-      places.add(server.directory().resolve("data"));
+      paths.add(server.directory().resolve("conf"));
+      paths.add(server.directory().resolve("data"));
     }
-    for (Path place : places) {
-      if (Files.exists(place)) {
-        throw new StartRefusedException(place + " already exists; refusing to overwrite it");
+    for (Path path : paths) {
+      if (Files.exists(path)) {
+        throw new StartRefusedException(path + " already exists; refusing to overwrite it");
       }
     }
   }
 
-  void writeServer(InitSpec.Server server, MetadataConfig config, CertificateAuthority authority)
+  void writeServer(InitSpec.Server server, MetadataConfig config, CertificateAuthority ca)
       throws IOException, GeneralSecurityException {
     Path conf = server.directory().resolve("conf");
     PeerIdentity identity = new PeerIdentity(config.cluster(), Role.METADATA, config.node());
-    writeIdentity(conf.resolve("tls"), identity, authority, List.of(server.host()));
+    writeIdentity(conf.resolve("tls"), identity, ca, List.of(server.host()));
     Files.writeString(conf.resolve("metadata.yaml"), ConfigTemplate.render(config));
   }
 
-  void writeIdentity(
-      Path dir, PeerIdentity identity, CertificateAuthority authority, List<String> hosts)
+  void writeIdentity(Path dir, PeerIdentity identity, CertificateAuthority ca, List<String> hosts)
       throws IOException, GeneralSecurityException {
     KeyPair pair = CertificateAuthority.newKeyPair();
-    X509Certificate certificate =
-        authority.issue(identity, pair.getPublic(), hosts, clock.instant());
+    X509Certificate certificate = ca.issue(identity, pair.getPublic(), hosts, clock.instant());
     SecretFiles.create(
         dir.resolve("key.pem"), ascii(Pem.encode("PRIVATE KEY", pair.getPrivate().getEncoded())));
     Files.writeString(
         dir.resolve("certificate.pem"), Pem.encode("CERTIFICATE", certificate.getEncoded()));
     Files.writeString(
-        dir.resolve("authority.pem"),
-        Pem.encode("CERTIFICATE", authority.certificate().getEncoded()));
+        dir.resolve("authority.pem"), Pem.encode("CERTIFICATE", ca.certificate().getEncoded()));
   }
 
   private static byte[] ascii(String text) {

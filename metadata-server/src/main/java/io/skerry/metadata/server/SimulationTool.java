@@ -22,7 +22,7 @@ final class SimulationTool {
   private static final double TEBIBYTE = 1L << 40;
   private static final String ROW = "%-8s %7s %7s %18s %12s %14s";
 
-  private final List<Node> there = new ArrayList<>();
+  private final List<Node> existing = new ArrayList<>();
   private final List<Node> added = new ArrayList<>();
   private final List<Integer> drained = new ArrayList<>();
   private final PlacementSimulation.Rules rules;
@@ -55,13 +55,13 @@ final class SimulationTool {
     SiteReplicas sites = sites(spec.sites().orElse(""));
     rules =
         new PlacementSimulation.Rules(
-            sites.anywhere() ? spec.replicas() : sites.ofReplicas().size(),
+            sites.isUnconstrained() ? spec.replicas() : sites.replicaSites().size(),
             sites,
             spec.groupsPerNode(),
             spec.balancePercent());
     contentBytes = spec.contentBytes();
     json = spec.output().equals("json");
-    spec.nodes().forEach(this::take);
+    spec.nodes().forEach(this::addNode);
   }
 
   private static SiteReplicas sites(String text) throws StartRefusedException {
@@ -72,15 +72,15 @@ final class SimulationTool {
     }
   }
 
-  private void take(NodeSpec entry) {
-    int id = there.size() + added.size() + 1;
+  private void addNode(NodeSpec entry) {
+    int id = existing.size() + added.size() + 1;
     long capacity = entry.capacityBytes();
     Node node =
         new Node(
             id,
             entry.name(),
             Role.STORAGE,
-            new Node.Place(entry.site(), entry.rack()),
+            new Node.Location(entry.site(), entry.rack()),
             "",
             true,
             new Node.Space(capacity, capacity));
@@ -89,7 +89,7 @@ final class SimulationTool {
       added.add(node);
       return;
     }
-    there.add(node);
+    existing.add(node);
     if (change.equals("drained")) {
       drained.add(id);
     }
@@ -101,42 +101,45 @@ final class SimulationTool {
   }
 
   private List<String> lines() throws StartRefusedException {
-    PlacementSimulation trial;
+    PlacementSimulation simulation;
     try {
-      trial = new PlacementSimulation(there, List.of(), contentBytes, rules);
+      simulation = new PlacementSimulation(existing, List.of(), contentBytes, rules);
     } catch (IllegalArgumentException e) {
       throw new StartRefusedException(String.valueOf(e.getMessage()), e);
     }
-    PlacementSimulation.Result now = trial.change(List.of(), List.of());
-    PlacementSimulation.Result then = trial.change(added, drained);
-    if (then.undrained() > 0) {
+    PlacementSimulation.Result before = simulation.change(List.of(), List.of());
+    PlacementSimulation.Result after = simulation.change(added, drained);
+    if (after.undrained() > 0) {
       throw new StartRefusedException(
-          ("cannot drain %d of the nodes: the remaining nodes are too few or too full for %s; add nodes")
+          ("cannot drain %d of the nodes: the remaining nodes are too few or too full for %s; add"
+               + " nodes")
               .formatted(
-                  then.undrained(),
-                  rules.sites().anywhere() ? rules.replicas() + " replicas" : rules.sites()));
+                  after.undrained(),
+                  rules.sites().isUnconstrained()
+                      ? rules.replicas() + " replicas"
+                      : rules.sites()));
     }
     if (json) {
-      return List.of("{\"before\":" + json(now) + ",\"after\":" + json(then) + "}");
+      return List.of("{\"before\":" + json(before) + ",\"after\":" + json(after) + "}");
     }
     List<String> lines = new ArrayList<>();
     lines.add(ROW.formatted("", "nodes", "PGs", "used %: min-max", "moved TiB", "max TiB/node"));
-    lines.add(row("before", now));
-    lines.add(row("after", then));
-    if (then.highest() > 100) {
+    lines.add(row("before", before));
+    lines.add(row("after", after));
+    if (after.highest() > 100) {
       lines.add("The data does not fit: at least one node would exceed its capacity. Add nodes.");
     }
     return lines;
   }
 
-  private static String row(String when, PlacementSimulation.Result result) {
+  private static String row(String label, PlacementSimulation.Result result) {
     return ROW.formatted(
-        when,
+        label,
         result.nodes(),
         result.groups(),
         String.format(Locale.ROOT, "%.1f - %.1f", result.lowest(), result.highest()),
-        String.format(Locale.ROOT, "%.2f", result.moved() / TEBIBYTE),
-        String.format(Locale.ROOT, "%.2f", result.movedToOne() / TEBIBYTE));
+        String.format(Locale.ROOT, "%.2f", result.movedBytes() / TEBIBYTE),
+        String.format(Locale.ROOT, "%.2f", result.maxBytesToOneNode() / TEBIBYTE));
   }
 
   private static String json(PlacementSimulation.Result result) {
@@ -149,7 +152,7 @@ final class SimulationTool {
         result.lowest(),
         result.average(),
         result.highest(),
-        result.moved(),
-        result.movedToOne());
+        result.movedBytes(),
+        result.maxBytesToOneNode());
   }
 }

@@ -26,17 +26,17 @@ final class StatusPage {
   Map<String, Object> health() {
     Map<String, Object> page = new LinkedHashMap<>();
     List<Map<String, Object>> rows = new ArrayList<>();
-    boolean led = true;
+    boolean allHaveLeaders = true;
     for (GroupReplica replica : groups.all()) {
       Map<String, Object> row = new LinkedHashMap<>();
       row.put("group", replica.group());
-      row.put("isLeader", replica.leading());
+      row.put("isLeader", replica.isLeader());
       row.put("leader", replica.leaderAddress().orElse(""));
       row.put("appliedIndex", replica.appliedIndex());
       rows.add(row);
-      led &= replica.leaderAddress().isPresent();
+      allHaveLeaders &= replica.leaderAddress().isPresent();
     }
-    page.put("status", led ? clusterStatus() : "failed");
+    page.put("status", allHaveLeaders ? clusterStatus() : "failed");
     page.put("node", config.node());
     page.put("cluster", config.cluster());
     page.put("groups", rows);
@@ -45,7 +45,7 @@ final class StatusPage {
 
   private String clusterStatus() {
     HealthCheck.Status status =
-        groups.root().leading() ? health.report().status() : HealthCheck.Status.OK;
+        groups.root().isLeader() ? health.report().status() : HealthCheck.Status.OK;
     return status.name().toLowerCase(Locale.ROOT);
   }
 }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 /// those shadowed among them, regardless of how many changes follow.
 final class MergedScan<R extends Row> {
   /// Factor by which the page size grows while deletions leave the result short.
-  private static final long GROWTH = 4;
+  private static final long PAGE_GROWTH = 4;
 
   private final Iterator<Map.Entry<RowKey<?>, Optional<Row>>> changes;
   private final RowRange<R> range;
@@ -31,44 +31,46 @@ final class MergedScan<R extends Row> {
   }
 
   @SuppressWarnings("unchecked") // the key of an R is a RowKey<R>
-  List<R> over(StateReader below) {
+  List<R> scan(StateReader base) {
     if (change == null) {
-      return below.scan(range, limit);
+      return base.scan(range, limit);
     }
-    RowRange<R> rest = range;
-    for (int size = limit; wanted(); size = (int) Math.min(GROWTH * size, Integer.MAX_VALUE)) {
-      List<R> page = below.scan(rest, size);
-      page.forEach(this::take);
+    RowRange<R> remaining = range;
+    for (int size = limit;
+        needsMore();
+        size = (int) Math.min(PAGE_GROWTH * size, Integer.MAX_VALUE)) {
+      List<R> page = base.scan(remaining, size);
+      page.forEach(this::mergeRow);
       if (page.size() < size) {
         break;
       }
-      rest = rest.after((RowKey<R>) page.getLast().key());
+      remaining = remaining.after((RowKey<R>) page.getLast().key());
     }
-    while (wanted() && change != null) {
-      takeChange(change.getValue());
+    while (needsMore() && change != null) {
+      emitChange(change.getValue());
     }
     return rows;
   }
 
-  private boolean wanted() {
+  private boolean needsMore() {
     return rows.size() < limit;
   }
 
   /// Emits the changes up to the row's key, then the row itself unless a change shadows it.
-  private void take(R row) {
+  private void mergeRow(R row) {
     RowKey<?> key = row.key();
-    boolean hidden = false;
-    while (wanted() && change != null && change.getKey().compareTo(key) <= 0) {
-      hidden = change.getKey().equals(key);
-      takeChange(change.getValue());
+    boolean shadowed = false;
+    while (needsMore() && change != null && change.getKey().compareTo(key) <= 0) {
+      shadowed = change.getKey().equals(key);
+      emitChange(change.getValue());
     }
-    if (wanted() && !hidden) {
+    if (needsMore() && !shadowed) {
       rows.add(row);
     }
   }
 
   @SuppressWarnings("unchecked") // a RowRange<R> contains only rows of type R
-  private void takeChange(Optional<Row> changed) {
+  private void emitChange(Optional<Row> changed) {
     changed.ifPresent(row -> rows.add((R) row));
     advance();
   }

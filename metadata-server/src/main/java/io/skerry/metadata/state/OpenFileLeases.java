@@ -9,37 +9,37 @@ public interface OpenFileLeases {
   OpenFileLeases NONE =
       new OpenFileLeases() {
         @Override
-        public long lifeMillis() {
+        public long ttlMillis() {
           return 60_000;
         }
 
         @Override
-        public boolean held(int namespace, InodeId inode) {
+        public boolean isLeased(int namespace, InodeId inode) {
           return false;
         }
 
         @Override
-        public void opened(int namespace, InodeId inode, long session) {}
+        public void recordOpen(int namespace, InodeId inode, long session) {}
       };
 
   /// Returns how long a lease lasts without renewal. This is also the minimum time for which
   /// unreferenced data is retained before leases are checked.
-  long lifeMillis();
+  long ttlMillis();
 
   /// Returns whether a client may still be using the file, even if it is unlinked.
-  boolean held(int namespace, InodeId inode);
+  boolean isLeased(int namespace, InodeId inode);
 
   /// Records that a session opened the file for writing.
-  void opened(int namespace, InodeId inode, long session);
+  void recordOpen(int namespace, InodeId inode, long session);
 
   /// Records that a session created and opened the file. Any earlier lease on this inode ID came
   /// from a command that was never committed.
-  default void made(int namespace, InodeId inode, long session) {
-    opened(namespace, inode, session);
+  default void recordCreate(int namespace, InodeId inode, long session) {
+    recordOpen(namespace, inode, session);
   }
 
   /// Returns whether the file is known to have been opened more than once and may still be shared.
-  default boolean shared(int namespace, InodeId inode) {
+  default boolean isShared(int namespace, InodeId inode) {
     return false;
   }
 }

@@ -25,21 +25,21 @@ import java.util.TreeMap;
 /// overlay on the applied state, and a command is an overlay on its batch; either is discarded on
 /// failure. Not thread-safe.
 public final class Overlay implements StateReader {
-  private static final byte[] FIRST = new byte[0];
+  private static final byte[] MIN_KEY = new byte[0];
 
   /// In key order.
   private static final List<Table> TABLES = List.of(Table.values());
 
   /// Bounds the read cache. Rejected commands can read many rows without filling the batch.
-  private static final int MAX_KNOWN = 65_536;
+  private static final int MAX_CACHED_ROWS = 65_536;
 
-  private final StateReader below;
-  private final OpenFileLeases holds;
+  private final StateReader base;
+  private final OpenFileLeases leases;
   private final TreeMap<RowKey<?>, Optional<Row>> changed = new TreeMap<>();
 
   /// A hash index of the changes and, in the bottom overlay, of rows read from the base. Most
   /// commands traverse the same directories and find them here in one lookup.
-  private final Map<RowKey<?>, Optional<Row>> known = new LinkedHashMap<>();
+  private final Map<RowKey<?>, Optional<Row>> cache = new LinkedHashMap<>();
 
   private final List<Change> ranges = new ArrayList<>();
   private final List<Runnable> whenMerged = new ArrayList<>();
@@ -50,23 +50,23 @@ public final class Overlay implements StateReader {
   private final Set<Table> tables = EnumSet.noneOf(Table.class);
 
   /// Creates an overlay that inherits the leases of a base overlay, or has none on any other base.
-  public Overlay(StateReader below) {
-    this(below, below instanceof Overlay overlay ? overlay.holds : OpenFileLeases.NONE);
+  public Overlay(StateReader base) {
+    this(base, base instanceof Overlay overlay ? overlay.leases : OpenFileLeases.NONE);
   }
 
-  public Overlay(StateReader below, OpenFileLeases holds) {
-    this(below, holds, Optional.empty());
+  public Overlay(StateReader base, OpenFileLeases leases) {
+    this(base, leases, Optional.empty());
   }
 
   /// @param map the cluster map of the base, if the caller already has it
-  public Overlay(StateReader below, OpenFileLeases holds, Optional<ClusterMap> map) {
-    this.below = below;
-    this.holds = holds;
+  public Overlay(StateReader base, OpenFileLeases leases, Optional<ClusterMap> map) {
+    this.base = base;
+    this.leases = leases;
     this.map = map;
   }
 
-  public OpenFileLeases holds() {
-    return holds;
+  public OpenFileLeases leases() {
+    return leases;
   }
 
   public void put(Row row) {
@@ -84,10 +84,10 @@ public final class Overlay implements StateReader {
   }
 
   /// Applies the changes of a child overlay and runs its {@link #whenMerged} callbacks.
-  public void merge(Overlay above) {
-    ranges.addAll(above.ranges);
-    above.changed.forEach(this::change);
-    above.whenMerged.forEach(Runnable::run);
+  public void merge(Overlay child) {
+    ranges.addAll(child.ranges);
+    child.changed.forEach(this::change);
+    child.whenMerged.forEach(Runnable::run);
   }
 
   /// Defers a side effect until this overlay is merged. A command may be executed and discarded,
@@ -98,23 +98,23 @@ public final class Overlay implements StateReader {
 
   /// Returns the same changes on a newer base, which may already include them. Returns empty if
   /// there are range deletions, because an overlay cannot make those visible.
-  public Optional<Overlay> over(StateReader newer) {
+  public Optional<Overlay> rebase(StateReader newer) {
     if (!ranges.isEmpty()) {
       return Optional.empty();
     }
-    Overlay same = new Overlay(newer, holds);
-    same.changed.putAll(changed);
-    same.known.putAll(changed);
-    same.tables.addAll(tables);
-    return Optional.of(same);
+    Overlay rebased = new Overlay(newer, leases);
+    rebased.changed.putAll(changed);
+    rebased.cache.putAll(changed);
+    rebased.tables.addAll(tables);
+    return Optional.of(rebased);
   }
 
   /// Returns the cluster map. It is read once per batch, because each chunk placement needs all of
   /// it.
   public ClusterMap clusterMap() {
     if (map.isEmpty()) {
-      boolean same = below instanceof Overlay && !mapChanged();
-      map = Optional.of(same ? ((Overlay) below).clusterMap() : ClusterMap.of(this));
+      boolean same = base instanceof Overlay && !mapChanged();
+      map = Optional.of(same ? ((Overlay) base).clusterMap() : ClusterMap.of(this));
     }
     return map.get();
   }
@@ -125,7 +125,7 @@ public final class Overlay implements StateReader {
   }
 
   private boolean mapChanged() {
-    return tables.stream().anyMatch(Overlay::maps);
+    return tables.stream().anyMatch(Overlay::isClusterMapTable);
   }
 
   /// Returns the bytes of inline data and xattr values written so far. All other rows are small.
@@ -136,22 +136,22 @@ public final class Overlay implements StateReader {
   private void change(RowKey<?> key, Optional<Row> row) {
     changed.put(key, row);
     tables.add(key.table());
-    known.put(key, row);
+    cache.put(key, row);
     if (row.isPresent() && row.get() instanceof InlineBytes content) {
       inlineBytes += content.encrypted().length;
     } else if (row.isPresent() && row.get() instanceof ExtendedAttribute attribute) {
       inlineBytes += attribute.value().length;
     }
-    if (maps(key.table())) {
+    if (isClusterMapTable(key.table())) {
       map = Optional.empty();
     }
   }
 
-  private static boolean large(RowKey<?> key) {
+  private static boolean isLarge(RowKey<?> key) {
     return key.table() == Table.INLINE_BYTES || key.table() == Table.EXTENDED_ATTRIBUTE;
   }
 
-  private static boolean maps(Table table) {
+  private static boolean isClusterMapTable(Table table) {
     return table == Table.NODE || table == Table.PLACEMENT_GROUP;
   }
 
@@ -162,9 +162,9 @@ public final class Overlay implements StateReader {
 
   /// Adds to a counter and returns the new value.
   public long add(Counter.Kind kind, int scope, long delta) {
-    long last = get(Counter.key(kind, scope)).map(Counter::last).orElse(0L) + delta;
-    put(new Counter(kind, scope, last));
-    return last;
+    long value = get(Counter.key(kind, scope)).map(Counter::value).orElse(0L) + delta;
+    put(new Counter(kind, scope, value));
+    return value;
   }
 
   /// Returns the keys of all changed rows.
@@ -182,17 +182,18 @@ public final class Overlay implements StateReader {
     if (!tables.contains(table)) {
       return Collections.emptySortedMap();
     }
-    NavigableMap<RowKey<?>, Optional<Row>> tail = changed.tailMap(new RowKey<>(table, FIRST), true);
+    NavigableMap<RowKey<?>, Optional<Row>> tail =
+        changed.tailMap(new RowKey<>(table, MIN_KEY), true);
     int next = TABLES.indexOf(table) + 1;
     return next == TABLES.size()
         ? tail
-        : tail.headMap(new RowKey<>(TABLES.get(next), FIRST), false);
+        : tail.headMap(new RowKey<>(TABLES.get(next), MIN_KEY), false);
   }
 
   /// Returns the keys of one table that changed in this overlay or any underlying one.
   public Set<RowKey<?>> uncommitted(Table table) {
     Set<RowKey<?>> keys = new LinkedHashSet<>(changed(table).keySet());
-    if (below instanceof Overlay overlay) {
+    if (base instanceof Overlay overlay) {
       keys.addAll(overlay.uncommitted(table));
     }
     return keys;
@@ -200,31 +201,30 @@ public final class Overlay implements StateReader {
 
   /// Reads a row from the base, ignoring this overlay's changes.
   public <R extends Row> Optional<R> before(RowKey<R> key) {
-    return below.get(key);
+    return base.get(key);
   }
 
   /// Returns the existing directories whose {@link Inode#forTraversal()} fields changed.
-  public List<RowKey<Inode>> changedWays() {
-    List<RowKey<Inode>> ways = new ArrayList<>();
+  public List<RowKey<Inode>> traversalChanges() {
+    List<RowKey<Inode>> directories = new ArrayList<>();
     for (Map.Entry<RowKey<?>, Optional<Row>> entry : changed(Table.INODE).entrySet()) {
       Optional<Inode> now = entry.getValue().map(Inode.class::cast);
-      if (now.isEmpty() || (now.get().directory() && !born(now.get()))) {
+      if (now.isEmpty() || (now.get().isDirectory() && !isNew(now.get()))) {
         @SuppressWarnings("unchecked") // keys of the inode table are RowKey<Inode>
         RowKey<Inode> key = (RowKey<Inode>) entry.getKey();
-        Optional<Inode> before = below.get(key).filter(Inode::directory).map(Inode::asWay);
-        if (before.isPresent() && !before.equals(now.map(Inode::asWay))) {
-          ways.add(key);
+        Optional<Inode> before = base.get(key).filter(Inode::isDirectory).map(Inode::forTraversal);
+        if (before.isPresent() && !before.equals(now.map(Inode::forTraversal))) {
+          directories.add(key);
         }
       }
     }
-    return ways;
+    return directories;
   }
 
   /// Inode IDs are sequential, so comparing with the counter avoids looking up a nonexistent row.
-  private boolean born(Inode inode) {
-    return below
-        .get(Counter.key(Counter.Kind.INODE, inode.namespace()))
-        .filter(counter -> counter.last() < inode.id().value())
+  private boolean isNew(Inode inode) {
+    return base.get(Counter.key(Counter.Kind.INODE, inode.namespace()))
+        .filter(counter -> counter.value() < inode.id().value())
         .isPresent();
   }
 
@@ -241,12 +241,12 @@ public final class Overlay implements StateReader {
 
   /// Loads rows into the cache in one batch, which is faster than individual lookups of adjacent
   /// keys.
-  public <R extends Row> void fetch(List<RowKey<R>> keys) {
-    if (below instanceof Overlay overlay) {
-      overlay.fetch(keys);
+  public <R extends Row> void prefetch(List<RowKey<R>> keys) {
+    if (base instanceof Overlay overlay) {
+      overlay.prefetch(keys);
     } else {
-      for (Optional<R> row : below.getAll(keys)) {
-        row.ifPresent(it -> known.putIfAbsent(it.key(), Optional.of(it)));
+      for (Optional<R> row : base.getAll(keys)) {
+        row.ifPresent(it -> cache.putIfAbsent(it.key(), Optional.of(it)));
       }
     }
   }
@@ -254,13 +254,13 @@ public final class Overlay implements StateReader {
   @Override
   @SuppressWarnings("unchecked") // a RowKey<R> maps to a row of type R
   public <R extends Row> Optional<R> get(RowKey<R> key) {
-    Optional<Row> here = known.get(key);
-    if (here != null) {
-      return (Optional<R>) here;
+    Optional<Row> cached = cache.get(key);
+    if (cached != null) {
+      return (Optional<R>) cached;
     }
-    Optional<R> found = below.get(key);
-    if (!(below instanceof Overlay) && !large(key) && known.size() < MAX_KNOWN) {
-      known.put(key, (Optional<Row>) found);
+    Optional<R> found = base.get(key);
+    if (!(base instanceof Overlay) && !isLarge(key) && cache.size() < MAX_CACHED_ROWS) {
+      cache.put(key, (Optional<Row>) found);
     }
     return found;
   }
@@ -269,6 +269,6 @@ public final class Overlay implements StateReader {
   public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
     Iterator<Map.Entry<RowKey<?>, Optional<Row>>> changes =
         changed.tailMap(new RowKey<>(range.table(), range.from()), true).entrySet().iterator();
-    return new MergedScan<>(changes, range, limit).over(below);
+    return new MergedScan<>(changes, range, limit).scan(base);
   }
 }

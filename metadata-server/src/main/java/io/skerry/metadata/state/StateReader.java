@@ -22,13 +22,13 @@ public interface StateReader {
 
   /// Reads a directory for path traversal. The caller may use only the fields that {@link
   /// Inode#forTraversal()} preserves, so that changes to other fields do not invalidate its result.
-  default Optional<Inode> way(RowKey<Inode> directory) {
+  default Optional<Inode> getForTraversal(RowKey<Inode> directory) {
     return get(directory);
   }
 
   /// Returns whether the rows behind a listing are known to be unchanged, which counts as reading
   /// them. Returns false if that cannot be determined without reading them.
-  default boolean unchanged(ListingDependencies listed) {
+  default boolean isUnchanged(ListingDependencies listed) {
     return false;
   }
 

@@ -29,7 +29,7 @@ final class Database {
   /// Every flush spans all tables, so every four flushes rewrite the whole base level. That level
   /// is therefore about the size of four flushes. In deeper levels, new rows mostly fall at the end
   /// of their table and only the files there are rewritten.
-  private static final long FIRST_LEVEL_BYTES = 16L << 20;
+  private static final long BASE_LEVEL_BYTES = 16L << 20;
 
   private static final long FILE_BYTES = 4L << 20;
 
@@ -44,7 +44,7 @@ final class Database {
 
   /// Fraction of the write buffer used for a Bloom filter. Every create starts with a negative
   /// lookup.
-  private static final double MEMORY_FILTER_PART = 0.02;
+  private static final double MEMTABLE_BLOOM_RATIO = 0.02;
 
   /// Filters and indexes are partitioned. Those of a large SST file would otherwise exceed a cache
   /// shard and be reread on every lookup.
@@ -53,14 +53,14 @@ final class Database {
   /// Shards of 4 MiB.
   private static final int CACHE_SHARD_BITS = 3;
 
-  private static final int LOG_FILES_KEPT = 2;
+  private static final int MAX_INFO_LOG_FILES = 2;
 
   private final RocksDB rocks;
   private final Options options;
   private final Path directory;
   private final TombstoneCompactor tombstones;
   private final OutcomeBounds outcomes;
-  private final RowCache rows = new RowCache();
+  private final RowCache rowCache = new RowCache();
   private final LastChanges lastChanges = new LastChanges();
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile boolean deleteWhenClosed;
@@ -81,13 +81,13 @@ final class Database {
             .setAtomicFlush(true)
             .setMaxOpenFiles(MAX_OPEN_FILES)
             .setMaxBackgroundJobs(2)
-            .setKeepLogFileNum(LOG_FILES_KEPT)
+            .setKeepLogFileNum(MAX_INFO_LOG_FILES)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
             .setWriteBufferSize(WRITE_BUFFER_BYTES)
             .setMaxWriteBufferNumber(2)
             .setMemtableWholeKeyFiltering(true)
-            .setMemtablePrefixBloomSizeRatio(MEMORY_FILTER_PART)
-            .setMaxBytesForLevelBase(FIRST_LEVEL_BYTES)
+            .setMemtablePrefixBloomSizeRatio(MEMTABLE_BLOOM_RATIO)
+            .setMaxBytesForLevelBase(BASE_LEVEL_BYTES)
             .setTargetFileSizeBase(FILE_BYTES)
             .setTargetFileSizeMultiplier(FILE_GROWTH)
             .setEnableBlobFiles(true)
@@ -114,8 +114,8 @@ final class Database {
     return rocks;
   }
 
-  RowCache rows() {
-    return rows;
+  RowCache rowCache() {
+    return rowCache;
   }
 
   LastChanges lastChanges() {
@@ -142,19 +142,19 @@ final class Database {
 
   /// Acquires a reference. Returns false if the database is already closed.
   boolean retain() {
-    int held;
+    int count;
     do {
-      held = references.get();
-      if (held == 0) {
+      count = references.get();
+      if (count == 0) {
         return false;
       }
-    } while (!references.compareAndSet(held, held + 1));
+    } while (!references.compareAndSet(count, count + 1));
     return true;
   }
 
   void release() {
     if (references.decrementAndGet() == 0) {
-      rows.clear();
+      rowCache.clear();
       tombstones.close();
       rocks.close();
       options.close();

@@ -18,10 +18,11 @@ public final class Directories {
 
   /// Replaces a small file atomically and durably.
   static void replace(Path file, byte[] content) throws IOException {
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    Files.write(fresh, content);
-    force(fresh);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    Files.write(temporary, content);
+    force(temporary);
+    Files.move(
+        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     force(parent(file));
   }
 
@@ -74,16 +75,16 @@ public final class Directories {
     Files.createDirectory(to);
     for (Path file : list(from)) {
       Path target = to.resolve(file.getFileName().toString());
-      boolean constant = file.toString().endsWith(".sst") || file.toString().endsWith(".blob");
+      boolean immutable = file.toString().endsWith(".sst") || file.toString().endsWith(".blob");
       if (Files.isDirectory(file)) {
         copy(file, target);
-      } else if (!constant || !linked(file, target)) {
+      } else if (!immutable || !tryLink(file, target)) {
         Files.copy(file, target);
       }
     }
   }
 
-  private static boolean linked(Path file, Path target) throws IOException {
+  private static boolean tryLink(Path file, Path target) throws IOException {
     try {
       Files.createLink(target, file);
       return true;

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /// Stores the rows of one metadata group. A commit makes the changes of one log entry visible
 /// atomically. The changes of many entries are buffered and written to RocksDB in one batch,
-/// together with the applied index (ADR 0109). RocksDB's WAL is disabled, because the Raft log is
+/// together with the applied index (ADR 0002). RocksDB's WAL is disabled, because the Raft log is
 /// replayed after a crash.
 ///
 /// One thread commits, writes checkpoints and loads them. Any thread may open views.
@@ -48,7 +48,7 @@ public final class MetadataStore implements AutoCloseable {
   private MetadataStore(Path directory, GroupIdentity identity, Database database, long index) {
     this.directory = directory;
     this.identity = identity;
-    database.lastChanges().beginAfter(index);
+    database.lastChanges().setBaseline(index);
     this.current = new SharedSnapshot(database, index);
   }
 
@@ -87,33 +87,33 @@ public final class MetadataStore implements AutoCloseable {
     if (index <= appliedIndex()) {
       return;
     }
-    List<EncodedChange> ranges = changes.stream().filter(EncodedChange::range).toList();
-    if (!ranges.isEmpty() || current.recent().full()) {
-      write();
+    List<EncodedChange> ranges = changes.stream().filter(EncodedChange::isRangeDelete).toList();
+    if (!ranges.isEmpty() || current.unflushed().isFull()) {
+      writeBuffered();
     }
-    SharedSnapshot sight = current;
-    OutcomeBounds outcomes = sight.database().outcomes();
+    SharedSnapshot snapshot = current;
+    OutcomeBounds outcomes = snapshot.database().outcomes();
     for (EncodedChange change : changes) {
-      if (!change.range()) {
-        boolean unstored =
+      if (!change.isRangeDelete()) {
+        boolean absentFromDatabase =
             change.table() == Table.OUTCOME && !change.delete() && outcomes.raise(change.key());
-        sight.recent().add(index, change, unstored);
+        snapshot.unflushed().add(index, change, absentFromDatabase);
       }
     }
-    sight.database().lastChanges().add(index, changes);
+    snapshot.database().lastChanges().add(index, changes);
     if (ranges.isEmpty()) {
-      sight.show(index);
+      snapshot.publish(index);
     } else {
-      write(index, ranges); // range deletions cannot be buffered
+      writeBuffered(index, ranges); // range deletions cannot be buffered
     }
   }
 
   /// Writes the buffer if it is full, which takes that work off the next commit's critical path.
   ///
   /// @throws StoreFailedException if the database write fails
-  public synchronized void makeRoom() {
-    if (current.recent().full()) {
-      write();
+  public synchronized void writeBufferedIfFull() {
+    if (current.unflushed().isFull()) {
+      writeBuffered();
     }
   }
 
@@ -121,14 +121,14 @@ public final class MetadataStore implements AutoCloseable {
   /// called from any thread.
   ///
   /// @throws StoreFailedException if the database write fails
-  public synchronized void write() {
-    if (!closed && current.ahead()) {
-      write(appliedIndex(), List.of());
+  public synchronized void writeBuffered() {
+    if (!closed && current.hasUnflushedEntries()) {
+      writeBuffered(appliedIndex(), List.of());
     }
   }
 
   /// @param ranges range deletions, which are applied before the buffered rows
-  private void write(long index, List<EncodedChange> ranges) {
+  private void writeBuffered(long index, List<EncodedChange> ranges) {
     Database database = current.database();
     try (WriteBatch batch = new WriteBatch()) {
       batch.put(Database.INDEX_KEY, ByteBuffer.allocate(Long.BYTES).putLong(index).array());
@@ -137,7 +137,7 @@ public final class MetadataStore implements AutoCloseable {
             StoreView.Keys.of(range.table(), range.key()),
             StoreView.Keys.of(range.table(), range.body()));
       }
-      current.recent().addTo(batch, database.rows(), index);
+      current.unflushed().addTo(batch, database.rowCache(), index);
       database.rocks().write(writeOptions, batch);
     } catch (RocksDBException e) {
       throw new StoreFailedException(
@@ -162,10 +162,10 @@ public final class MetadataStore implements AutoCloseable {
   /// Returns a view as of the last commit. The caller closes it.
   public StoreView view() {
     while (true) {
-      SharedSnapshot sight = current;
+      SharedSnapshot snapshot = current;
       requireOpen();
-      if (sight.retain()) {
-        return new StoreView(sight);
+      if (snapshot.retain()) {
+        return new StoreView(snapshot);
       }
     }
   }
@@ -174,7 +174,7 @@ public final class MetadataStore implements AutoCloseable {
   ///
   /// @throws StoreFailedException if the database write fails
   public void flush() throws IOException {
-    write();
+    writeBuffered();
     Database database = current.database();
     if (!database.retain()) {
       return; // replaced by a checkpoint, which is already durable
@@ -219,7 +219,7 @@ public final class MetadataStore implements AutoCloseable {
   ///
   /// @return the checkpoint's files, relative to that directory
   public List<String> checkpoint(Path target) throws IOException {
-    write();
+    writeBuffered();
     Database database = current.database();
     Path rows = target.resolve(ROWS);
     Files.createDirectories(target);
@@ -252,10 +252,15 @@ public final class MetadataStore implements AutoCloseable {
   /// @throws StoreRefusedException if the checkpoint has a different identity
   public synchronized boolean load(Path checkpoint) throws IOException {
     requireOpen();
-    GroupIdentity theirs = StateDirectory.readIdentity(checkpoint.resolve(IDENTITY));
-    if (!theirs.equals(identity)) {
+    GroupIdentity checkpointIdentity = StateDirectory.readIdentity(checkpoint.resolve(IDENTITY));
+    if (!checkpointIdentity.equals(identity)) {
       throw new StoreRefusedException(
-          "checkpoint in " + checkpoint + " belongs to " + theirs + ", but this store belongs to " + identity);
+          "checkpoint in "
+              + checkpoint
+              + " belongs to "
+              + checkpointIdentity
+              + ", but this store belongs to "
+              + identity);
     }
     long index = indexOf(checkpoint);
     if (index <= appliedIndex()) {
@@ -263,22 +268,27 @@ public final class MetadataStore implements AutoCloseable {
       return false;
     }
     Database loaded;
-    long found;
+    long actualIndex;
     try {
-      loaded = new StateDirectory(directory).adopt(checkpoint.resolve(ROWS));
-      found = loaded.appliedIndex();
+      loaded = new StateDirectory(directory).importCheckpoint(checkpoint.resolve(ROWS));
+      actualIndex = loaded.appliedIndex();
     } catch (RocksDBException e) {
       throw new IOException("checkpoint in " + checkpoint + ": " + e.getMessage(), e);
     }
-    if (found != index) {
+    if (actualIndex != index) {
       loaded.deleteWhenClosed();
       loaded.release();
       throw new IOException(
-          "checkpoint in " + checkpoint + " declares index " + index + " but contains index " + found);
+          "checkpoint in "
+              + checkpoint
+              + " declares index "
+              + index
+              + " but contains index "
+              + actualIndex);
     }
-    StateDirectory.point(directory, loaded.directory());
+    StateDirectory.setCurrent(directory, loaded.directory());
     current.database().deleteWhenClosed();
-    loaded.lastChanges().beginAfter(index);
+    loaded.lastChanges().setBaseline(index);
     replace(new SharedSnapshot(loaded, index));
     LOG.info("state at index {} loaded from a checkpoint", index);
     return true;
@@ -291,7 +301,7 @@ public final class MetadataStore implements AutoCloseable {
       return;
     }
     try {
-      write();
+      writeBuffered();
     } catch (StoreFailedException e) {
       LOG.warn("final write failed; the Raft log will be replayed at next start", e);
     }

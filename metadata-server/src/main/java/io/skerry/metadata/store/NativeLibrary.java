@@ -21,7 +21,7 @@ public final class NativeLibrary {
   private static final class Loaded {
     static {
       try {
-        if (installed()) {
+        if (tryLoadInstalled()) {
           RocksDB.loadLibrary();
         } else {
           extractAndLoad();
@@ -35,7 +35,7 @@ public final class NativeLibrary {
 
     /// Tries the library installed with the distribution, which needs no writable directory.
     @SuppressWarnings("restricted") // native access is enabled for RocksDB
-    private static boolean installed() {
+    private static boolean tryLoadInstalled() {
       try {
         System.loadLibrary(Environment.getJniLibraryName("rocksdb"));
         return true;

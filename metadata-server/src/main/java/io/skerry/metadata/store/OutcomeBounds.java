@@ -18,20 +18,20 @@ import org.slf4j.LoggerFactory;
 /// be too high but is never too low, even for old views.
 final class OutcomeBounds {
   private static final Logger LOG = LoggerFactory.getLogger(OutcomeBounds.class);
-  private static final int PLACES = 16_384;
+  private static final int SLOTS = 16_384;
   private static final int KEY_BYTES = 2 * Long.BYTES;
 
-  private final AtomicLongArray highest = new AtomicLongArray(PLACES);
-  private final boolean known;
+  private final AtomicLongArray highest = new AtomicLongArray(SLOTS);
+  private final boolean enabled;
 
   /// Scans the existing outcomes. Must run before the first write.
   OutcomeBounds(RocksDB rocks) {
-    known = read(rocks);
+    enabled = read(rocks);
   }
 
   private boolean read(RocksDB rocks) {
     byte[] table = StoreView.Keys.of(Table.OUTCOME, new byte[0]);
-    try (Slice end = new Slice(StoreView.Keys.behind(table));
+    try (Slice end = new Slice(StoreView.Keys.upperBound(table));
         ReadOptions bounded = new ReadOptions().setIterateUpperBound(end).setFillCache(false);
         RocksIterator rows = rocks.newIterator(bounded)) {
       for (rows.seek(table); rows.isValid(); rows.next()) {
@@ -52,21 +52,21 @@ final class OutcomeBounds {
   boolean raise(byte[] key) {
     boolean first = excludes(key);
     if (key.length == KEY_BYTES) {
-      highest.accumulateAndGet(place(key), number(key), Math::max);
+      highest.accumulateAndGet(slot(key), requestNumber(key), Math::max);
     }
     return first;
   }
 
   /// Returns true if no view can contain an outcome with this key.
   boolean excludes(byte[] key) {
-    return known && key.length == KEY_BYTES && number(key) > highest.get(place(key));
+    return enabled && key.length == KEY_BYTES && requestNumber(key) > highest.get(slot(key));
   }
 
-  private static int place(byte[] key) {
-    return Math.floorMod(ByteBuffer.wrap(key).getLong(), PLACES);
+  private static int slot(byte[] key) {
+    return Math.floorMod(ByteBuffer.wrap(key).getLong(), SLOTS);
   }
 
-  private static long number(byte[] key) {
+  private static long requestNumber(byte[] key) {
     return ByteBuffer.wrap(key).getLong(Long.BYTES);
   }
 }

@@ -24,18 +24,20 @@ import org.jspecify.annotations.Nullable;
 /// writer can test for a key without locking.
 final class RowCache {
   /// All databases of the process share one eighth of the heap.
-  private static final long HEAP_PARTS = 8;
+  private static final long HEAP_DIVISOR = 8;
 
   /// Conservative estimates of the per-entry overhead and of the growth of a row when decoded.
   private static final int ENTRY_BYTES = 300;
 
-  private static final int DECODED = 4;
+  private static final int DECODED_SIZE_FACTOR = 4;
 
   /// Shared by all groups, so that memory use is independent of the number of groups.
-  private static final Cache<Place, Kept> SHARED =
+  private static final Cache<CacheKey, CachedRow> SHARED =
       Caffeine.newBuilder()
-          .maximumWeight(HeapBudget.bytes() / HEAP_PARTS)
-          .weigher((Place place, Kept kept) -> kept.weight() + place.key().bytes().length)
+          .maximumWeight(HeapBudget.bytes() / HEAP_DIVISOR)
+          .weigher(
+              (CacheKey cacheKey, CachedRow cached) ->
+                  cached.weight() + cacheKey.key().bytes().length)
           .executor(Runnable::run)
           .build();
 
@@ -49,13 +51,15 @@ final class RowCache {
   private final AtomicInteger admitting = new AtomicInteger();
 
   /// The index most recently published by the writer.
-  private volatile long changing;
+  private volatile long writeIndex;
 
-  private record Place(RowCache owner, RowKey<?> key) {
+  private record CacheKey(RowCache owner, RowKey<?> key) {
     // Owners are compared by identity.
     @Override
     public boolean equals(@Nullable Object other) {
-      return other instanceof Place place && owner == place.owner && key.equals(place.key);
+      return other instanceof CacheKey cacheKey
+          && owner == cacheKey.owner
+          && key.equals(cacheKey.key);
     }
 
     @Override
@@ -68,47 +72,51 @@ final class RowCache {
   ///
   /// @param row empty if the row does not exist
   /// @param index the index of the row's last change, or of the view that found it absent
-  record Kept(Optional<Row> row, long index, int weight) {
-    static Kept of(Table table, byte[] value) {
-      return new Kept(
+  record CachedRow(Optional<Row> row, long index, int weight) {
+    static CachedRow of(Table table, byte[] value) {
+      return new CachedRow(
           Optional.of(RowCodec.decodeStored(table, value)),
           RowCodec.storedIndex(table, value),
-          ENTRY_BYTES + DECODED * value.length);
+          ENTRY_BYTES + DECODED_SIZE_FACTOR * value.length);
     }
   }
 
   /// Inline data would evict the rows needed for path resolution, and outcomes are rarely reread.
-  static boolean keeps(Table table) {
+  static boolean isCacheable(Table table) {
     return table != Table.INLINE_BYTES && table != Table.OUTCOME;
   }
 
   /// Returns the cached result for a key if it is valid for a view at this index.
-  Optional<Kept> get(RowKey<?> key, long view) {
-    return Optional.ofNullable(SHARED.getIfPresent(new Place(this, key)))
-        .filter(kept -> kept.index() <= view);
+  Optional<CachedRow> get(RowKey<?> key, long viewIndex) {
+    return Optional.ofNullable(SHARED.getIfPresent(new CacheKey(this, key)))
+        .filter(cached -> cached.index() <= viewIndex);
   }
 
   /// Decodes a value read by a view, and caches it if it is still current and was read twice
   /// before.
   ///
   /// @param value null if the row does not exist
-  Kept decode(RowKey<?> key, byte @Nullable [] value, long view) {
-    Kept kept =
-        value == null ? new Kept(Optional.empty(), view, ENTRY_BYTES) : Kept.of(key.table(), value);
-    Place place = new Place(this, key);
-    if (seenTwice(place) && changing <= view) {
+  CachedRow decode(RowKey<?> key, byte @Nullable [] value, long viewIndex) {
+    CachedRow cached =
+        value == null
+            ? new CachedRow(Optional.empty(), viewIndex, ENTRY_BYTES)
+            : CachedRow.of(key.table(), value);
+    CacheKey cacheKey = new CacheKey(this, key);
+    if (seenTwice(cacheKey) && writeIndex <= viewIndex) {
       admitting.incrementAndGet();
       try {
-        SHARED.asMap().compute(place, (_, old) -> old == null && changing <= view ? kept : old);
+        SHARED
+            .asMap()
+            .compute(cacheKey, (_, old) -> old == null && writeIndex <= viewIndex ? cached : old);
       } finally {
         admitting.decrementAndGet();
       }
     }
-    return kept;
+    return cached;
   }
 
-  private static boolean seenTwice(Place place) {
-    int hash = place.hashCode();
+  private static boolean seenTwice(CacheKey cacheKey) {
+    int hash = cacheKey.hashCode();
     int slot = (hash ^ (hash >>> Short.SIZE)) & (SEEN.length - 1);
     int once = hash << 1;
     int last = SEEN[slot];
@@ -117,35 +125,37 @@ final class RowCache {
   }
 
   /// Returns whether the writer may skip this key. Any later reader sees the published index.
-  private boolean vacant(Place place) {
-    return admitting.get() == 0 && !SHARED.asMap().containsKey(place);
+  private boolean isAbsent(CacheKey cacheKey) {
+    return admitting.get() == 0 && !SHARED.asMap().containsKey(cacheKey);
   }
 
   /// Publishes the index of an upcoming write. The writer must then put or remove each changed row.
-  void begin(long index) {
-    changing = index;
+  void beginWrite(long index) {
+    writeIndex = index;
   }
 
   void remove(RowKey<?> key) {
-    Place place = new Place(this, key);
-    if (keeps(key.table()) && !vacant(place)) {
-      SHARED.invalidate(place);
+    CacheKey cacheKey = new CacheKey(this, key);
+    if (isCacheable(key.table()) && !isAbsent(cacheKey)) {
+      SHARED.invalidate(cacheKey);
     }
   }
 
   /// Updates a row if it is cached, since it is likely to be read again.
   void put(RowKey<?> key, byte[] value) {
-    Place place = new Place(this, key);
-    if (!keeps(key.table()) || vacant(place)) {
+    CacheKey cacheKey = new CacheKey(this, key);
+    if (!isCacheable(key.table()) || isAbsent(cacheKey)) {
       return;
     }
     // computeIfPresent would check without locking first and miss a concurrent insert.
-    SHARED.asMap().compute(place, (_, old) -> old == null ? null : Kept.of(key.table(), value));
+    SHARED
+        .asMap()
+        .compute(cacheKey, (_, old) -> old == null ? null : CachedRow.of(key.table(), value));
   }
 
   /// Evicts all rows of this database when it closes.
   void clear() {
-    begin(Long.MAX_VALUE);
-    SHARED.asMap().keySet().removeIf(place -> place.owner() == this);
+    beginWrite(Long.MAX_VALUE);
+    SHARED.asMap().keySet().removeIf(cacheKey -> cacheKey.owner() == this);
   }
 }

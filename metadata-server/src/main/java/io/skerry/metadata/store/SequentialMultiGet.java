@@ -18,7 +18,7 @@ final class SequentialMultiGet {
   private static final int MIN_KEYS = 32;
 
   /// Maximum number of rows scanned per requested key.
-  private static final int MAX_GAPS = 4;
+  private static final int MAX_ROWS_PER_KEY = 4;
 
   private SequentialMultiGet() {}
 
@@ -37,17 +37,17 @@ final class SequentialMultiGet {
             .toArray();
     byte[] first = keys.get(sorted[0]);
     byte[] last = keys.get(sorted[sorted.length - 1]);
-    if (!near(first, last, (long) MAX_GAPS * keys.size())) {
+    if (!areClose(first, last, (long) MAX_ROWS_PER_KEY * keys.size())) {
       return rocks.multiGetAsList(options, keys);
     }
     byte[] @Nullable [] values = new byte[keys.size()][];
     try (RocksIterator iterator = rocks.newIterator(options)) {
       iterator.seek(first);
       for (int index : sorted) {
-        byte[] wanted = keys.get(index);
+        byte[] target = keys.get(index);
         int order = -1;
         while (iterator.isValid() && order < 0) {
-          order = Arrays.compareUnsigned(iterator.key(), wanted);
+          order = Arrays.compareUnsigned(iterator.key(), target);
           if (order < 0) {
             iterator.next();
           }
@@ -62,14 +62,15 @@ final class SequentialMultiGet {
   }
 
   /// Returns whether two keys differ only in a trailing 64-bit number, by at most `maxDistance`.
-  private static boolean near(byte[] first, byte[] last, long most) {
-    int number = first.length - Long.BYTES;
-    return number >= 0
+  private static boolean areClose(byte[] first, byte[] last, long maxDistance) {
+    int suffixOffset = first.length - Long.BYTES;
+    return suffixOffset >= 0
         && first.length == last.length
-        && Arrays.equals(first, 0, number, last, 0, number)
+        && Arrays.equals(first, 0, suffixOffset, last, 0, suffixOffset)
         && Long.compareUnsigned(
-                ByteBuffer.wrap(last).getLong(number) - ByteBuffer.wrap(first).getLong(number),
-                most)
+                ByteBuffer.wrap(last).getLong(suffixOffset)
+                    - ByteBuffer.wrap(first).getLong(suffixOffset),
+                maxDistance)
             <= 0;
   }
 }

@@ -11,8 +11,8 @@ final class SharedSnapshot {
   private final Database database;
   private final Snapshot snapshot;
   private final ReadOptions options;
-  private final ReadOptions inMemory;
-  private final UnflushedRows recent = new UnflushedRows();
+  private final ReadOptions cacheOnlyOptions;
+  private final UnflushedRows unflushed = new UnflushedRows();
   private final long storedIndex;
   private final AtomicInteger references = new AtomicInteger(1);
   private volatile long index;
@@ -23,7 +23,7 @@ final class SharedSnapshot {
     this.database = database;
     this.snapshot = database.rocks().getSnapshot();
     this.options = new ReadOptions().setSnapshot(snapshot);
-    this.inMemory = new ReadOptions(options).setReadTier(ReadTier.BLOCK_CACHE_TIER);
+    this.cacheOnlyOptions = new ReadOptions(options).setReadTier(ReadTier.BLOCK_CACHE_TIER);
     this.storedIndex = storedIndex;
     this.index = storedIndex;
   }
@@ -41,20 +41,20 @@ final class SharedSnapshot {
   }
 
   /// Returns options under which a read fails instead of accessing the disk.
-  ReadOptions inMemory() {
-    return inMemory;
+  ReadOptions cacheOnlyOptions() {
+    return cacheOnlyOptions;
   }
 
-  UnflushedRows recent() {
-    return recent;
+  UnflushedRows unflushed() {
+    return unflushed;
   }
 
   /// Makes an entry visible to new views. All its changes must already be buffered.
-  void show(long entry) {
-    index = entry;
+  void publish(long entryIndex) {
+    index = entryIndex;
   }
 
-  boolean ahead() {
+  boolean hasUnflushedEntries() {
     return index > storedIndex;
   }
 
@@ -65,20 +65,20 @@ final class SharedSnapshot {
 
   /// Acquires a reference. Returns false if the snapshot has already been released.
   boolean retain() {
-    int held;
+    int count;
     do {
-      held = references.get();
-      if (held == 0) {
+      count = references.get();
+      if (count == 0) {
         return false;
       }
-    } while (!references.compareAndSet(held, held + 1));
+    } while (!references.compareAndSet(count, count + 1));
     return true;
   }
 
   void release() {
     if (references.decrementAndGet() == 0) {
       options.close();
-      inMemory.close();
+      cacheOnlyOptions.close();
       database.rocks().releaseSnapshot(snapshot);
       snapshot.close();
       database.release();

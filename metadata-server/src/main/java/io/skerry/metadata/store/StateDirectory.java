@@ -68,7 +68,8 @@ record StateDirectory(Path directory) {
             + directory
             + (corrupt ? " is corrupt (" : " cannot be opened (")
             + reason
-            + "); nothing was changed. Move this group's whole directory aside and restart the server to fetch the state from its peers",
+            + "); nothing was changed. Move this group's whole directory aside and restart the"
+            + " server to fetch the state from its peers",
         e);
   }
 
@@ -83,7 +84,12 @@ record StateDirectory(Path directory) {
     }
     if (!name.startsWith(DATABASE) || !Files.isDirectory(directory.resolve(name))) {
       throw new StoreRefusedException(
-          "metadata state in " + directory + " is incomplete: " + pointer + " refers to missing database " + name);
+          "metadata state in "
+              + directory
+              + " is incomplete: "
+              + pointer
+              + " refers to missing database "
+              + name);
     }
     Database database = Database.open(directory.resolve(name), false);
     for (Path other : databases()) {
@@ -95,8 +101,8 @@ record StateDirectory(Path directory) {
   }
 
   /// Copies a checkpoint into this directory and opens it, without making it current.
-  Database adopt(Path rows) throws IOException, RocksDBException {
-    Path fresh = directory.resolve(DATABASE + (highest() + 1));
+  Database importCheckpoint(Path rows) throws IOException, RocksDBException {
+    Path fresh = directory.resolve(DATABASE + (highestDatabaseNumber() + 1));
     Directories.copy(rows, fresh);
     Directories.forceAll(fresh);
     Directories.force(directory);
@@ -104,7 +110,7 @@ record StateDirectory(Path directory) {
   }
 
   /// Durably makes a database the current one.
-  static void point(Path directory, Path database) throws IOException {
+  static void setCurrent(Path directory, Path database) throws IOException {
     String name = database.getFileName() + "\n";
     Directories.replace(
         directory.resolve(MetadataStore.POINTER), name.getBytes(StandardCharsets.US_ASCII));
@@ -119,11 +125,11 @@ record StateDirectory(Path directory) {
     }
     Database database = Database.open(directory.resolve(FIRST), true);
     Directories.force(directory);
-    point(directory, database.directory());
+    setCurrent(directory, database.directory());
     return database;
   }
 
-  private int highest() throws IOException {
+  private int highestDatabaseNumber() throws IOException {
     int highest = 0;
     for (Path path : databases()) {
       String number = path.getFileName().toString().substring(DATABASE.length());

@@ -23,16 +23,16 @@ import org.rocksdb.Slice;
 /// log index. Not thread-safe. Close it promptly, because it prevents compaction from dropping old
 /// rows.
 public final class StoreView implements StateReader, AutoCloseable {
-  private final SharedSnapshot sight;
+  private final SharedSnapshot snapshot;
   private final Database database;
   private final long index;
   private final AtomicBoolean closed = new AtomicBoolean();
 
   /// @param snapshot the view takes over one reference and releases it on close
-  StoreView(SharedSnapshot sight) {
-    this.sight = sight;
-    this.database = sight.database();
-    this.index = sight.index();
+  StoreView(SharedSnapshot snapshot) {
+    this.snapshot = snapshot;
+    this.database = snapshot.database();
+    this.index = snapshot.index();
   }
 
   /// Returns the Raft index of the last entry included in this view.
@@ -43,7 +43,7 @@ public final class StoreView implements StateReader, AutoCloseable {
   @Override
   public <R extends Row> Optional<R> get(RowKey<R> key) {
     try {
-      return get(key, sight.options());
+      return get(key, snapshot.options());
     } catch (RocksDBException e) {
       throw failed(e);
     }
@@ -52,7 +52,7 @@ public final class StoreView implements StateReader, AutoCloseable {
   /// Returns the result of `get` if it is available without disk I/O, otherwise empty.
   public <R extends Row> Optional<Optional<R>> fromMemory(RowKey<R> key) {
     try {
-      return Optional.of(get(key, sight.inMemory()));
+      return Optional.of(get(key, snapshot.cacheOnlyOptions()));
     } catch (RocksDBException e) {
       return Optional.empty(); // a real error resurfaces in the subsequent disk read
     }
@@ -65,19 +65,19 @@ public final class StoreView implements StateReader, AutoCloseable {
     if (key.table() == Table.OUTCOME && database.outcomes().excludes(key.bytes())) {
       return Optional.empty();
     }
-    UnflushedRows.Version changed = sight.recent().get(key, index);
+    UnflushedRows.Version changed = snapshot.unflushed().get(key, index);
     if (changed != null) {
       return (Optional<R>) changed.row();
     }
-    if (!RowCache.keeps(key.table())) {
-      return decoded(key, database.rocks().get(options, Keys.of(key)));
+    if (!RowCache.isCacheable(key.table())) {
+      return decode(key, database.rocks().get(options, Keys.of(key)));
     }
-    Optional<RowCache.Kept> kept = database.rows().get(key, index);
-    if (kept.isPresent()) {
-      return (Optional<R>) kept.get().row();
+    Optional<RowCache.CachedRow> cached = database.rowCache().get(key, index);
+    if (cached.isPresent()) {
+      return (Optional<R>) cached.get().row();
     }
     byte[] value = database.rocks().get(options, Keys.of(key));
-    return (Optional<R>) database.rows().decode(key, value, index).row();
+    return (Optional<R>) database.rowCache().decode(key, value, index).row();
   }
 
   /// Reads all keys in one database call, which is cheaper than separate lookups.
@@ -88,24 +88,24 @@ public final class StoreView implements StateReader, AutoCloseable {
     if (keys.isEmpty()) {
       return List.of(); // RocksDB asserts that the key list is not empty
     }
-    List<byte[]> asked = new ArrayList<>(keys.size());
-    keys.forEach(key -> asked.add(Keys.of(key)));
+    List<byte[]> rawKeys = new ArrayList<>(keys.size());
+    keys.forEach(key -> rawKeys.add(Keys.of(key)));
     List<byte @Nullable []> values;
     try {
-      values = SequentialMultiGet.values(database.rocks(), sight.options(), asked);
+      values = SequentialMultiGet.values(database.rocks(), snapshot.options(), rawKeys);
     } catch (RocksDBException e) {
       throw failed(e);
     }
     List<Optional<R>> rows = new ArrayList<>(keys.size());
     for (int i = 0; i < keys.size(); i++) {
-      UnflushedRows.Version changed = sight.recent().get(keys.get(i), index);
-      rows.add(changed == null ? decoded(keys.get(i), values.get(i)) : (Optional<R>) changed.row());
+      UnflushedRows.Version changed = snapshot.unflushed().get(keys.get(i), index);
+      rows.add(changed == null ? decode(keys.get(i), values.get(i)) : (Optional<R>) changed.row());
     }
     return rows;
   }
 
   @SuppressWarnings("unchecked") // a RowKey<R> always maps to an R
-  private static <R extends Row> Optional<R> decoded(RowKey<R> key, byte @Nullable [] value) {
+  private static <R extends Row> Optional<R> decode(RowKey<R> key, byte @Nullable [] value) {
     return value == null
         ? Optional.empty()
         : Optional.of((R) RowCodec.decodeStored(key.table(), value));
@@ -116,18 +116,18 @@ public final class StoreView implements StateReader, AutoCloseable {
   public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
     checkOpen();
     List<R> rows = new ArrayList<>();
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     byte[] from = Keys.of(range.table(), range.from());
-    byte[] behind = Keys.behind(Keys.of(range.table(), range.prefix()));
-    try (Slice end = new Slice(behind);
+    byte[] upperBound = Keys.upperBound(Keys.of(range.table(), range.prefix()));
+    try (Slice end = new Slice(upperBound);
         ReadOptions bounded =
-            new ReadOptions().setSnapshot(sight.snapshot()).setIterateUpperBound(end);
+            new ReadOptions().setSnapshot(snapshot.snapshot()).setIterateUpperBound(end);
         RocksIterator iterator = database.rocks().newIterator(bounded)) {
       iterator.seek(from);
       merge(iterator, range, limit, row -> rows.add((R) row));
       iterator.status();
       if (range.table() == Table.DENTRY && range.prefix().length > 0) {
-        database.tombstones().scanned(from, behind, rows.size(), began);
+        database.tombstones().onScan(from, upperBound, rows.size(), startNanos);
       }
     } catch (RocksDBException e) {
       throw failed(e);
@@ -137,11 +137,11 @@ public final class StoreView implements StateReader, AutoCloseable {
 
   /// Emits up to `limit` rows in key order. Buffered changes take precedence over stored rows.
   private void merge(RocksIterator stored, RowRange<?> range, int limit, Consumer<Row> rows) {
-    UnflushedRows.Changes changes = sight.recent().in(range, index);
+    UnflushedRows.Changes changes = snapshot.unflushed().scan(range, index);
     UnflushedRows.Version changed = changes.next();
-    int wanted = limit;
-    while (wanted > 0 && (changed != null || stored.isValid())) {
-      int order = changed == null ? 1 : order(changed.key(), stored);
+    int remaining = limit;
+    while (remaining > 0 && (changed != null || stored.isValid())) {
+      int order = changed == null ? 1 : compare(changed.key(), stored);
       Optional<Row> row;
       if (changed == null || order > 0) {
         row = Optional.of(RowCodec.decodeStored(range.table(), stored.value()));
@@ -151,32 +151,32 @@ public final class StoreView implements StateReader, AutoCloseable {
       }
       if (row.isPresent()) {
         rows.accept(row.get());
-        wanted--;
+        remaining--;
       }
-      if (order >= 0 && wanted > 0) {
+      if (order >= 0 && remaining > 0) {
         stored.next(); // only when needed: this may skip many tombstones
       }
     }
   }
 
-  private static int order(byte[] key, RocksIterator stored) {
+  private static int compare(byte[] key, RocksIterator stored) {
     if (!stored.isValid()) {
       return -1;
     }
-    byte[] whole = stored.key();
-    return Arrays.compareUnsigned(key, 0, key.length, whole, 1, whole.length);
+    byte[] fullKey = stored.key();
+    return Arrays.compareUnsigned(key, 0, key.length, fullKey, 1, fullKey.length);
   }
 
   @Override
-  public boolean unchanged(ListingDependencies listed) {
+  public boolean isUnchanged(ListingDependencies listed) {
     checkOpen();
-    return listed.index() <= index && database.lastChanges().noneAfter(listed);
+    return listed.index() <= index && database.lastChanges().isUnchanged(listed);
   }
 
   @Override
   public void close() {
     if (closed.compareAndSet(false, true)) {
-      sight.release();
+      snapshot.release();
     }
   }
 
@@ -200,15 +200,15 @@ public final class StoreView implements StateReader, AutoCloseable {
     }
 
     static byte[] of(Table table, byte[] key) {
-      byte[] whole = new byte[1 + key.length];
-      whole[0] = (byte) table.number();
-      System.arraycopy(key, 0, whole, 1, key.length);
-      return whole;
+      byte[] fullKey = new byte[1 + key.length];
+      fullKey[0] = (byte) table.number();
+      System.arraycopy(key, 0, fullKey, 1, key.length);
+      return fullKey;
     }
 
     /// Returns the exclusive upper bound of the keys with a prefix, which must not be all 0xff
     /// bytes.
-    static byte[] behind(byte[] prefix) {
+    static byte[] upperBound(byte[] prefix) {
       int last = prefix.length - 1;
       while (prefix[last] == (byte) 0xff) {
         last--;

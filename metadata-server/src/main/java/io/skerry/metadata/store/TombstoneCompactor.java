@@ -20,34 +20,34 @@ import org.slf4j.LoggerFactory;
 /// cause.
 final class TombstoneCompactor implements AutoCloseable {
   /// This many tombstones add milliseconds to a listing and always trigger a compaction.
-  static final int MIN_MARKS = 10_000;
+  static final int MANY_TOMBSTONES = 10_000;
 
   /// Fewer tombstones than this cost less than the rest of a request.
-  private static final int MARKS_FEW = 200;
+  private static final int FEW_TOMBSTONES = 200;
 
   /// Between the two thresholds, a range is compacted once skipping its tombstones has cost about
   /// as much as a compaction.
-  private static final long MIN_STEPS = 200_000;
+  private static final long MIN_TOTAL_SKIPS = 200_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(TombstoneCompactor.class);
   private static final long SLOW_NANOS = 200_000;
   private static final long ROW_NANOS = 4_000;
-  private static final long MIN_REST_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long MIN_COOLDOWN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// Limits the duty cycle to 10%. Compaction may not help while a backup pins tombstones or a busy
   /// directory keeps creating them.
-  private static final int REST_FACTOR = 9;
+  private static final int COOLDOWN_FACTOR = 9;
 
   private final RocksDB rocks;
   private final Semaphore idle = new Semaphore(1);
-  private final CompactRangeOptions merging =
+  private final CompactRangeOptions compactOptions =
       new CompactRangeOptions()
           .setCanceled(false) // the flag must exist before a compaction starts
           .setExclusiveManualCompaction(false)
           .setBottommostLevelCompaction(
               CompactRangeOptions.BottommostLevelCompaction.kForceOptimized);
   private final AtomicLong slowScans = new AtomicLong();
-  private volatile long restedAtNanos = System.nanoTime();
+  private volatile long nextRunNanos = System.nanoTime();
 
   TombstoneCompactor(RocksDB rocks) {
     this.rocks = rocks;
@@ -57,15 +57,18 @@ final class TombstoneCompactor implements AutoCloseable {
   ///
   /// @param end exclusive upper bound of the scanned range
   /// @param rows number of rows returned
-  void scanned(byte[] from, byte[] end, int rows, long beganNanos) {
+  void onScan(byte[] from, byte[] end, int rows, long startNanos) {
     long now = System.nanoTime();
-    if (now - beganNanos <= SLOW_NANOS + rows * ROW_NANOS) {
+    if (now - startNanos <= SLOW_NANOS + rows * ROW_NANOS) {
       return;
     }
     slowScans.incrementAndGet();
-    if (now - restedAtNanos >= 0 && idle.tryAcquire()) {
+    if (now - nextRunNanos >= 0 && idle.tryAcquire()) {
       try {
-        Thread.ofPlatform().name("tombstone-compactor").daemon().start(() -> examine(from, end, rows));
+        Thread.ofPlatform()
+            .name("tombstone-compactor")
+            .daemon()
+            .start(() -> examine(from, end, rows));
       } catch (OutOfMemoryError e) {
         idle.release(); // cannot start a thread; the next slow scan retries
       }
@@ -73,52 +76,56 @@ final class TombstoneCompactor implements AutoCloseable {
   }
 
   private void examine(byte[] from, byte[] end, int rows) {
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     try {
-      Stretch seen = walk(from, end, rows);
+      RangeSample sample = countTombstones(from, end, rows);
       // This scan is a sample of all slow scans, so frequently listed ranges are picked more often.
-      if (seen.marks() < Math.clamp(rows, MARKS_FEW, MIN_MARKS)) {
+      if (sample.tombstones() < Math.clamp(rows, FEW_TOMBSTONES, MANY_TOMBSTONES)) {
         slowScans.set(0);
-      } else if (seen.marks() >= MIN_MARKS || seen.marks() * slowScans.get() >= MIN_STEPS) {
+      } else if (sample.tombstones() >= MANY_TOMBSTONES
+          || sample.tombstones() * slowScans.get() >= MIN_TOTAL_SKIPS) {
         slowScans.set(0);
-        rocks.compactRange(rocks.getDefaultColumnFamily(), from, seen.end(), merging);
-        LOG.atInfo().addKeyValue("tombstones", seen.marks()).log("compacted dentry tombstones");
+        rocks.compactRange(rocks.getDefaultColumnFamily(), from, sample.end(), compactOptions);
+        LOG.atInfo()
+            .addKeyValue("tombstones", sample.tombstones())
+            .log("compacted dentry tombstones");
       }
     } catch (RocksDBException e) {
       LOG.atWarn().addKeyValue("error", e.getMessage()).log("tombstone compaction failed");
     } finally {
       long now = System.nanoTime();
-      restedAtNanos = now + Math.max(MIN_REST_NANOS, REST_FACTOR * (now - began));
+      nextRunNanos = now + Math.max(MIN_COOLDOWN_NANOS, COOLDOWN_FACTOR * (now - startNanos));
       idle.release();
     }
   }
 
   /// @param end the key at which counting stopped
   @SuppressWarnings("ArrayRecordComponent") // the array is never modified
-  record Stretch(long marks, byte[] end) {}
+  record RangeSample(long tombstones, byte[] end) {}
 
   /// Counts the tombstones skipped while iterating over `rows` rows and on to the next one.
-  Stretch walk(byte[] from, byte[] end, int rows) throws RocksDBException {
+  RangeSample countTombstones(byte[] from, byte[] end, int rows) throws RocksDBException {
     rocks.setPerfLevel(PerfLevel.ENABLE_COUNT);
     try (PerfContext counts = rocks.getPerfContext();
         Slice bound = new Slice(end);
         ReadOptions options = new ReadOptions().setIterateUpperBound(bound).setFillCache(false);
-        RocksIterator walk = rocks.newIterator(options)) {
+        RocksIterator iterator = rocks.newIterator(options)) {
       counts.reset();
-      walk.seek(from);
-      for (int row = 0; row < rows && walk.isValid(); row++) {
-        walk.next();
+      iterator.seek(from);
+      for (int row = 0; row < rows && iterator.isValid(); row++) {
+        iterator.next();
       }
-      walk.status();
-      return new Stretch(counts.getInternalDeleteSkippedCount(), walk.isValid() ? walk.key() : end);
+      iterator.status();
+      return new RangeSample(
+          counts.getInternalDeleteSkippedCount(), iterator.isValid() ? iterator.key() : end);
     }
   }
 
   /// Cancels and awaits any running compaction. Must be called before the database is closed.
   @Override
   public void close() {
-    merging.setCanceled(true);
+    compactOptions.setCanceled(true);
     idle.acquireUninterruptibly();
-    merging.close();
+    compactOptions.close();
   }
 }

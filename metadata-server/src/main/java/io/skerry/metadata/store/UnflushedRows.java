@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
-/// A multi-version buffer of the rows changed since the last RocksDB write (ADR 0109). Directories,
+/// A multi-version buffer of the rows changed since the last RocksDB write (ADR 0002). Directories,
 /// sessions and counters change with almost every entry, and outcomes are short-lived, so only the
 /// net result is written. Keys are sorted lazily by scans, which keeps key comparisons off the
 /// apply path. Supports one writer and concurrent readers.
@@ -34,12 +34,12 @@ final class UnflushedRows {
   private static final int CHANGE_BYTES = 100;
 
   private final Map<RowKey<?>, Slot> slots = new ConcurrentHashMap<>(MAX_BYTES / CHANGE_BYTES / 2);
-  private final Map<Table, Order> orders = new EnumMap<>(Table.class);
+  private final Map<Table, TableSlots> tables = new EnumMap<>(Table.class);
   private long bytes;
 
   UnflushedRows() {
     for (Table table : Table.values()) {
-      orders.put(table, new Order());
+      tables.put(table, new TableSlots());
     }
   }
 
@@ -47,15 +47,15 @@ final class UnflushedRows {
   static final class Version {
     private final long index;
     private final EncodedChange change;
-    private final @Nullable Version before;
+    private final @Nullable Version previous;
 
     /// Decoded lazily. The race is benign, because rows are immutable and can be decoded again.
     private @Nullable Row row;
 
-    private Version(long index, EncodedChange change, @Nullable Version before) {
+    private Version(long index, EncodedChange change, @Nullable Version previous) {
       this.index = index;
       this.change = change;
-      this.before = before;
+      this.previous = previous;
       this.row = change.row();
     }
 
@@ -66,12 +66,12 @@ final class UnflushedRows {
 
     /// Returns the row, or empty if this version is a deletion.
     Optional<Row> row() {
-      Row known = row;
-      if (known == null && !change.delete()) {
-        known = RowCodec.decode(change.table(), change.body());
-        row = known;
+      Row decoded = row;
+      if (decoded == null && !change.delete()) {
+        decoded = RowCodec.decode(change.table(), change.body());
+        row = decoded;
       }
-      return Optional.ofNullable(known);
+      return Optional.ofNullable(decoded);
     }
   }
 
@@ -80,27 +80,27 @@ final class UnflushedRows {
     private final RowKey<?> key;
 
     /// True if the key is known to be absent from RocksDB, so that a deletion needs no tombstone.
-    private final boolean unstored;
+    private final boolean absentFromDatabase;
 
     private volatile Version newest;
 
-    Slot(RowKey<?> key, boolean unstored, Version first) {
+    Slot(RowKey<?> key, boolean absentFromDatabase, Version first) {
       this.key = key;
-      this.unstored = unstored;
+      this.absentFromDatabase = absentFromDatabase;
       this.newest = first;
     }
 
-    @Nullable Version at(long view) {
+    @Nullable Version versionAt(long viewIndex) {
       Version version = newest;
-      while (version != null && version.index > view) {
-        version = version.before;
+      while (version != null && version.index > viewIndex) {
+        version = version.previous;
       }
       return version;
     }
   }
 
   /// The slots of one table.
-  private static final class Order {
+  private static final class TableSlots {
     /// In insertion order, which consists of sorted runs. Confined to the writer.
     private final List<Slot> all = new ArrayList<>();
 
@@ -121,7 +121,7 @@ final class UnflushedRows {
   ///
   /// @param change a single-row change
   /// @param absentFromDatabase whether the key is known to be absent from RocksDB
-  void add(long index, EncodedChange change, boolean unstored) {
+  void add(long index, EncodedChange change, boolean absentFromDatabase) {
     bytes += CHANGE_BYTES + change.key().length + change.body().length;
     RowKey<?> key = new RowKey<>(change.table(), change.key());
     Slot slot = slots.get(key);
@@ -129,54 +129,54 @@ final class UnflushedRows {
       slot.newest = new Version(index, change, slot.newest);
       return;
     }
-    slot = new Slot(key, unstored, new Version(index, change, null));
+    slot = new Slot(key, absentFromDatabase, new Version(index, change, null));
     slots.put(key, slot);
-    Order order = order(key.table());
-    order.all.add(slot);
-    order.unsorted.add(slot);
+    TableSlots tableSlots = slotsOf(key.table());
+    tableSlots.all.add(slot);
+    tableSlots.unsorted.add(slot);
   }
 
-  private Order order(Table table) {
-    return Objects.requireNonNull(orders.get(table));
+  private TableSlots slotsOf(Table table) {
+    return Objects.requireNonNull(tables.get(table));
   }
 
-  boolean full() {
+  boolean isFull() {
     return bytes >= MAX_BYTES;
   }
 
   /// Returns the latest version visible at the index, or null if the view should read RocksDB.
-  @Nullable Version get(RowKey<?> key, long view) {
+  @Nullable Version get(RowKey<?> key, long viewIndex) {
     Slot slot = slots.get(key);
-    return slot == null ? null : slot.at(view);
+    return slot == null ? null : slot.versionAt(viewIndex);
   }
 
   /// Returns the versions in a range that are visible at the index.
-  Changes in(RowRange<?> range, long view) {
-    return new Changes(order(range.table()).from(range.from()), range, view);
+  Changes scan(RowRange<?> range, long viewIndex) {
+    return new Changes(slotsOf(range.table()).from(range.from()), range, viewIndex);
   }
 
   /// Iterates over versions in key order.
   static final class Changes {
-    private final Iterator<Slot> rest;
+    private final Iterator<Slot> remaining;
     private final RowRange<?> range;
-    private final long view;
+    private final long viewIndex;
 
-    private Changes(Iterator<Slot> rest, RowRange<?> range, long view) {
-      this.rest = rest;
+    private Changes(Iterator<Slot> remaining, RowRange<?> range, long viewIndex) {
+      this.remaining = remaining;
       this.range = range;
-      this.view = view;
+      this.viewIndex = viewIndex;
     }
 
     /// Returns the next version, or null at the end.
     @Nullable Version next() {
-      while (rest.hasNext()) {
-        Slot slot = rest.next();
+      while (remaining.hasNext()) {
+        Slot slot = remaining.next();
         if (!range.contains(slot.key.bytes())) {
           return null;
         }
-        Version shown = slot.at(view);
-        if (shown != null) {
-          return shown;
+        Version visible = slot.versionAt(viewIndex);
+        if (visible != null) {
+          return visible;
         }
       }
       return null;
@@ -186,16 +186,16 @@ final class UnflushedRows {
   /// Adds the net changes up to `index` to a batch and updates the row cache. Uses key order, which
   /// RocksDB inserts fastest. Called only by the writer.
   void addTo(WriteBatch batch, RowCache cache, long index) throws RocksDBException {
-    cache.begin(index);
-    for (Order order : orders.values()) {
-      order.all.sort((one, other) -> one.key.compareTo(other.key));
-      for (Slot slot : order.all) {
-        Version last = slot.at(index);
+    cache.beginWrite(index);
+    for (TableSlots tableSlots : tables.values()) {
+      tableSlots.all.sort((one, other) -> one.key.compareTo(other.key));
+      for (Slot slot : tableSlots.all) {
+        Version last = slot.versionAt(index);
         if (last != null && !last.change.delete()) {
-          byte[] value = RowCodec.stored(last.index, last.change.body());
+          byte[] value = RowCodec.encodeStored(last.index, last.change.body());
           cache.put(slot.key, value);
           batch.put(StoreView.Keys.of(slot.key), value);
-        } else if (last != null && !slot.unstored) {
+        } else if (last != null && !slot.absentFromDatabase) {
           cache.remove(slot.key);
           batch.delete(StoreView.Keys.of(slot.key));
         }

@@ -86,7 +86,7 @@ class BackupFileTest {
             new BackupScan.Source(identity(0), new StoreSight(root)));
     try (BackupScan reading = new BackupScan(head, key, sources);
         DataOutputStream out = new DataOutputStream(Files.newOutputStream(file))) {
-      while (!reading.ended()) {
+      while (!reading.isFinished()) {
         byte[] part = reading.next();
         assertTrue(part.length < 3 << 20, "a part of " + part.length + " bytes");
         out.writeInt(part.length);
@@ -103,7 +103,7 @@ class BackupFileTest {
   private List<Row> read(Path file, int group) throws IOException {
     List<Row> rows = new ArrayList<>();
     try (BackupFile backup = BackupFile.open(file, master)) {
-      assertEquals(CLUSTER, backup.head().cluster());
+      assertEquals(CLUSTER, backup.header().cluster());
       for (Optional<LogEntryCodec.Entry> next = backup.next();
           next.isPresent();
           next = backup.next()) {

@@ -34,7 +34,7 @@ class RecoveredRowsTest {
 
     assertEquals(data.scan(Node.all(), 99), root.scan(Node.all(), 99));
     assertEquals(data.scan(PlacementGroup.all(), 99), root.scan(PlacementGroup.all(), 99));
-    assertEquals(data.get(MapVersion.only()), root.get(MapVersion.only()));
+    assertEquals(data.get(MapVersion.singletonKey()), root.get(MapVersion.singletonKey()));
     assertEquals(Optional.of(rotated), root.get(namespace.key()));
     assertEquals(
         List.of(new RetiredKey(namespace.id(), namespace.keyVersion(), namespace.wrappedKey())),
@@ -44,18 +44,18 @@ class RecoveredRowsTest {
 
   @Test
   void anErasedKeyDoesNotComeBackFromAGroupThatIsBehind() {
-    root.put(new MapVersion(data.get(MapVersion.only()).orElseThrow().version() + 1));
+    root.put(new MapVersion(data.get(MapVersion.singletonKey()).orElseThrow().version() + 1));
     root.put(namespace.withKey(new byte[0], namespace.keyVersion()));
 
     RecoveredRows.catchUp(root, List.of(data));
 
-    assertTrue(root.get(namespace.key()).orElseThrow().erased());
+    assertTrue(root.get(namespace.key()).orElseThrow().isErased());
   }
 
   @Test
   void nobodyWaitsForAKeyThatIsGone() {
     Namespace rotated = namespace.withKey(new byte[] {7}, namespace.keyVersion() + 1);
-    assertTrue(RecoveredRows.giveUpKeys(root, data, rotated));
-    assertFalse(RewrapFileKeys.lacksKey(root, data, rotated));
+    assertTrue(RecoveredRows.markMissingKeysDestroyed(root, data, rotated));
+    assertFalse(RewrapFileKeys.hasMissingVersions(root, data, rotated));
   }
 }

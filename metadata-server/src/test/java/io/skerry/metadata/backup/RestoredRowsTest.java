@@ -35,7 +35,7 @@ class RestoredRowsTest {
   private <R extends Row> List<Row> restored(Class<R> type) {
     return SampleRows.ALL.stream()
         .filter(type::isInstance)
-        .flatMap(row -> rule.restored(row).stream())
+        .flatMap(row -> rule.transform(row).stream())
         .toList();
   }
 
@@ -60,7 +60,7 @@ class RestoredRowsTest {
       Inode inode = (Inode) row;
       boolean file = inode.id().equals(new InodeId(17));
       assertEquals(file ? RestoredRows.GAP + 9 : inode.version(), inode.version());
-      assertFalse(file && inode.keeps(inode.version() - 1));
+      assertFalse(file && inode.extendsVersion(inode.version() - 1));
     }
   }
 
@@ -70,8 +70,8 @@ class RestoredRowsTest {
     Row users = new Counter(Counter.Kind.UID, 0, 1_001);
     assertEquals(
         Optional.of(new Counter(Counter.Kind.SESSION, 0, RestoredRows.GAP + 5)),
-        rule.restored(sessions));
-    assertEquals(Optional.of(users), rule.restored(users));
+        rule.transform(sessions));
+    assertEquals(Optional.of(users), rule.transform(users));
   }
 
   @Test
@@ -81,9 +81,9 @@ class RestoredRowsTest {
     assertEquals(List.of(), restored(Allocation.class));
     assertEquals(List.of(), restored(Garbage.class));
     Row right = Allocation.handle(7, 3, new InodeId(17));
-    assertEquals(Optional.of(right), rule.restored(right));
+    assertEquals(Optional.of(right), rule.transform(right));
     Row chunk = new Allocation(7, ChunkId.of(1, 1, 1), 3, 1, 1);
-    assertEquals(Optional.empty(), rule.restored(chunk));
+    assertEquals(Optional.empty(), rule.transform(chunk));
   }
 
   @Test
@@ -96,8 +96,8 @@ class RestoredRowsTest {
   @Test
   void whatWasDeadThenIsForgotten() {
     assertEquals(List.of(), restored(RetainedChunk.class));
-    assertEquals(Optional.empty(), rule.restored(SampleRows.CHUNK_ROW.withLiveBytes(0)));
-    assertEquals(Optional.of(SampleRows.CHUNK_ROW), rule.restored(SampleRows.CHUNK_ROW));
+    assertEquals(Optional.empty(), rule.transform(SampleRows.CHUNK_ROW.withLiveBytes(0)));
+    assertEquals(Optional.of(SampleRows.CHUNK_ROW), rule.transform(SampleRows.CHUNK_ROW));
   }
 
   @Test
@@ -110,7 +110,7 @@ class RestoredRowsTest {
     for (Row row : restored(PlacementGroup.class)) {
       PlacementGroup group = (PlacementGroup) row;
       for (PlacementGroup.Member member : group.members()) {
-        assertEquals(PlacementGroup.State.FILLING, member.state());
+        assertEquals(PlacementGroup.State.BACKFILLING, member.state());
         assertEquals(group.epoch(), member.since());
       }
     }

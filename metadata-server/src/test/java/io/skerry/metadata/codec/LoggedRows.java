@@ -6,7 +6,7 @@ import io.skerry.metadata.state.Change;
 import java.nio.ByteBuffer;
 import java.util.List;
 
-/// P2: the leader applies its own rows, followers what they decode (ADR 0110).
+/// P2: the leader applies its own rows, followers what they decode (ADR 0002).
 public final class LoggedRows {
   private static final GroupIdentity IDENTITY = new GroupIdentity("c1", 2, 3);
 

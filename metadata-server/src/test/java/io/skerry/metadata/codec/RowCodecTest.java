@@ -21,7 +21,7 @@ final class RowCodecTest {
     for (Row row : SampleRows.ALL) {
       Table table = row.key().table();
       seen.add(table);
-      byte[] stored = RowCodec.stored(1L << 40, RowCodec.encode(row));
+      byte[] stored = RowCodec.encodeStored(1L << 40, RowCodec.encode(row));
       assertEquals(row, RowCodec.decodeStored(table, stored));
       assertEquals(1L << 40, RowCodec.storedIndex(table, stored));
     }
@@ -93,12 +93,12 @@ final class RowCodecTest {
     byte[] body = {1, 2, 3};
     assertArrayEquals(
         HexFormat.of().parseHex("01" + "0000000000000102" + "010203"),
-        RowCodec.stored(0x102, body));
+        RowCodec.encodeStored(0x102, body));
   }
 
   @Test
   void valueOfAnotherVersionIsRefused() {
-    byte[] stored = RowCodec.stored(1, RowCodec.encode(SampleRows.INODE));
+    byte[] stored = RowCodec.encodeStored(1, RowCodec.encode(SampleRows.INODE));
     stored[0] = 2;
     CodecException refused =
         assertThrows(CodecException.class, () -> RowCodec.decodeStored(Table.INODE, stored));
@@ -117,10 +117,11 @@ final class RowCodecTest {
         CodecException.class, () -> RowCodec.decodeStored(Table.INODE, new byte[] {1, 0, 0}));
     assertThrows(
         CodecException.class,
-        () -> RowCodec.decodeStored(Table.INODE, RowCodec.stored(1, new byte[] {-1, -1, -1})));
+        () ->
+            RowCodec.decodeStored(Table.INODE, RowCodec.encodeStored(1, new byte[] {-1, -1, -1})));
     assertThrows(
         CodecException.class,
-        () -> RowCodec.decodeStored(Table.INODE, RowCodec.stored(1, new byte[0])));
+        () -> RowCodec.decodeStored(Table.INODE, RowCodec.encodeStored(1, new byte[0])));
   }
 
   private static void assertGolden(String hex, Row row) {

@@ -86,7 +86,7 @@ public final class SampleRows {
       new Chunk(CHUNK, 3, 21, 2, 12, 16 << 20, 0xdeadbeef, (16 << 20) - 1);
   static final Chunk CODED =
       CHUNK_ROW.withShards(
-          new Chunk.Coded(new ErasureScheme(4, 2), ChunkId.of(0xabcdef012345L, 1, 50), 3),
+          new Chunk.ShardSet(new ErasureScheme(4, 2), ChunkId.of(0xabcdef012345L, 1, 50), 3),
           /* copies= */ false);
   static final Chunk SHARD =
       new Chunk(
@@ -110,22 +110,26 @@ public final class SampleRows {
           List.of(
               new PlacementGroup.Member(4, PlacementGroup.State.FULL, 1),
               new PlacementGroup.Member(5, PlacementGroup.State.LEAVING, 6),
-              new PlacementGroup.Member(6, PlacementGroup.State.FILLING, 6),
+              new PlacementGroup.Member(6, PlacementGroup.State.BACKFILLING, 6),
               new PlacementGroup.Member(7, PlacementGroup.State.SURPLUS, 7)));
   static final Node DRAINED =
       new Node(
               5,
               "s5",
               Role.STORAGE,
-              new Node.Place("a", "r1"),
+              new Node.Location("a", "r1"),
               "127.0.0.1:9001",
               true,
               new Node.Space(1L << 45, 1L << 44))
-          .withDuty(Node.Duty.DRAINING);
+          .withAdminState(Node.AdminState.DRAINING);
   static final Sweep SWEEP = new Sweep(22, 6, 6, CHUNK, true, false);
   static final Peer PEER =
       new Peer(
-          "m4", new Node.Place("b", "r2"), "127.0.0.1:9404", "127.0.0.1:9504", Peer.State.LEAVING);
+          "m4",
+          new Node.Location("b", "r2"),
+          "127.0.0.1:9404",
+          "127.0.0.1:9504",
+          Peer.State.LEAVING);
 
   static final Lock LOCK =
       new Lock(
@@ -151,15 +155,15 @@ public final class SampleRows {
           List.of(
               new FeedBatch.Event(
                   FeedBatch.Kind.MOVED,
-                  new FeedBatch.Place(1, "new"),
-                  new FeedBatch.Place(0, "old"),
-                  new FeedBatch.What(new InodeId(17), FileType.REGULAR, 5L << 40, 9, false),
+                  new FeedBatch.Location(1, "new"),
+                  new FeedBatch.Location(0, "old"),
+                  new FeedBatch.Subject(new InodeId(17), FileType.REGULAR, 5L << 40, 9, false),
                   "user/alice"),
               new FeedBatch.Event(
                   FeedBatch.Kind.REMOVED,
-                  new FeedBatch.Place(0, "gone"),
-                  FeedBatch.Place.NONE,
-                  new FeedBatch.What(new InodeId(18), FileType.DIRECTORY, 0, 0, true),
+                  new FeedBatch.Location(0, "gone"),
+                  FeedBatch.Location.NONE,
+                  new FeedBatch.Subject(new InodeId(18), FileType.DIRECTORY, 0, 0, true),
                   "user/bob")));
 
   static final TrashedInode TRASHED =
@@ -196,8 +200,8 @@ public final class SampleRows {
               0,
               0,
               new InodeExtras(5L << 32 | 1, 7, 8, 900, "gerät", 6, 44, 0, false, 0, 0)),
-          INODE.relaid(),
-          INODE.withExtras(INODE.extras().withKeyKnown(true)),
+          INODE.withNextLayout(),
+          INODE.withExtras(INODE.extras().withKeyExposed(true)),
           INODE.withVersion(INODE.version() - 1).withAppended(INODE.size() + 1, 7),
           new CompactionCandidate(3, new InodeId(17), 1L << 33, (1L << 33) + 5, 70_000, -7),
           new Dentry(3, InodeId.ROOT, new Name("naïve 文件"), new InodeId(17), FileType.REGULAR),
@@ -216,7 +220,7 @@ public final class SampleRows {
           INLINE_BYTES,
           new Backup(7, 1_700_000_000_000L, 1_700_000_000_001L, "admin/admin", true),
           new BackupPins(
-              List.of(new BackupPins.Hold(7, CHUNK), new BackupPins.Hold(8, BackupPins.ANY))),
+              List.of(new BackupPins.Pin(7, CHUNK), new BackupPins.Pin(8, BackupPins.UNBOUNDED))),
           new RetainedChunk(7, CHUNK),
           new FileKey(3, 12, new WrappedKey(1, new byte[] {1, -1, 0}), 8, true),
           new FileKey(3, 13, new WrappedKey(7, new byte[] {2, -1}), 0, false),
@@ -249,7 +253,7 @@ public final class SampleRows {
                   16 << 20,
                   4_096,
                   Compression.ZSTD,
-                  Optional.of(new Namespace.CodingRule(new ErasureScheme(4, 2), 3_600)),
+                  Optional.of(new Namespace.ErasureRule(new ErasureScheme(4, 2), 3_600)),
                   SiteReplicas.ANYWHERE),
               new byte[] {7},
               1,
@@ -261,7 +265,7 @@ public final class SampleRows {
               4,
               "s4",
               Role.STORAGE,
-              new Node.Place("a", "r1"),
+              new Node.Location("a", "r1"),
               "127.0.0.1:9000",
               true,
               new Node.Space(1L << 45, 1L << 44)),
@@ -269,12 +273,19 @@ public final class SampleRows {
                   6,
                   "s6",
                   Role.STORAGE,
-                  new Node.Place("a", "r1"),
+                  new Node.Location("a", "r1"),
                   "127.0.0.1:9002",
                   false,
                   new Node.Space(1L << 45, 1L << 44))
-              .awayUntil(1_900_000_000_000L),
-          new Node(7, "w1", Role.WORKER, new Node.Place("a", "r1"), "", true, new Node.Space(0, 0))
+              .withMaintenanceUntil(1_900_000_000_000L),
+          new Node(
+                  7,
+                  "w1",
+                  Role.WORKER,
+                  new Node.Location("a", "r1"),
+                  "",
+                  true,
+                  new Node.Space(0, 0))
               .revokedAt(1_800_000_000_000L),
           PEER,
           new Namespace(
@@ -297,33 +308,33 @@ public final class SampleRows {
                   1)
               .withRoles(
                   Roles.OPEN
-                      .withEverybody(NamespaceRole.NONE)
+                      .withDefaultRole(NamespaceRole.NONE)
                       .withUser(1002, NamespaceRole.OWNER)
                       .withGroup(27, NamespaceRole.READER)),
           new PlacementGroup(21, 2, List.of(4, 5, 6)),
           MOVING,
           new PlacementGroup(24, 1, List.of(5)).in(23),
-          new PlacementGroup(25, 1, List.of(4, 5, 6)).at(SiteReplicas.parse("a=2,b=1")),
+          new PlacementGroup(25, 1, List.of(4, 5, 6)).constrainedTo(SiteReplicas.parse("a=2,b=1")),
           new PlacementGroup(27, 1, List.of(5))
               .in(26)
-              .at(
+              .constrainedTo(
                   "b",
                   new SiteErasureCoding(new ErasureScheme(2, 3), SiteReplicas.parse("a=2,b=1"))),
           new PlacementGroup(28, 1, List.of(5)).in(28).withClosed(true),
-          new PlacementGroup(29, 1, List.of(5)).in(28).asDissolved(),
+          new PlacementGroup(29, 1, List.of(5)).in(28).asTombstone(),
           DRAINED,
           SWEEP,
           new User("alice", 1000, 1001, List.of(1001, 27)).revokedAt(1_700_000_000_000L),
           new User("gateway", 1002, 1002, List.of())
-              .actingFor(List.of(new IdRange(1000, 1001), new IdRange(5_000, 5_000))),
+              .withImpersonatedUids(List.of(new IdRange(1000, 1001), new IdRange(5_000, 5_000))),
           new UserGroup("staff", 1001),
           new Token(
-              new byte[32], Role.WORKER, "w1", new Node.Place("b", "r2"), 5, Optional.empty()),
+              new byte[32], Role.WORKER, "w1", new Node.Location("b", "r2"), 5, Optional.empty()),
           new Token(
               new byte[32],
               Role.STORAGE,
               "s1",
-              new Node.Place("b", "r2"),
+              new Node.Location("b", "r2"),
               5,
               Optional.of(new Token.Use(new byte[] {1, 2}, 4))),
           new AccessToken(

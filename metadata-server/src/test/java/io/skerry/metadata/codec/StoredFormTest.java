@@ -76,7 +76,7 @@ final class StoredFormTest {
     for (int i = 0; i < DAMAGES; i++) {
       Row row = SampleRows.ALL.get(random.nextInt(SampleRows.ALL.size()));
       Table table = row.key().table();
-      byte[] stored = damaged(RowCodec.stored(1, RowCodec.encode(row)), random);
+      byte[] stored = damaged(RowCodec.encodeStored(1, RowCodec.encode(row)), random);
       ByteBuffer read = ByteBuffer.wrap(damaged(entry, random));
       rows += refusals(() -> RowCodec.decodeStored(table, stored), table.toString());
       entries += refusals(() -> LogEntryCodec.decode(read), "log entry");

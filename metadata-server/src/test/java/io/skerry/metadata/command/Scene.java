@@ -84,7 +84,7 @@ public final class Scene {
   public static ImportClusterMap adoption(int epoch) {
     List<Node> nodes = new ArrayList<>();
     for (int id = 1; id <= 4; id++) {
-      Node.Place place = new Node.Place(id % 2 == 0 ? "a" : "b", "r1");
+      Node.Location place = new Node.Location(id % 2 == 0 ? "a" : "b", "r1");
       Node.Space space = new Node.Space(1L << 40, 1L << 39);
       nodes.add(new Node(id, "s" + id, Role.STORAGE, place, "host:" + id, true, space));
     }
@@ -164,7 +164,7 @@ public final class Scene {
 
   public Inode stat(String path) {
     try {
-      return new Lookup(ADMIN, at(path)).answer(store);
+      return new Lookup(ADMIN, at(path)).execute(store);
     } catch (RejectedException e) {
       throw new AssertionError(path + ": " + e.code(), e);
     }
@@ -172,7 +172,7 @@ public final class Scene {
 
   public boolean exists(String path) {
     try {
-      return new Lookup(ADMIN, at(path)).answer(store).links() > 0;
+      return new Lookup(ADMIN, at(path)).execute(store).links() > 0;
     } catch (RejectedException e) {
       return false;
     }
@@ -213,7 +213,7 @@ public final class Scene {
       stripe.add(new PlacementGroup(first + i, 1, List.of(nodes.get(i))).in(first));
     }
     ImportClusterMap now = adoption(1);
-    long version = store.get(MapVersion.only()).orElseThrow().version() + 1;
+    long version = store.get(MapVersion.singletonKey()).orElseThrow().version() + 1;
     return new ImportClusterMap(5, 1, now.cluster(), version, List.of(), stripe, List.of());
   }
 
@@ -264,27 +264,28 @@ public final class Scene {
         file.id(),
         file.fileKey(),
         List.of(chunks),
-        CommitFile.Where.OVER,
-        CommitFile.Given.NONE,
+        CommitFile.WriteMode.OVERWRITE,
+        CommitFile.Attributes.NONE,
         0);
   }
 
   /// The same commit, replacing all content.
   public static CommitFile replacing(CommitFile c) {
-    return going(c, CommitFile.Where.INSTEAD);
+    return going(c, CommitFile.WriteMode.REPLACE);
   }
 
   /// The same commit, its chunks going elsewhere.
-  public static CommitFile going(CommitFile c, CommitFile.Where where) {
-    return like(c, where, c.given());
+  public static CommitFile going(CommitFile c, CommitFile.WriteMode where) {
+    return like(c, where, c.attributes());
   }
 
   /// The same commit with times.
-  public static CommitFile at(CommitFile c, CommitFile.Given given) {
-    return like(c, c.where(), given);
+  public static CommitFile at(CommitFile c, CommitFile.Attributes given) {
+    return like(c, c.writeMode(), given);
   }
 
-  private static CommitFile like(CommitFile c, CommitFile.Where where, CommitFile.Given given) {
+  private static CommitFile like(
+      CommitFile c, CommitFile.WriteMode where, CommitFile.Attributes given) {
     return new CommitFile(
         c.nowNanos(),
         c.caller(),

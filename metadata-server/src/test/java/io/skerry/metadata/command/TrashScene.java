@@ -52,8 +52,8 @@ public record TrashScene(Scene fixture) {
     long before = Long.MAX_VALUE;
     do {
       ListTrash.Page page =
-          new ListTrash(caller, NAMESPACE, path, before, 2).answer(fixture.store());
-      page.found().forEach(found -> paths.add(found.path()));
+          new ListTrash(caller, NAMESPACE, path, before, 2).execute(fixture.store());
+      page.entries().forEach(found -> paths.add(found.path()));
       before = page.next();
     } while (before != 0);
     return paths;

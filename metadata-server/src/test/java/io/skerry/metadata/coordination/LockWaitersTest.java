@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.command.fs.AcquireLock;
 import io.skerry.metadata.command.fs.ReleaseLocks;
-import io.skerry.metadata.coordination.LockWaiters.Answer;
 import io.skerry.metadata.coordination.LockWaiters.File;
+import io.skerry.metadata.coordination.LockWaiters.Result;
 import io.skerry.metadata.coordination.LockWaiters.Wait;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.Lock;
@@ -38,7 +38,7 @@ final class LockWaitersTest {
   private void release(LockRequest wish) {
     fixture.done(
         new ReleaseLocks(Scene.ALICE, Scene.NAMESPACE, file.id(), wish.owner(), wish.range()));
-    waits.changed(List.of(new File(Scene.NAMESPACE, file.id())), fixture.store());
+    waits.onLocksChanged(List.of(new File(Scene.NAMESPACE, file.id())), fixture.store());
   }
 
   private Wait await(LockRequest wish, long place) {
@@ -46,7 +46,7 @@ final class LockWaitersTest {
     Wait wait =
         waits.add(
             Scene.NAMESPACE, file.id(), wish, place, response -> told.add(owner + " " + response));
-    waits.look(wait, fixture.store());
+    waits.check(wait, fixture.store());
     return wait;
   }
 
@@ -79,9 +79,9 @@ final class LockWaitersTest {
     take(held);
     Wait first = await(wish(2, 0, 9, true), 0);
     await(wish(3, 0, 9, true), 0);
-    waits.end(first);
-    waits.end(first);
-    await(wish(2, 0, 9, true), first.place());
+    waits.cancel(first);
+    waits.cancel(first);
+    await(wish(2, 0, 9, true), first.position());
     release(held);
     assertEquals(List.of("2 HELD", "2 FREE"), told);
   }
@@ -112,7 +112,7 @@ final class LockWaitersTest {
     take(wish(1, 0, 9, true));
     await(wish(2, 0, 9, true), 0);
     await(wish(3, 0, 9, true), 0);
-    waits.cease();
+    waits.onLeaderStop();
     assertEquals(List.of("2 HELD", "3 HELD"), told);
     assertEquals(0, waits.count());
   }
@@ -124,7 +124,7 @@ final class LockWaitersTest {
       waits.add(Scene.NAMESPACE, file.id(), wish(1, 0, 0, true), 0, response -> {});
     }
     await(wish(2, 0, 0, true), 0);
-    assertEquals(List.of("2 " + Answer.CROWDED), told);
+    assertEquals(List.of("2 " + Result.QUEUE_FULL), told);
     assertEquals(LockWaiters.MAX_WAITS, waits.count());
   }
 }

@@ -24,54 +24,54 @@ class OpenFileTableTest {
 
   @Test
   void aHoldLastsUntilItIsNotStatedAgain() {
-    assertFalse(book.held(1, FILE));
-    book.opened(1, FILE, 77);
+    assertFalse(book.isLeased(1, FILE));
+    book.recordOpen(1, FILE, 77);
     pass(9);
-    assertTrue(book.held(1, FILE));
-    book.opened(1, FILE, 77);
+    assertTrue(book.isLeased(1, FILE));
+    book.recordOpen(1, FILE, 77);
     pass(9);
-    assertTrue(book.held(1, FILE));
-    assertFalse(book.held(2, FILE));
-    assertFalse(book.held(1, new InodeId(6)));
+    assertTrue(book.isLeased(1, FILE));
+    assertFalse(book.isLeased(2, FILE));
+    assertFalse(book.isLeased(1, new InodeId(6)));
 
     pass(1);
-    assertFalse(book.held(1, FILE));
+    assertFalse(book.isLeased(1, FILE));
   }
 
   @Test
   void wordOfAnEarlierCloseDoesNotEndALaterOpen() {
-    book.opened(1, FILE, 77);
-    book.stated(1, FILE, 77);
+    book.recordOpen(1, FILE, 77);
+    book.renew(1, FILE, 77);
     book.closed(1, FILE, 77);
-    assertFalse(book.held(1, FILE));
-    book.opened(1, FILE, 77);
-    book.opened(1, FILE, 77);
+    assertFalse(book.isLeased(1, FILE));
+    book.recordOpen(1, FILE, 77);
+    book.recordOpen(1, FILE, 77);
     book.closed(1, FILE, 77);
-    assertTrue(book.held(1, FILE));
+    assertTrue(book.isLeased(1, FILE));
     pass(10);
-    assertFalse(book.held(1, FILE));
+    assertFalse(book.isLeased(1, FILE));
   }
 
   @Test
   void aFileIsSharedFromItsSecondOpenOnButNotByACreationThatWasTriedTwice() {
-    book.made(1, FILE, 78);
-    book.made(1, FILE, 77);
-    book.made(1, FILE, 77);
-    assertFalse(book.shared(1, FILE));
-    book.opened(1, FILE, 78);
-    assertTrue(book.shared(1, FILE));
+    book.recordCreate(1, FILE, 78);
+    book.recordCreate(1, FILE, 77);
+    book.recordCreate(1, FILE, 77);
+    assertFalse(book.isShared(1, FILE));
+    book.recordOpen(1, FILE, 78);
+    assertTrue(book.isShared(1, FILE));
   }
 
   @Test
   void aFileIsHeldUntilTheLastSessionHasClosedIt() {
-    book.opened(1, FILE, 77);
-    book.opened(1, FILE, 78);
+    book.recordOpen(1, FILE, 77);
+    book.recordOpen(1, FILE, 78);
     book.closed(1, FILE, 79);
     book.closed(1, FILE, 77);
-    assertTrue(book.held(1, FILE));
+    assertTrue(book.isLeased(1, FILE));
 
     book.closed(1, FILE, 78);
-    assertFalse(book.held(1, FILE));
+    assertFalse(book.isLeased(1, FILE));
     book.closed(1, FILE, 78);
   }
 
@@ -80,77 +80,77 @@ class OpenFileTableTest {
     int files = OpenFileTable.MAX_FILES / 4;
     for (long session = 1; session <= 4; session++) {
       for (int i = 0; i < files; i++) {
-        book.opened(1, new InodeId(1_000 + i), session);
+        book.recordOpen(1, new InodeId(1_000 + i), session);
       }
       pass(1);
     }
-    book.opened(1, new InodeId(1_000), 5);
-    assertTrue(book.unheard());
+    book.recordOpen(1, new InodeId(1_000), 5);
+    assertTrue(book.isInGracePeriod());
 
     pass(5);
     for (int i = 0; i < files; i++) {
-      book.opened(1, new InodeId(1_000 + i), 4);
+      book.recordOpen(1, new InodeId(1_000 + i), 4);
     }
     pass(5);
     book.sweep();
-    book.opened(1, FILE, 5);
+    book.recordOpen(1, FILE, 5);
 
-    assertFalse(book.unheard());
-    assertTrue(book.held(1, new InodeId(1_000)));
+    assertFalse(book.isInGracePeriod());
+    assertTrue(book.isLeased(1, new InodeId(1_000)));
   }
 
   @Test
   void chunksAreKeptLikewise() {
-    assertFalse(book.kept(CHUNK));
-    book.keep(List.of(CHUNK));
+    assertFalse(book.isChunkLeased(CHUNK));
+    book.renewChunks(List.of(CHUNK));
     pass(9);
-    assertTrue(book.kept(CHUNK));
+    assertTrue(book.isChunkLeased(CHUNK));
     book.sweep();
-    assertTrue(book.kept(CHUNK));
+    assertTrue(book.isChunkLeased(CHUNK));
 
     pass(1);
-    assertFalse(book.kept(CHUNK));
+    assertFalse(book.isChunkLeased(CHUNK));
     book.sweep();
-    assertFalse(book.kept(CHUNK));
+    assertFalse(book.isChunkLeased(CHUNK));
   }
 
   @Test
   void aNewLeaderTakesEverythingAsHeldUntilEverybodyWasHeard() {
-    book.opened(1, FILE, 77);
-    book.lead(/* sessions= */ true);
+    book.recordOpen(1, FILE, 77);
+    book.onLeaderStart(/* sessions= */ true);
     InodeId other = new InodeId(6);
-    assertTrue(book.unheard() && book.held(1, other) && book.kept(CHUNK));
+    assertTrue(book.isInGracePeriod() && book.isLeased(1, other) && book.isChunkLeased(CHUNK));
     pass(5);
-    book.opened(1, FILE, 77);
+    book.recordOpen(1, FILE, 77);
 
     pass(5);
-    assertFalse(book.unheard() || book.held(1, other) || book.kept(CHUNK));
-    assertTrue(book.held(1, FILE));
+    assertFalse(book.isInGracePeriod() || book.isLeased(1, other) || book.isChunkLeased(CHUNK));
+    assertTrue(book.isLeased(1, FILE));
   }
 
   @Test
   void whereThereIsNoSessionNobodyHasAnythingOpen() {
-    book.opened(1, FILE, 77);
-    book.lead(/* sessions= */ false);
+    book.recordOpen(1, FILE, 77);
+    book.onLeaderStart(/* sessions= */ false);
 
-    assertFalse(book.unheard() || book.held(1, FILE));
+    assertFalse(book.isInGracePeriod() || book.isLeased(1, FILE));
   }
 
   @Test
   void whatIsTooMuchToRememberIsTakenAsHeld() {
     for (int i = 0; i < OpenFileTable.MAX_FILES; i++) {
-      book.opened(1, new InodeId(1_000 + i), 77);
+      book.recordOpen(1, new InodeId(1_000 + i), 77);
     }
-    assertFalse(book.held(1, FILE));
+    assertFalse(book.isLeased(1, FILE));
 
-    book.opened(1, FILE, 77);
-    assertTrue(book.unheard() && book.held(2, FILE));
+    book.recordOpen(1, FILE, 77);
+    assertTrue(book.isInGracePeriod() && book.isLeased(2, FILE));
 
     pass(10);
     book.sweep();
-    assertFalse(book.unheard());
-    book.opened(1, FILE, 77);
-    assertTrue(book.held(1, FILE));
-    assertEquals(LIFE.toMillis(), book.lifeMillis());
+    assertFalse(book.isInGracePeriod());
+    book.recordOpen(1, FILE, 77);
+    assertTrue(book.isLeased(1, FILE));
+    assertEquals(LIFE.toMillis(), book.ttlMillis());
   }
 }

@@ -39,7 +39,7 @@ class FsckScanTest {
   private static final Set<Table> ALONE =
       EnumSet.of(
           Table.ALLOCATION,
-          Table.BACKUP_HOLDS,
+          Table.BACKUP_PINS,
           Table.CLUSTER,
           Table.FEED,
           Table.GARBAGE,
@@ -69,7 +69,7 @@ class FsckScanTest {
             at("d/small"),
             "user.a",
             new byte[10],
-            SetExtendedAttribute.When.ALWAYS));
+            SetExtendedAttribute.Precondition.ALWAYS));
     List<Acl.Entry> entries =
         List.of(
             new Acl.Entry(Acl.Tag.OWNER, 0, 7),
@@ -102,7 +102,7 @@ class FsckScanTest {
   private static List<FsckFinding> examine(MemoryStore store, int rows) {
     FsckScan examination = new FsckScan(store);
     List<FsckFinding> findings = new ArrayList<>();
-    while (!examination.ended()) {
+    while (!examination.isFinished()) {
       findings.addAll(examination.step(rows));
     }
     return findings;
@@ -136,7 +136,7 @@ class FsckScanTest {
                       Counter.Kind.INODES_LIVE,
                       Counter.Kind.BYTES_LIVE,
                       Counter.Kind.INLINE_BYTES,
-                      Counter.Kind.HELD_BYTES)
+                      Counter.Kind.RETAINED_BYTES)
                   .contains(counter.kind());
       boolean unused = row instanceof PlacementGroup group && !used(group);
       if (!number && !unused && !ALONE.contains(row.key().table())) {
@@ -158,7 +158,7 @@ class FsckScanTest {
                 Table.INLINE_BYTES,
                 Table.EXTENDED_ATTRIBUTE,
                 Table.ACL,
-                Table.HELD_CHUNK,
+                Table.RETAINED_CHUNK,
                 Table.PLACEMENT_GROUP)),
         seen::toString);
   }
@@ -204,7 +204,7 @@ class FsckScanTest {
             .anyMatch(
                 finding ->
                     finding.subject().equals("/demo/d/large")
-                        && finding.what().startsWith("has lost 1000 bytes at 0")),
+                        && finding.description().startsWith("has lost 1000 bytes at 0")),
         findings::toString);
   }
 }

@@ -64,7 +64,7 @@ class P7ContentsTest {
   private List<FsckFinding> without(Integer... nodes) {
     FsckScan examination = new FsckScan(fixture.store(), Set.of(nodes));
     List<FsckFinding> findings = new ArrayList<>();
-    while (!examination.ended()) {
+    while (!examination.isFinished()) {
       findings.addAll(examination.step(1));
     }
     return findings;
@@ -75,7 +75,8 @@ class P7ContentsTest {
     fixture.done(new MakeLink(fixture.tick(), ALICE, at("d/f"), at("again")));
 
     assertEquals(List.of(), without(1, 2, 4));
-    assertEquals(List.of(AWAY, new FsckFinding("/demo/again", AWAY.what())), without(1, 2, 3));
+    assertEquals(
+        List.of(AWAY, new FsckFinding("/demo/again", AWAY.description())), without(1, 2, 3));
   }
 
   @Test
@@ -99,7 +100,7 @@ class P7ContentsTest {
             new Member(1, State.FULL, 1),
             new Member(2, State.FULL, 1),
             new Member(3, State.LEAVING, 2),
-            new Member(4, State.FILLING, 2));
+            new Member(4, State.BACKFILLING, 2));
     put(new PlacementGroup(pg, 2, 3, members));
     assertEquals(
         List.of(
@@ -108,13 +109,14 @@ class P7ContentsTest {
         without(1, 2));
     assertEquals(List.of(AWAY), without(1, 2, 3));
 
-    put(Sweep.begin(pg, 4, 2).at(id));
+    put(Sweep.begin(pg, 4, 2).withCursor(id));
     assertEquals(List.of(), without(1, 2, 3));
   }
 
   /// Fragment n lies on node n + 1.
-  private Chunk.Coded code() {
-    Chunk.Coded coded = new Chunk.Coded(new ErasureScheme(2, 2), new ChunkId(id.high(), 1_000), 0);
+  private Chunk.ShardSet code() {
+    Chunk.ShardSet coded =
+        new Chunk.ShardSet(new ErasureScheme(2, 2), new ChunkId(id.high(), 1_000), 0);
     put(chunk().withShards(coded, /* copies= */ false));
     for (int i = 0; i < 4; i++) {
       put(new PlacementGroup(10 + i, 1, List.of(1 + i)).in(10));
@@ -136,13 +138,14 @@ class P7ContentsTest {
   @Test
   void copiesThatWaitForMissingFragmentsAreNamed() {
     put(new Garbage(id, chunk().pg(), 0, List.of(2, 4)));
-    Chunk.Coded coded = code();
+    Chunk.ShardSet coded = code();
     String former =
         "former copies of 2000 bytes may still be on s2, s4: they go if the file is deleted";
 
     assertEquals(List.of(), without(1, 3));
     assertEquals(
-        List.of(new FsckFinding("/demo/d/f", AWAY.what() + "; " + former)), without(1, 2, 3));
+        List.of(new FsckFinding("/demo/d/f", AWAY.description() + "; " + former)),
+        without(1, 2, 3));
 
     for (int i = 0; i < 3; i++) {
       put(new MissingReplica(1 + i, 10 + i, coded.shard(i)));
@@ -164,7 +167,7 @@ class P7ContentsTest {
   }
 
   private void adopt(Namespace row) {
-    ClusterIdentity cluster = fixture.store().get(ClusterIdentity.only()).orElseThrow();
+    ClusterIdentity cluster = fixture.store().get(ClusterIdentity.singletonKey()).orElseThrow();
     fixture.done(
         new ImportClusterMap(0, row.group(), cluster, 0, List.of(), List.of(), List.of(row)));
   }
@@ -175,7 +178,7 @@ class P7ContentsTest {
     fixture.done(new DeleteTree(fixture.tick(), ALICE, at("d")));
 
     String subject = "removed file " + number + " of /demo (in the trash, or still open)";
-    assertEquals(List.of(new FsckFinding(subject, AWAY.what())), without(1, 2, 3));
+    assertEquals(List.of(new FsckFinding(subject, AWAY.description())), without(1, 2, 3));
   }
 
   @Test
@@ -183,6 +186,7 @@ class P7ContentsTest {
     fixture.done(new ImportBackups(1, 9, List.of(new Backup(1, 0, 0, "", true))));
     fixture.done(new Truncate(fixture.tick(), ALICE, at("d/f"), 0));
 
-    assertEquals(List.of(new FsckFinding("what only backups hold", AWAY.what())), without(1, 2, 3));
+    assertEquals(
+        List.of(new FsckFinding("what only backups hold", AWAY.description())), without(1, 2, 3));
   }
 }

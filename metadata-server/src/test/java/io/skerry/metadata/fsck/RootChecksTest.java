@@ -28,7 +28,7 @@ class RootChecksTest {
           new ClusterIdentity("home", 7, FormatLevel.NEWEST, 1),
           new Counter(Counter.Kind.NODE, 0, 2),
           node(1),
-          node(2).withDuty(Node.Duty.REMOVED),
+          node(2).withAdminState(Node.AdminState.REMOVED),
           new Counter(Counter.Kind.PLACEMENT_GROUP, 0, 2),
           new PlacementGroup(1, 1, List.of(1)).in(1),
           new PlacementGroup(2, 1, List.of(2)).in(1),
@@ -36,13 +36,13 @@ class RootChecksTest {
           new Namespace(1, "erased", 0, 0, 0, 1, POLICY, new byte[0], 2),
           new RetiredKey(1, 1, new byte[0]),
           new Namespace(2, "alone", 0, 0, 0, 2, POLICY, new byte[1], 1),
-          MetadataGroup.usual(2),
+          MetadataGroup.withDefaults(2),
           new UserGroup("alice", 1000),
           new UserGroup("staff", 1001),
           new User("alice", 1000, 1000, List.of(1001)));
 
   private static Node node(int id) {
-    Node.Place place = new Node.Place("a", "r1");
+    Node.Location place = new Node.Location("a", "r1");
     return new Node(id, "s" + id, Role.STORAGE, place, "h:1", true, new Node.Space(0, 0));
   }
 

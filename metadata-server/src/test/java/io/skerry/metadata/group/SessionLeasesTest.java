@@ -35,30 +35,30 @@ final class SessionLeasesTest {
     assertTrue(leases.renew(PLAIN.id()));
     assertFalse(expiredAfter(20));
     assertTrue(expiredAfter(1));
-    assertTrue(leases.ends(PLAIN));
-    assertFalse(leases.rest(PLAIN.id()));
+    assertTrue(leases.tryExpire(PLAIN));
+    assertFalse(leases.renewIdle(PLAIN.id()));
   }
 
   @Test
   void oneThatIsDismissedIsNotRenewedAndKeepsItsLastLease() {
     commit(LOCKING);
     assertTrue(leases.renew(LOCKING.id()));
-    assertTrue(leases.dismiss(LOCKING.id()));
+    assertTrue(leases.revoke(LOCKING.id()));
     assertFalse(expiredAfter(15));
     assertFalse(leases.renew(LOCKING.id()));
-    assertFalse(leases.dismiss(LOCKING.id()));
+    assertFalse(leases.revoke(LOCKING.id()));
     assertFalse(expiredAfter(5));
     assertTrue(expiredAfter(1));
-    assertTrue(leases.ends(LOCKING));
+    assertTrue(leases.tryExpire(LOCKING));
   }
 
   @Test
   void aNewLeaderWaitsForOneThatMayRest() {
     commit(PLAIN);
-    assertFalse(expiredAfter(leases.restMillis() / 1_000 + 20));
+    assertFalse(expiredAfter(leases.idleRenewalMillis() / 1_000 + 20));
     assertTrue(expiredAfter(81));
-    assertTrue(leases.rest(PLAIN.id()));
-    assertFalse(leases.ends(PLAIN), "it has come back in time");
+    assertTrue(leases.renewIdle(PLAIN.id()));
+    assertFalse(leases.tryExpire(PLAIN), "it has come back in time");
   }
 
   @Test
@@ -85,13 +85,13 @@ final class SessionLeasesTest {
   @Test
   void oneWithoutLocksLastsWhileItsClientWaits() {
     commit(PLAIN);
-    leases.bearWith(PLAIN.id(), Duration.ofSeconds(30));
+    leases.extendByRequestTimeout(PLAIN.id(), Duration.ofSeconds(30));
     assertTrue(leases.renew(PLAIN.id()));
     assertFalse(expiredAfter(50));
-    assertFalse(leases.ends(PLAIN));
+    assertFalse(leases.tryExpire(PLAIN));
     assertTrue(expiredAfter(1));
 
-    leases.bearWith(PLAIN.id(), Duration.ofDays(1));
+    leases.extendByRequestTimeout(PLAIN.id(), Duration.ofDays(1));
     assertTrue(leases.renew(PLAIN.id()));
     assertFalse(expiredAfter(700));
     assertTrue(expiredAfter(1));
@@ -100,8 +100,8 @@ final class SessionLeasesTest {
   @Test
   void patienceKeepsNoLock() {
     commit(LOCKING);
-    leases.bearWith(LOCKING.id(), Duration.ofSeconds(30));
+    leases.extendByRequestTimeout(LOCKING.id(), Duration.ofSeconds(30));
     assertTrue(expiredAfter(21));
-    assertTrue(leases.ends(LOCKING));
+    assertTrue(leases.tryExpire(LOCKING));
   }
 }

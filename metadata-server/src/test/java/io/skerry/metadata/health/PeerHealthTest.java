@@ -19,11 +19,11 @@ class PeerHealthTest {
     List<Peer> peers = new ArrayList<>();
     for (Peer.State state : states) {
       String name = "m" + peers.size();
-      peers.add(new Peer(name, new Node.Place("a", "r"), name + ":1", name + ":2", state));
+      peers.add(new Peer(name, new Node.Location("a", "r"), name + ":1", name + ":2", state));
     }
     List<HealthProblem> problems = new ArrayList<>();
-    PeerHealth.addNumber(peers, problems);
-    return problems.stream().map(HealthProblem::todo).collect(Collectors.joining());
+    PeerHealth.addVoterCountProblem(peers, problems);
+    return problems.stream().map(HealthProblem::operatorAction).collect(Collectors.joining());
   }
 
   @Test

@@ -58,13 +58,14 @@ class RepairReportTest {
   /// Node 5 is drained, too.
   private String advice(PlacementGroup left) {
     Node drained = state.get(Node.key(3)).orElseThrow();
-    return RepairReport.drain(drained, "", List.of(left), node -> node != 3 && node != 5).todo();
+    return RepairReport.describeDrain(drained, "", List.of(left), node -> node != 3 && node != 5)
+        .operatorAction();
   }
 
   @Test
   void aNodeIsAskedForOnlyIfNoneTakesOver() {
     assertTrue(advice(group(1, State.FULL)).contains("add a storage node"));
-    assertEquals("", advice(group(1, State.LEAVING, State.FILLING)));
+    assertEquals("", advice(group(1, State.LEAVING, State.BACKFILLING)));
     assertEquals("", advice(group(1, State.LEAVING, State.FULL)));
     assertTrue(
         advice(group(1, State.LEAVING, State.SURPLUS, State.FULL)).contains("add a storage node"));
@@ -85,22 +86,27 @@ class RepairReportTest {
     Allocation given = new Allocation(7, chunk(1), Scene.NAMESPACE, 1, 1);
     state.put(new Session(7, "user/alice", 0, 0));
     state.put(given);
-    assertFalse(new AwaitedWriters(facts).need(group), "it may never be used");
+    assertFalse(new AwaitedWriters(facts).needsLeavingMembers(group), "it may never be used");
     AwaitSession foreign = new AwaitSession(Scene.BOB, 7, List.of(1));
-    assertThrows(RejectedException.class, () -> foreign.decide(state));
+    assertThrows(RejectedException.class, () -> foreign.execute(state));
 
-    var _ = new AwaitSession(Scene.ALICE, 7, List.of(1, 2)).decide(state);
-    assertEquals(Set.of("user/alice"), new AwaitedWriters(facts).in(group));
-    assertFalse(new AwaitedWriters(facts).need(group(2, State.LEAVING)), "it has no chunk there");
+    var _ = new AwaitSession(Scene.ALICE, 7, List.of(1, 2)).execute(state);
+    assertEquals(Set.of("user/alice"), new AwaitedWriters(facts).principalsIn(group));
+    assertFalse(
+        new AwaitedWriters(facts).needsLeavingMembers(group(2, State.LEAVING)),
+        "it has no chunk there");
 
     state.delete(given.key());
     state.put(LoneChunks.of(1, 1, 100));
-    group.full().forEach(node -> state.put(new MissingReplica(node, 1, chunk(1))));
-    assertTrue(new AwaitedWriters(facts).need(group), "committed, and only on who leaves");
+    group.fullNodes().forEach(node -> state.put(new MissingReplica(node, 1, chunk(1))));
+    assertTrue(
+        new AwaitedWriters(facts).needsLeavingMembers(group), "committed, and only on who leaves");
     state.delete(MissingReplica.key(4, 1, chunk(1)));
-    assertFalse(new AwaitedWriters(facts).need(group));
+    assertFalse(new AwaitedWriters(facts).needsLeavingMembers(group));
     state.put(new MissingReplica(4, 1, chunk(2)));
-    assertFalse(new AwaitedWriters(facts).need(group), "all owe something, but not the same");
+    assertFalse(
+        new AwaitedWriters(facts).needsLeavingMembers(group),
+        "all owe something, but not the same");
   }
 
   @Test
@@ -108,12 +114,13 @@ class RepairReportTest {
     PlacementGroup group = group(1, State.LEAVING, State.FULL);
     state.put(new Session(7, "user/alice", 0, 0));
     state.put(new Allocation(7, chunk(1), Scene.NAMESPACE, 1, 1));
-    assertFalse(RepairMonitor.awaited(group, Duration.ZERO, new AwaitedWriters(facts)));
+    assertFalse(RepairMonitor.isBlockedByWriters(group, Duration.ZERO, new AwaitedWriters(facts)));
 
-    var _ = new AwaitSession(Scene.ALICE, 7, List.of(1)).decide(state);
+    var _ = new AwaitSession(Scene.ALICE, 7, List.of(1)).execute(state);
     AwaitedWriters writers = new AwaitedWriters(facts);
-    assertTrue(RepairMonitor.awaited(group, Duration.ofDays(1).minusSeconds(1), writers));
-    assertFalse(RepairMonitor.awaited(group, Duration.ofDays(1), writers));
+    assertTrue(
+        RepairMonitor.isBlockedByWriters(group, Duration.ofDays(1).minusSeconds(1), writers));
+    assertFalse(RepairMonitor.isBlockedByWriters(group, Duration.ofDays(1), writers));
   }
 
   @Test
@@ -123,57 +130,59 @@ class RepairReportTest {
       state.put(LoneChunks.of(i, 1 + i % 3, 100));
     }
     state.put(new Counter(Counter.Kind.CHUNK, 0, chunks));
-    state.put(Sweep.begin(1, 4, 2).at(chunk(chunks / 2)));
+    state.put(Sweep.begin(1, 4, 2).withCursor(chunk(chunks / 2)));
     for (int i = 1; i <= 1_000; i++) {
       state.put(new MissingReplica(4, 1, chunk(3L * i)));
     }
     List<PlacementGroup> groups =
         List.of(
-            group(1, State.LEAVING, State.FILLING),
+            group(1, State.LEAVING, State.BACKFILLING),
             group(2, State.FULL),
             group(3, State.LEAVING, State.FULL));
-    double replicas = (double) new RepairBacklog(groups, node -> node != 3).replicas(facts);
+    double replicas = (double) new RepairBacklog(groups, node -> node != 3).estimateReplicas(facts);
     assertEquals(1_000 + 5_000 + 10_000, replicas, 500);
   }
 
   @Test
   void timeIsReckonedFromWhatWasMade() {
     RepairProgress progress = new RepairProgress();
-    progress.note(4_000, 0);
-    assertEquals(Optional.of("repair: 0 % done, about 4000 copies to go in all"), progress.words());
-    progress.rest();
-    progress.note(3_000, Duration.ofSeconds(590).toNanos());
+    progress.update(4_000, 0);
+    assertEquals(
+        Optional.of("repair: 0 % done, about 4000 copies to go in all"), progress.describe());
+    progress.markIdle();
+    progress.update(3_000, Duration.ofSeconds(590).toNanos());
     assertEquals(
         Optional.of("repair: 25 % done, about 3000 copies to go in all, about 30 min more"),
-        progress.words());
-    progress.rest();
-    assertEquals(Optional.empty(), progress.words());
+        progress.describe());
+    progress.markIdle();
+    assertEquals(Optional.empty(), progress.describe());
   }
 
   @Test
   void anEstimateThatWaversIsNoProgress() {
     RepairProgress progress = new RepairProgress();
     for (int i = 0; i < 100; i++) {
-      progress.note(i % 2 == 0 ? 4_000 : 3_920, Duration.ofSeconds(10L * i).toNanos());
+      progress.update(i % 2 == 0 ? 4_000 : 3_920, Duration.ofSeconds(10L * i).toNanos());
     }
-    assertEquals(Optional.of("repair: 2 % done, about 3920 copies to go in all"), progress.words());
+    assertEquals(
+        Optional.of("repair: 2 % done, about 3920 copies to go in all"), progress.describe());
   }
 
   @Test
   void whoMayLackChunksDoesNotStandInForANodeInMaintenance() {
-    List<PlacementGroup> shared = List.of(group(1, State.MOVING, State.FILLING));
+    List<PlacementGroup> shared = List.of(group(1, State.MOVING, State.BACKFILLING));
     state.put(new Inconsistency(1, 2, 0, true, 0, 0));
     state.put(new MissingReplica(3, 1, chunk(1)));
-    assertTrue(facts.differingBeside(1, shared));
-    assertFalse(facts.differingBeside(2, shared));
-    assertEquals(1, facts.owedBeside(1, shared, 10).size());
+    assertTrue(facts.hasInconsistentPeer(1, shared));
+    assertFalse(facts.hasInconsistentPeer(2, shared));
+    assertEquals(1, facts.missingOnPeers(1, shared, 10).size());
   }
 
   @Test
   void fragmentsThatCouldLieAtAnotherSiteAreNamed() {
     state.put(new PlacementGroup(7, 1, List.of(1)).in(7));
     state.put(new PlacementGroup(8, 1, List.of(2)).in(7));
-    assertEquals(List.of(), RepairReport.crowding(new RootGroupSnapshot(1, state)));
+    assertEquals(List.of(), RepairReport.describePoorSpread(new RootGroupSnapshot(1, state)));
 
     state.put(new PlacementGroup(8, 2, List.of(3)).in(7));
 
@@ -181,13 +190,13 @@ class RepairReportTest {
         List.of(
             "1 stripes have more fragments at one site or in one rack than they need to, until"
                 + " balancing finds room for them: pg/7, pg/8"),
-        RepairReport.crowding(new RootGroupSnapshot(2, state)));
+        RepairReport.describePoorSpread(new RootGroupSnapshot(2, state)));
   }
 
   @Test
   void aPauseOfComparingIsAProblemAndOneOfTheScrubIsNot() {
     Duration hour = Duration.ofHours(1);
-    PauseReport report = new PauseReport(Map.of(Job.COMPARE, hour, Job.SCRUB, hour));
+    PauseReport report = new PauseReport(Map.of(Job.ANTI_ENTROPY, hour, Job.SCRUB, hour));
     assertEquals(
         List.of("compare"), report.problems().stream().map(HealthProblem::subject).toList());
     assertEquals(1, report.activities().size());
@@ -206,6 +215,6 @@ class RepairReportTest {
             .addProblems(problems));
     assertEquals(
         List.of("storage node s1"), problems.stream().map(HealthProblem::subject).toList());
-    assertTrue(problems.getFirst().what().contains("not compared"));
+    assertTrue(problems.getFirst().description().contains("not compared"));
   }
 }

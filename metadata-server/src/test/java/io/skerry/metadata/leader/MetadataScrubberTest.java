@@ -43,15 +43,15 @@ class MetadataScrubberTest {
             new MetadataScrubber(
                 () ->
                     List.of(
-                        new MetadataScrubber.Rows(1, good::verify),
-                        new MetadataScrubber.Rows(2, bad::verify)),
+                        new MetadataScrubber.Target(1, good::verify),
+                        new MetadataScrubber.Target(2, bad::verify)),
                 paused::get);
         paused.set(true);
         steps(scrub);
-        assertEquals("", scrub.damage());
+        assertEquals("", scrub.corruption());
         paused.set(false);
         steps(scrub);
-        assertTrue(scrub.damage().startsWith("group 2: "), scrub.damage());
+        assertTrue(scrub.corruption().startsWith("group 2: "), scrub.corruption());
       }
     }
   }

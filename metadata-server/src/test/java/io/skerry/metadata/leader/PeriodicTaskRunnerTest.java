@@ -37,7 +37,7 @@ class PeriodicTaskRunnerTest {
   @Test
   void newsIsFollowedAtOnce() throws InterruptedException {
     Semaphore runs = new Semaphore(0);
-    Runnable tell = housekeeping.onNews("following", runs::release);
+    Runnable tell = housekeeping.onTrigger("following", runs::release);
     long began = System.nanoTime();
     for (int round = 0; round < 20; round++) {
       runs.drainPermits();
@@ -58,7 +58,7 @@ class PeriodicTaskRunnerTest {
     Semaphore entered = new Semaphore(0);
     Semaphore leave = new Semaphore(0);
     Runnable tell =
-        housekeeping.onNews(
+        housekeeping.onTrigger(
             "following",
             () -> {
               maxAtOnce.accumulateAndGet(atOnce.incrementAndGet(), Math::max);
@@ -83,7 +83,7 @@ class PeriodicTaskRunnerTest {
   void whatCouldNotFollowNewsTriesAgainSoon() throws InterruptedException {
     CountDownLatch runs = new CountDownLatch(8);
     Runnable tell =
-        housekeeping.onNews(
+        housekeeping.onTrigger(
             "failing",
             () -> {
               runs.countDown();

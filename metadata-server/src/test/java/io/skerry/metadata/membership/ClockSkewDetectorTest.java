@@ -21,22 +21,23 @@ class ClockSkewDetectorTest {
 
   @Test
   void oneThatDiffersFromTheLeaderAndTheOthersIsWrong() {
-    assertEquals(40, ClockSkewDetector.rightMillis(List.of(0L, 40L, HOUR), 3));
-    assertEquals(-30, ClockSkewDetector.rightMillis(List.of(0L, -HOUR, -30L), 3));
+    assertEquals(40, ClockSkewDetector.referenceSkewMillis(List.of(0L, 40L, HOUR), 3));
+    assertEquals(-30, ClockSkewDetector.referenceSkewMillis(List.of(0L, -HOUR, -30L), 3));
   }
 
   @Test
   void theLeaderIsWrongIfMostAgreeOnAnotherTime() {
-    assertEquals(HOUR, ClockSkewDetector.rightMillis(List.of(0L, HOUR + 20, HOUR), 3));
-    assertEquals(-HOUR, ClockSkewDetector.rightMillis(List.of(0L, -HOUR, -HOUR, -HOUR, 0L), 5));
+    assertEquals(HOUR, ClockSkewDetector.referenceSkewMillis(List.of(0L, HOUR + 20, HOUR), 3));
+    assertEquals(
+        -HOUR, ClockSkewDetector.referenceSkewMillis(List.of(0L, -HOUR, -HOUR, -HOUR, 0L), 5));
   }
 
   @Test
   void theLeaderIsBelievedWhileTooFewAreKnownToOutvoteIt() {
-    assertEquals(0, ClockSkewDetector.rightMillis(List.of(0L), 3));
-    assertEquals(0, ClockSkewDetector.rightMillis(List.of(0L, HOUR), 3));
-    assertEquals(0, ClockSkewDetector.rightMillis(List.of(-HOUR, 0L), 2));
-    assertEquals(0, ClockSkewDetector.rightMillis(List.of(), 1));
+    assertEquals(0, ClockSkewDetector.referenceSkewMillis(List.of(0L), 3));
+    assertEquals(0, ClockSkewDetector.referenceSkewMillis(List.of(0L, HOUR), 3));
+    assertEquals(0, ClockSkewDetector.referenceSkewMillis(List.of(-HOUR, 0L), 2));
+    assertEquals(0, ClockSkewDetector.referenceSkewMillis(List.of(), 1));
   }
 
   @Test
@@ -53,17 +54,17 @@ class ClockSkewDetectorTest {
 
   @Test
   void amountsAreWordsForAPerson() {
-    assertEquals("12 s ahead", ClockSkewDetector.words(12_900));
-    assertEquals("90 s behind", ClockSkewDetector.words(-90_000));
-    assertEquals("5 min 3 s ahead", ClockSkewDetector.words(303_000));
-    assertEquals("3 h 0 min behind", ClockSkewDetector.words(-3 * HOUR));
-    assertEquals("9 days ahead", ClockSkewDetector.words(9 * 24 * HOUR));
-    assertTrue(ClockSkewDetector.beyond(ClockSkewDetector.NOTABLE, -10_001));
-    assertFalse(ClockSkewDetector.beyond(ClockSkewDetector.NOTABLE, 10_000));
+    assertEquals("12 s ahead", ClockSkewDetector.format(12_900));
+    assertEquals("90 s behind", ClockSkewDetector.format(-90_000));
+    assertEquals("5 min 3 s ahead", ClockSkewDetector.format(303_000));
+    assertEquals("3 h 0 min behind", ClockSkewDetector.format(-3 * HOUR));
+    assertEquals("9 days ahead", ClockSkewDetector.format(9 * 24 * HOUR));
+    assertTrue(ClockSkewDetector.exceeds(ClockSkewDetector.WARNING_SKEW, -10_001));
+    assertFalse(ClockSkewDetector.exceeds(ClockSkewDetector.WARNING_SKEW, 10_000));
   }
 
   private static Set<String> unfit(HeartbeatTracker.Voter... voters) {
-    return LeaderEligibility.unfit(List.of(voters));
+    return LeaderEligibility.ineligible(List.of(voters));
   }
 
   private static HeartbeatTracker.Voter of(String name, long skewMillis) {
@@ -82,7 +83,7 @@ class ClockSkewDetectorTest {
   private static HeartbeatTracker.Voter voter(
       String name, Optional<HeartbeatTracker.Report> report) {
     Peer peer =
-        new Peer(name, new Node.Place("a", "r1"), name + ":1", name + ":2", Peer.State.SERVING);
+        new Peer(name, new Node.Location("a", "r1"), name + ":1", name + ":2", Peer.State.SERVING);
     return new HeartbeatTracker.Voter(peer, true, Duration.ZERO, report);
   }
 }

@@ -14,9 +14,9 @@ final class DuplicateIdentityDetectorTest {
   private List<String> after(long... processes) {
     for (long process : processes) {
       seconds++;
-      twins.heard("storage/s1", process, "/10.0.0." + process);
+      twins.recordHeartbeat("storage/s1", process, "/10.0.0." + process);
     }
-    return twins.problems().stream().map(HealthProblem::what).toList();
+    return twins.problems().stream().map(HealthProblem::description).toList();
   }
 
   @Test

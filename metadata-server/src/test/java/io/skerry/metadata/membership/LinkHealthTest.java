@@ -16,7 +16,7 @@ final class LinkHealthTest {
 
   @Test
   void neitherEndOfABrokenLineLeads() {
-    assertEquals(List.of("b"), BROKEN.beyond("a"));
+    assertEquals(List.of("b"), BROKEN.unreachableFrom("a"));
     assertEquals(List.of("a", "b"), BROKEN.badlyConnected(ALL, ALL));
   }
 

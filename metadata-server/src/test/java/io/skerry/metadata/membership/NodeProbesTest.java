@@ -21,7 +21,13 @@ final class NodeProbesTest {
 
   private static Node node(int id, boolean up) {
     return new Node(
-        id, "s" + id, Role.STORAGE, new Node.Place("a", "r"), "h:" + id, up, new Node.Space(0, 0));
+        id,
+        "s" + id,
+        Role.STORAGE,
+        new Node.Location("a", "r"),
+        "h:" + id,
+        up,
+        new Node.Space(0, 0));
   }
 
   /// Everything that is said while all nodes report for so long.
@@ -35,9 +41,9 @@ final class NodeProbesTest {
             .ifPresent(
                 to -> {
                   made++;
-                  probes.told(from.name(), to.id(), reaches.test(from.id(), to.id()));
+                  probes.recordResult(from.name(), to.id(), reaches.test(from.id(), to.id()));
                 });
-        probes.problem(from).ifPresent(it -> said.add(it.what()));
+        probes.problem(from).ifPresent(it -> said.add(it.description()));
       }
     }
     return List.copyOf(said);
@@ -68,7 +74,7 @@ final class NodeProbesTest {
   @Test
   void oneThatReachesNobodyOrLiesBlamesNobody() {
     assertEquals(List.of(), during(900, (from, to) -> from != 0));
-    IntStream.range(0, 9).forEach(i -> probes.told("s2", 1, false));
+    IntStream.range(0, 9).forEach(i -> probes.recordResult("s2", 1, false));
     assertEquals(List.of(), during(1, (from, to) -> true));
   }
 }

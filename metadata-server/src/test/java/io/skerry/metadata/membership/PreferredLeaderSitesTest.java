@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 class PreferredLeaderSitesTest {
   private static Namespace namespace(int group, String home) {
     Namespace.Policy policy = new Namespace.Policy(3, 2, 65_536, 1 << 24);
-    return new Namespace(1, "demo", 0, 0, 0, group, policy, new byte[] {1}, 1).withHomeSite(home);
+    return new Namespace(1, "demo", 0, 0, 0, group, policy, new byte[] {1}, 1).withLeaderSite(home);
   }
 
   @Test
@@ -35,10 +35,10 @@ class PreferredLeaderSitesTest {
 
   @Test
   void aServerThatCannotTakeOverIsAskedLessAndLess() {
-    assertEquals(Duration.ofSeconds(20), LeaderEligibility.pauseBeforeHome(1));
-    assertEquals(Duration.ofSeconds(80), LeaderEligibility.pauseBeforeHome(3));
-    assertEquals(Duration.ofMinutes(10), LeaderEligibility.pauseBeforeHome(6));
-    assertEquals(Duration.ofMinutes(10), LeaderEligibility.pauseBeforeHome(Integer.MAX_VALUE));
+    assertEquals(Duration.ofSeconds(20), LeaderEligibility.preferredSiteBackoff(1));
+    assertEquals(Duration.ofSeconds(80), LeaderEligibility.preferredSiteBackoff(3));
+    assertEquals(Duration.ofMinutes(10), LeaderEligibility.preferredSiteBackoff(6));
+    assertEquals(Duration.ofMinutes(10), LeaderEligibility.preferredSiteBackoff(Integer.MAX_VALUE));
   }
 
   @Test

@@ -32,7 +32,7 @@ final class SweepOrderTest {
 
   @Test
   void missingCopiesDoNotWaitForSurplusOnesOfWhichNoneIsSkipped() {
-    member(1, State.FILLING);
+    member(1, State.BACKFILLING);
     steps(2);
     member(2, State.SURPLUS);
     steps(2);
@@ -43,7 +43,7 @@ final class SweepOrderTest {
 
   @Test
   void sweepsThatAreEquallyFarShareAPass() {
-    member(1, State.FILLING);
+    member(1, State.BACKFILLING);
     member(2, State.SURPLUS);
     steps(4);
     assertEquals(20, garbage());
@@ -89,7 +89,7 @@ final class SweepOrderTest {
   private long steps(int count) {
     long more = 0;
     for (int i = 0; i < count; i++) {
-      more = ((Outcome.Done) new SweepStep(0, 10, List.of()).decide(state)).ids().getFirst();
+      more = ((Outcome.Done) new SweepStep(0, 10, List.of()).execute(state)).ids().getFirst();
     }
     return more;
   }

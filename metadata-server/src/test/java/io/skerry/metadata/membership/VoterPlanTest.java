@@ -5,9 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.skerry.metadata.membership.VoterPlan.Desired;
 import io.skerry.metadata.membership.VoterPlan.Members;
 import io.skerry.metadata.membership.VoterPlan.Step;
-import io.skerry.metadata.membership.VoterPlan.Wish;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
@@ -39,36 +39,36 @@ class VoterPlanTest {
     return new Members(voters, List.of(), reachable);
   }
 
-  private static Wish voting(Set<String> wanted) {
-    return new Wish(wanted, Set.of());
+  private static Desired voting(Set<String> wanted) {
+    return new Desired(wanted, Set.of());
   }
 
   @Test
   void restsWhenEverybodyIsWhereHeShouldBe() {
-    assertInstanceOf(Step.Rest.class, plan("a:1", THREE, THREE, Set.copyOf(THREE)).next());
+    assertInstanceOf(Step.None.class, plan("a:1", THREE, THREE, Set.copyOf(THREE)).next());
   }
 
   @Test
   void addsBeforeItRemoves() {
     Set<String> wanted = Set.of("b:1", "c:1", "d:1");
-    assertEquals(new Step.Add("d:1"), plan("b:1", THREE, THREE, wanted).next());
+    assertEquals(new Step.AddVoter("d:1"), plan("b:1", THREE, THREE, wanted).next());
     List<String> four = List.of("a:1", "b:1", "c:1", "d:1");
-    assertEquals(new Step.Remove("a:1"), plan("b:1", four, four, wanted).next());
+    assertEquals(new Step.RemoveVoter("a:1"), plan("b:1", four, four, wanted).next());
   }
 
   @Test
   void aNewOneThatDoesNotCatchUpDoesNotHoldUpTheRest() {
     Set<String> wanted = Set.of("b:1", "c:1", "d:1");
     VoterPlan paused = plan("b:1", THREE, THREE, wanted, Set.of("d:1"));
-    assertEquals(new Step.Remove("a:1"), paused.next());
+    assertEquals(new Step.RemoveVoter("a:1"), paused.next());
   }
 
   @Test
   void aLeaderThatGoesHandsOverLast() {
     Set<String> wanted = Set.of("c:1");
-    assertEquals(new Step.Remove("b:1"), plan("a:1", THREE, THREE, wanted).next());
+    assertEquals(new Step.RemoveVoter("b:1"), plan("a:1", THREE, THREE, wanted).next());
     List<String> two = List.of("a:1", "c:1");
-    assertEquals(new Step.HandOver("c:1"), plan("a:1", two, two, wanted).next());
+    assertEquals(new Step.TransferLeadership("c:1"), plan("a:1", two, two, wanted).next());
     assertInstanceOf(Step.Wait.class, plan("a:1", two, List.of("a:1"), wanted).next());
   }
 
@@ -77,15 +77,16 @@ class VoterPlanTest {
     Set<String> wanted = Set.of("b:1", "c:1");
     Step step = plan("b:1", THREE, List.of("a:1", "b:1"), wanted).next();
     assertTrue(assertInstanceOf(Step.Wait.class, step).reason().contains("2 of 2"));
-    assertEquals(new Step.Remove("a:1"), plan("b:1", THREE, List.of("b:1", "c:1"), wanted).next());
+    assertEquals(
+        new Step.RemoveVoter("a:1"), plan("b:1", THREE, List.of("b:1", "c:1"), wanted).next());
   }
 
   /// Two leave, and one of them is dead: without the living one too few would answer.
   @Test
   void whoIsDeadGoesFirst() {
     List<String> answering = List.of("a:1", "c:1");
-    assertEquals(new Step.Remove("b:1"), plan("c:1", THREE, answering, Set.of("c:1")).next());
-    assertEquals(new Step.Remove("b:1"), plan("a:1", THREE, answering, Set.of("c:1")).next());
+    assertEquals(new Step.RemoveVoter("b:1"), plan("c:1", THREE, answering, Set.of("c:1")).next());
+    assertEquals(new Step.RemoveVoter("b:1"), plan("a:1", THREE, answering, Set.of("c:1")).next());
   }
 
   @Test
@@ -94,7 +95,7 @@ class VoterPlanTest {
     VoterPlan data =
         new VoterPlan(
             "a:1", members(THREE, THREE), voting(wanted), Set.copyOf(THREE), Set.of(), Set.of());
-    assertInstanceOf(Step.Rest.class, data.next());
+    assertInstanceOf(Step.None.class, data.next());
     VoterPlan root =
         new VoterPlan(
             "a:1",
@@ -103,32 +104,32 @@ class VoterPlanTest {
             Set.of(),
             Set.of("c:1"),
             Set.of());
-    assertInstanceOf(Step.Rest.class, root.next());
+    assertInstanceOf(Step.None.class, root.next());
   }
 
   @Test
   void aLearnerIsTaughtAndDismissedBeforeItVotes() {
     Members four = new Members(THREE, List.of("d:1"), THREE);
     Set<String> all = Set.of("a:1", "b:1", "c:1", "d:1");
-    Wish follows = new Wish(Set.copyOf(THREE), Set.of("d:1"));
-    assertEquals(new Step.Teach("d:1"), plan(members(THREE, THREE), follows, all).next());
-    assertInstanceOf(Step.Rest.class, plan(members(THREE, THREE), follows, Set.of()).next());
-    assertInstanceOf(Step.Rest.class, plan(four, follows, all).next());
-    assertEquals(new Step.Dismiss("d:1"), plan(four, voting(all), all).next());
-    assertEquals(new Step.Add("d:1"), plan(members(THREE, THREE), voting(all), all).next());
-    assertEquals(new Step.Dismiss("d:1"), plan(four, voting(Set.copyOf(THREE)), all).next());
+    Desired follows = new Desired(Set.copyOf(THREE), Set.of("d:1"));
+    assertEquals(new Step.AddLearner("d:1"), plan(members(THREE, THREE), follows, all).next());
+    assertInstanceOf(Step.None.class, plan(members(THREE, THREE), follows, Set.of()).next());
+    assertInstanceOf(Step.None.class, plan(four, follows, all).next());
+    assertEquals(new Step.RemoveLearner("d:1"), plan(four, voting(all), all).next());
+    assertEquals(new Step.AddVoter("d:1"), plan(members(THREE, THREE), voting(all), all).next());
+    assertEquals(new Step.RemoveLearner("d:1"), plan(four, voting(Set.copyOf(THREE)), all).next());
   }
 
   @Test
   void aVoterGivesItsVoteBackBeforeItLearns() {
-    Wish wish = new Wish(Set.of("a:1", "b:1"), Set.of("c:1"));
+    Desired wish = new Desired(Set.of("a:1", "b:1"), Set.of("c:1"));
     Set<String> all = Set.copyOf(THREE);
-    assertEquals(new Step.Remove("c:1"), plan(members(THREE, THREE), wish, all).next());
+    assertEquals(new Step.RemoveVoter("c:1"), plan(members(THREE, THREE), wish, all).next());
     List<String> two = List.of("a:1", "b:1");
-    assertEquals(new Step.Teach("c:1"), plan(members(two, two), wish, all).next());
+    assertEquals(new Step.AddLearner("c:1"), plan(members(two, two), wish, all).next());
   }
 
-  private static VoterPlan plan(Members now, Wish wish, Set<String> admitted) {
+  private static VoterPlan plan(Members now, Desired wish, Set<String> admitted) {
     return new VoterPlan("a:1", now, wish, admitted, Set.of(), Set.of());
   }
 
@@ -221,10 +222,10 @@ class VoterPlanTest {
       Set<String> all = new TreeSet<>(wanted);
       all.addAll(following);
       Members now = new Members(List.copyOf(voters), List.copyOf(learners), reachable);
-      Wish wish = new Wish(wanted, following);
+      Desired wish = new Desired(wanted, following);
       Step step = new VoterPlan(leader, now, wish, all, Set.of(), Set.of()).next();
       switch (step) {
-        case Step.Add add -> {
+        case Step.AddVoter add -> {
           assertTrue(wanted.contains(add.address()) && !voters.contains(add.address()));
           assertTrue(!learners.contains(add.address()));
           if (up.contains(add.address())) {
@@ -232,19 +233,19 @@ class VoterPlanTest {
             assertTrue(majority(up), "voters " + voters + ", up " + up);
           }
         }
-        case Step.Remove remove -> {
+        case Step.RemoveVoter remove -> {
           assertTrue(voters.contains(remove.address()) && !wanted.contains(remove.address()));
           assertTrue(!remove.address().equals(leader));
           voters.remove(remove.address());
           assertTrue(majority(up), "voters " + voters + ", up " + up);
         }
-        case Step.Teach(String address) -> {
+        case Step.AddLearner(String address) -> {
           assertTrue(!voters.contains(address));
           learners.add(address);
         }
-        case Step.Dismiss(String address) -> learners.remove(address);
-        case Step.HandOver to -> assertTrue(voters.contains(to.address()));
-        case Step.Wait _, Step.Rest _ -> {}
+        case Step.RemoveLearner(String address) -> learners.remove(address);
+        case Step.TransferLeadership to -> assertTrue(voters.contains(to.address()));
+        case Step.Wait _, Step.None _ -> {}
       }
     }
 
@@ -259,7 +260,7 @@ class VoterPlanTest {
 
   @Test
   void aGroupDoesNotShrinkWhileItsVotersMove() {
-    Wish wish = new Wish(Set.of("b:1", "c:1", "d:1"), Set.of("a:1"));
+    Desired wish = new Desired(Set.of("b:1", "c:1", "d:1"), Set.of("a:1"));
     VoterPlan plan =
         new VoterPlan("b:1", members(THREE, THREE), wish, wish.voters(), Set.of(), Set.of("d:1"));
     assertInstanceOf(Step.Wait.class, plan.next());
@@ -268,9 +269,9 @@ class VoterPlanTest {
   @Test
   void aLearnerWhoStillVotesElsewhereGoesOnLearning() {
     Members now = new Members(THREE, List.of("d:1"), THREE);
-    Wish wish = voting(Set.copyOf(THREE));
+    Desired wish = voting(Set.copyOf(THREE));
     assertInstanceOf(
-        Step.Rest.class,
+        Step.None.class,
         new VoterPlan("a:1", now, wish, wish.voters(), Set.of("d:1"), Set.of()).next());
   }
 }

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// must be.
 class BalanceSimulationTest {
   private static final long TIB = 1024 * GIB;
-  private static final int BAND = BalanceWorld.RULE.band();
+  private static final int BAND = BalanceWorld.RULE.threshold();
 
   private static void join(BalanceWorld world, int count, String site, long capacity) {
     for (int i = 0; i < count; i++) {
@@ -94,7 +94,7 @@ class BalanceSimulationTest {
 
     for (PlacementGroup group : world.map()) {
       assertEquals(
-          3, group.nodes().stream().map(id -> world.node(id).place().site()).distinct().count());
+          3, group.nodes().stream().map(id -> world.node(id).location().site()).distinct().count());
     }
     assertTrue(world.moved() <= 600 * GIB * 11 / 10, world::toString);
   }

@@ -61,7 +61,7 @@ final class BalanceWorld {
 
   void join(String site, long capacity) {
     int id = nodes.size() + 1;
-    Node.Place place = new Node.Place(site, "r1");
+    Node.Location place = new Node.Location(site, "r1");
     Node.Space space = new Node.Space(capacity, capacity);
     nodes.put(id, new Node(id, "s" + id, Role.STORAGE, place, "h:" + id, true, space));
   }
@@ -133,7 +133,7 @@ final class BalanceWorld {
               known,
               map,
               RULE,
-              new RebalancePlanner.Sight(node -> false, this::size, pg -> List.of()));
+              new RebalancePlanner.Inputs(node -> false, this::size, pg -> List.of()));
     }
     for (PlacementGroup group : changed) {
       groups.put(group.id(), group);
@@ -145,19 +145,19 @@ final class BalanceWorld {
         || groups.values().stream().anyMatch(group -> group.members().size() != group.replicas());
   }
 
-  private RepairPlanner.Sight sight() {
-    return new RepairPlanner.Sight(
+  private RepairPlanner.Inputs sight() {
+    return new RepairPlanner.Inputs(
         node -> false,
         (group, member) ->
             copy(member.node(), group.id())
-                == (member.state() == State.FILLING ? size(group.id()) : 0),
+                == (member.state() == State.BACKFILLING ? size(group.id()) : 0),
         group -> clock - Optional.ofNullable(changedAt.get(group.id())).orElse(0) >= SETTLE);
   }
 
   private void copyAndDelete() {
     SortedMap<Integer, Long> left = new TreeMap<>();
     for (PlacementGroup group : groups.values()) {
-      for (int node : group.in(State.FILLING)) {
+      for (int node : group.in(State.BACKFILLING)) {
         long budget = left.getOrDefault(node, COPIED);
         long step = Math.min(budget, size(group.id()) - copy(node, group.id()));
         replicas.merge(key(node, group.id()), step, Long::sum);

@@ -35,7 +35,7 @@ class BoundSitesTest {
     List<Node> nodes = new ArrayList<>();
     for (int id = 1; id <= NODES; id++) {
       Node.Space space = new Node.Space(CAPACITY, empty.test(id) ? CAPACITY : CAPACITY / 3);
-      Node.Place place = new Node.Place(site(id), "r" + id % 2);
+      Node.Location place = new Node.Location(site(id), "r" + id % 2);
       nodes.add(new Node(id, "s" + id, Role.STORAGE, place, "", !lost.contains(id), space));
     }
     return nodes;
@@ -45,7 +45,7 @@ class BoundSitesTest {
     List<PlacementGroup> groups = new ArrayList<>();
     for (List<Integer> members :
         PlacementGroupPlanner.plan(nodes(without, id -> true), List.of(), 3, BOUND, 4)) {
-      groups.add(new PlacementGroup(groups.size(), 1, members).at(BOUND));
+      groups.add(new PlacementGroup(groups.size(), 1, members).constrainedTo(BOUND));
     }
     return groups;
   }
@@ -71,7 +71,7 @@ class BoundSitesTest {
             nodes(Set.of(), id -> id == NODES || site(id).equals("c")),
             formed(Set.of(NODES)),
             new RebalancePlanner.Rule(10, 8, 4),
-            new RebalancePlanner.Sight(id -> false, pg -> CAPACITY / 16, group -> List.of()));
+            new RebalancePlanner.Inputs(id -> false, pg -> CAPACITY / 16, group -> List.of()));
     assertFalse(moves.isEmpty());
     moves.forEach(group -> assertEquals(BOUND, sitesOf(group.writers())));
   }
@@ -94,9 +94,9 @@ class BoundSitesTest {
       repair(groups, forGood, random);
     }
     for (PlacementGroup group : groups) {
-      assertEquals(BOUND, sitesOf(group.full()), group::toString);
-      assertEquals(group.full(), group.holders(), group::toString);
-      assertTrue(Collections.disjoint(forGood, group.full()), group::toString);
+      assertEquals(BOUND, sitesOf(group.fullNodes()), group::toString);
+      assertEquals(group.fullNodes(), group.holders(), group::toString);
+      assertTrue(Collections.disjoint(forGood, group.fullNodes()), group::toString);
     }
   }
 
@@ -108,11 +108,11 @@ class BoundSitesTest {
     List<Node> nodes = nodes(Set.of(), id -> true);
     List<PlacementGroup> groups = formed(Set.of());
     groups.replaceAll(group -> group.movedTo(next));
-    RepairPlanner.Sight sight =
-        new RepairPlanner.Sight(
+    RepairPlanner.Inputs sight =
+        new RepairPlanner.Inputs(
             id -> false, (group, member) -> random.nextInt(4) == 0, group -> random.nextBoolean());
 
-    for (int step = 0; !RepairPlanner.atRest(nodes, groups, id -> false); step++) {
+    for (int step = 0; !RepairPlanner.isStable(nodes, groups, id -> false); step++) {
       assertTrue(step < 500, groups::toString);
       for (PlacementGroup group : RepairPlanner.plan(nodes, groups, sight)) {
         groups.set(group.id(), group);
@@ -124,18 +124,19 @@ class BoundSitesTest {
   }
 
   private static boolean covers(PlacementGroup group, SiteReplicas sites) {
-    return sitesOf(group.full()).covers(sites);
+    return sitesOf(group.fullNodes()).covers(sites);
   }
 
   private static void repair(List<PlacementGroup> groups, Set<Integer> lost, Random random) {
-    RepairPlanner.Sight sight =
-        new RepairPlanner.Sight(
+    RepairPlanner.Inputs sight =
+        new RepairPlanner.Inputs(
             lost::contains, (group, member) -> random.nextBoolean(), group -> random.nextBoolean());
     for (PlacementGroup group : RepairPlanner.plan(nodes(lost, id -> true), groups, sight)) {
       groups.set(group.id(), group);
-      assertEquals(0, sitesOf(group.nodes()).at("c"), group::toString);
+      assertEquals(0, sitesOf(group.nodes()).replicasAt("c"), group::toString);
       for (String site : BOUND.names()) {
-        assertTrue(sitesOf(group.holders()).at(site) >= BOUND.at(site), group::toString);
+        assertTrue(
+            sitesOf(group.holders()).replicasAt(site) >= BOUND.replicasAt(site), group::toString);
       }
     }
   }

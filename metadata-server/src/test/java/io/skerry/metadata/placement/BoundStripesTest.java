@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Fragments of contents that are bound to sites stay there, and move when these change (ADR 0143).
+/// Fragments of contents that are bound to sites stay there, and move when these change (ADR 0019).
 class BoundStripesTest {
   private static final ErasureScheme CODING = new ErasureScheme(6, 3);
   private static final List<String> SITES = List.of("a", "b", "c", "d", "e");
@@ -48,7 +48,7 @@ class BoundStripesTest {
     List<Node> nodes = new ArrayList<>();
     for (int id = 1; id <= count; id++) {
       Node.Space space = new Node.Space(CAPACITY, id >= emptyFrom ? CAPACITY : CAPACITY / 3);
-      Node.Place place = new Node.Place(site(id), "r1");
+      Node.Location place = new Node.Location(site(id), "r1");
       nodes.add(new Node(id, "s" + id, Role.STORAGE, place, "", !lost.contains(id), space));
     }
     return nodes;
@@ -62,7 +62,7 @@ class BoundStripesTest {
         groups.add(
             new PlacementGroup(groups.size() + 1, 1, List.of(node))
                 .in(stripe)
-                .at(site(node), bound));
+                .constrainedTo(site(node), bound));
       }
     }
     assertFalse(groups.isEmpty());
@@ -71,7 +71,11 @@ class BoundStripesTest {
   private List<List<Integer>> missing(SiteErasureCoding bound) {
     Stripes.Kind kind = new Stripes.Kind(CODING.shards(), Optional.of(bound));
     return PlacementGroupPlanner.plan(
-        nodes(TIGHT, Set.of(), 0), Stripes.asGroups(groups, kind), kind.shards(), kind.shares(), 4);
+        nodes(TIGHT, Set.of(), 0),
+        Stripes.asGroups(groups, kind),
+        kind.shards(),
+        kind.shardsPerSite(),
+        4);
   }
 
   private void put(PlacementGroup group) {
@@ -81,12 +85,13 @@ class BoundStripesTest {
   private void bind(SiteErasureCoding next) {
     Stripes.of(groups)
         .forEach(
-            stripe -> Stripes.movedTo(stripe, next, BoundStripesTest::site).forEach(this::put));
+            stripe ->
+                Stripes.reassignSites(stripe, next, BoundStripesTest::site).forEach(this::put));
   }
 
   private void repair(List<Node> nodes, Set<Integer> lost, Random random) {
-    RepairPlanner.Sight sight =
-        new RepairPlanner.Sight(
+    RepairPlanner.Inputs sight =
+        new RepairPlanner.Inputs(
             lost::contains,
             (group, member) -> random.nextInt(3) == 0,
             group -> random.nextBoolean());
@@ -96,7 +101,7 @@ class BoundStripesTest {
           next.nodes().stream()
               .allMatch(it -> before.contains(it) || next.sites().allows(site(it))),
           next::toString);
-      assertTrue(!lost.isEmpty() || !next.full().isEmpty(), next::toString);
+      assertTrue(!lost.isEmpty() || !next.fullNodes().isEmpty(), next::toString);
       put(next);
     }
     for (List<PlacementGroup> stripe : Stripes.of(groups)) {
@@ -108,7 +113,7 @@ class BoundStripesTest {
   private void assertAt(SiteErasureCoding bound, String when) {
     for (List<PlacementGroup> stripe : Stripes.of(groups)) {
       List<Integer> holders = stripe.stream().flatMap(it -> it.holders().stream()).toList();
-      assertEquals(bound.shares(), sitesOf(holders), () -> when + ": " + stripe);
+      assertEquals(bound.shardsPerSite(), sitesOf(holders), () -> when + ": " + stripe);
     }
   }
 
@@ -127,8 +132,8 @@ class BoundStripesTest {
     SiteErasureCoding bound =
         new SiteErasureCoding(ErasureScheme.parse(coding).orElseThrow(), SiteReplicas.parse(sites));
 
-    assertEquals(SiteReplicas.parse(shares), bound.shares());
-    assertEquals(weaker, bound.weakerThanReplicas());
+    assertEquals(SiteReplicas.parse(shares), bound.shardsPerSite());
+    assertEquals(weaker, bound.isWeakerThanReplicas());
   }
 
   @Test
@@ -166,7 +171,7 @@ class BoundStripesTest {
             nodes(TIGHT + 4, Set.of(), TIGHT + 1),
             groups,
             new RebalancePlanner.Rule(10, 8, 4),
-            new RebalancePlanner.Sight(id -> false, pg -> CAPACITY / 16, group -> List.of()));
+            new RebalancePlanner.Inputs(id -> false, pg -> CAPACITY / 16, group -> List.of()));
 
     assertFalse(moves.isEmpty());
     moves.forEach(group -> assertEquals(group.sites(), sitesOf(group.writers())));
@@ -179,7 +184,7 @@ class BoundStripesTest {
     bind(at("b=1,c=1,d=1"));
 
     for (PlacementGroup group : groups) {
-      String now = site(group.full().getFirst());
+      String now = site(group.fullNodes().getFirst());
       assertEquals(List.of(now.equals("a") ? "d" : now), group.sites().names());
     }
   }
@@ -196,7 +201,7 @@ class BoundStripesTest {
         bind(bound);
         IntStream.range(0, random.nextInt(5)).forEach(any -> repair(nodes, Set.of(), random));
       }
-      for (int step = 0; !RepairPlanner.atRest(nodes, groups, id -> false); step++) {
+      for (int step = 0; !RepairPlanner.isStable(nodes, groups, id -> false); step++) {
         assertTrue(step < 300, "seed " + seed + " does not end");
         repair(nodes, Set.of(), random);
       }

@@ -21,7 +21,7 @@ class PlacementSimulationTest {
   private static List<Node> nodes(int first, int count) {
     List<Node> nodes = new ArrayList<>();
     for (int id = first; id < first + count; id++) {
-      Node.Place place = new Node.Place("a", "r" + id % 4);
+      Node.Location place = new Node.Location("a", "r" + id % 4);
       Node.Space space = new Node.Space(CAPACITY, CAPACITY);
       nodes.add(new Node(id, "s" + id, Role.STORAGE, place, "", true, space));
     }
@@ -37,11 +37,12 @@ class PlacementSimulationTest {
     PlacementSimulation.Result grown = trial.change(nodes(13, 3), List.of());
     assertTrue(grown.highest() - grown.lowest() < 10, grown::toString);
     long share = 3 * CONTENT * 3 / 15;
-    assertTrue(grown.moved() <= share * 3 / 2 && grown.moved() >= share / 2, grown::toString);
+    assertTrue(
+        grown.movedBytes() <= share * 3 / 2 && grown.movedBytes() >= share / 2, grown::toString);
 
     PlacementSimulation.Result shrunk = trial.change(List.of(), List.of(1, 2));
     assertEquals(13, shrunk.nodes());
-    assertTrue(shrunk.moved() >= share / 2, shrunk::toString);
+    assertTrue(shrunk.movedBytes() >= share / 2, shrunk::toString);
     assertTrue(shrunk.highest() < 60, shrunk::toString);
   }
 

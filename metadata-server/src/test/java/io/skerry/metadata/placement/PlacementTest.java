@@ -21,7 +21,8 @@ class PlacementTest {
 
   private static Node node(int id, String site, String rack, boolean up) {
     Node.Space space = new Node.Space(1L << 40, 1L << 39);
-    return new Node(id, "s" + id, Role.STORAGE, new Node.Place(site, rack), "h:" + id, up, space);
+    return new Node(
+        id, "s" + id, Role.STORAGE, new Node.Location(site, rack), "h:" + id, up, space);
   }
 
   private static List<Node> twoSites(int count) {

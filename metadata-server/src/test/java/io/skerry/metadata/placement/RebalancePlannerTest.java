@@ -31,7 +31,8 @@ class RebalancePlannerTest {
   private void node(int id, String site, int used) {
     Node.Space space = new Node.Space(1_000, 1_000 - 10L * used);
     nodes.add(
-        new Node(id, "s" + id, Role.STORAGE, new Node.Place(site, "r1"), "h:" + id, true, space));
+        new Node(
+            id, "s" + id, Role.STORAGE, new Node.Location(site, "r1"), "h:" + id, true, space));
   }
 
   private void groups(int count, Integer... members) {
@@ -41,8 +42,8 @@ class RebalancePlannerTest {
   }
 
   private List<PlacementGroup> plan() {
-    RebalancePlanner.Sight sight =
-        new RebalancePlanner.Sight(
+    RebalancePlanner.Inputs sight =
+        new RebalancePlanner.Inputs(
             out::contains,
             group -> GROUP_BYTES,
             group -> owing.getOrDefault(group.id(), List.of()));
@@ -66,7 +67,7 @@ class RebalancePlannerTest {
             new Member(1, State.MOVING, 2),
             new Member(2, State.FULL, 1),
             new Member(3, State.FULL, 1),
-            new Member(4, State.FILLING, 2));
+            new Member(4, State.BACKFILLING, 2));
 
     List<PlacementGroup> moves = plan();
 
@@ -100,7 +101,7 @@ class RebalancePlannerTest {
             List.of(
                 new Member(2, State.FULL, 1),
                 new Member(3, State.FULL, 1),
-                new Member(5, State.FILLING, 3))));
+                new Member(5, State.BACKFILLING, 3))));
     assertEquals(List.of(), plan(), "a group lacks a copy");
     groups.removeLast();
     assertFalse(plan().isEmpty());
@@ -110,7 +111,7 @@ class RebalancePlannerTest {
     out.add(2);
     assertEquals(List.of(), plan(), "a node is lost");
     out.clear();
-    nodes.set(1, nodes.get(1).withDuty(Node.Duty.DRAINING));
+    nodes.set(1, nodes.get(1).withAdminState(Node.AdminState.DRAINING));
     assertEquals(List.of(), plan(), "a node is drained");
   }
 
@@ -217,9 +218,9 @@ class RebalancePlannerTest {
   @Test
   void nothingMovesIfAnOperatorSaysSo() {
     oneIsNew();
-    assertTrue(RebalancePlanner.uneven(nodes, rule));
+    assertTrue(RebalancePlanner.isImbalanced(nodes, rule));
     rule = new RebalancePlanner.Rule(10, 0, 4);
-    assertFalse(RebalancePlanner.uneven(nodes, rule));
+    assertFalse(RebalancePlanner.isImbalanced(nodes, rule));
     assertEquals(List.of(), plan());
   }
 
@@ -248,7 +249,8 @@ class RebalancePlannerTest {
 
     assertEquals(List.of(), plan());
     for (PlacementGroup group : groups) {
-      assertEquals(2, group.full().stream().map(id -> id <= 3).distinct().count(), group::toString);
+      assertEquals(
+          2, group.fullNodes().stream().map(id -> id <= 3).distinct().count(), group::toString);
     }
   }
 

@@ -31,23 +31,23 @@ class RepairPlannerTest {
   private boolean settled;
   private boolean awaited;
 
-  private static Node node(int id, String site, boolean up, Node.Duty duty) {
+  private static Node node(int id, String site, boolean up, Node.AdminState duty) {
     Node.Space space = new Node.Space(1L << 40, 1L << 39);
-    return new Node(id, "s" + id, Role.STORAGE, new Node.Place(site, "r1"), "h:" + id, up, space)
-        .withDuty(duty);
+    return new Node(id, "s" + id, Role.STORAGE, new Node.Location(site, "r1"), "h:" + id, up, space)
+        .withAdminState(duty);
   }
 
   private void up(int... ids) {
-    Arrays.stream(ids).forEach(id -> nodes.add(node(id, "a", true, Node.Duty.SERVING)));
+    Arrays.stream(ids).forEach(id -> nodes.add(node(id, "a", true, Node.AdminState.SERVING)));
   }
 
   private void lost(int id) {
-    nodes.add(node(id, "a", false, Node.Duty.SERVING));
+    nodes.add(node(id, "a", false, Node.AdminState.SERVING));
     out.add(id);
   }
 
   private void draining(int id) {
-    nodes.add(node(id, "a", true, Node.Duty.DRAINING));
+    nodes.add(node(id, "a", true, Node.AdminState.DRAINING));
   }
 
   private static PlacementGroup group(int replicas, String words) {
@@ -85,18 +85,18 @@ class RepairPlannerTest {
   }
 
   private boolean atRest(PlacementGroup group) {
-    return RepairPlanner.atRest(nodes, List.of(group), out::contains);
+    return RepairPlanner.isStable(nodes, List.of(group), out::contains);
   }
 
-  private RepairPlanner.Sight sight() {
-    return new RepairPlanner.Sight(
+  private RepairPlanner.Inputs sight() {
+    return new RepairPlanner.Inputs(
         out::contains, (group, member) -> swept, group -> settled, group -> awaited);
   }
 
   @Test
   void aWholeGroupStaysAsItIs() {
     up(1, 2, 3, 4);
-    nodes.set(2, node(3, "a", false, Node.Duty.SERVING));
+    nodes.set(2, node(3, "a", false, Node.AdminState.SERVING));
     assertEquals("1 2 3", next("1 2 3"), "a node that is only just down is waited for");
     assertTrue(atRest(group(3, "1 2 3")));
     lost(5);
@@ -120,7 +120,7 @@ class RepairPlannerTest {
     assertEquals("1 2 3:surplus 4", next("1 2 3:surplus 4"));
     swept = true;
     assertEquals("1 2 3:surplus 4", next("1 2 3:surplus 4"), "it cannot have deleted anything");
-    nodes.set(3, node(3, "a", true, Node.Duty.SERVING));
+    nodes.set(3, node(3, "a", true, Node.AdminState.SERVING));
     assertEquals("1 2 4", next("1 2 3:surplus 4"));
   }
 
@@ -178,7 +178,7 @@ class RepairPlannerTest {
   void aMemberThatMovesIsTakenBackWhenTheNewOneHasFilledUp() {
     up(1, 2, 3);
     Node.Space full = new Node.Space(1L << 40, 0);
-    nodes.add(node(4, "a", true, Node.Duty.SERVING).withState(true, "h:4", full));
+    nodes.add(node(4, "a", true, Node.AdminState.SERVING).withState(true, "h:4", full));
     assertEquals("1 2 3:moving 4:leaving", next("1 2 3:moving 4:filling"));
     assertEquals("1 2 3:filling 4:leaving", next("1 2 3:moving 4:leaving"));
     nodes.set(2, nodes.get(2).withState(true, "h:3", full));
@@ -211,16 +211,16 @@ class RepairPlannerTest {
     up(1, 2);
     lost(3);
     Node.Space full = new Node.Space(1L << 40, 1L << 30);
-    nodes.add(node(4, "a", true, Node.Duty.SERVING).withState(true, "h:4", full));
+    nodes.add(node(4, "a", true, Node.AdminState.SERVING).withState(true, "h:4", full));
     assertEquals("1 2 3", next("1 2 3"));
   }
 
   @Test
   void theFarthestNodeReplacesALostOne() {
-    nodes.add(node(1, "a", true, Node.Duty.SERVING));
-    nodes.add(node(2, "b", true, Node.Duty.SERVING));
-    nodes.add(node(4, "a", true, Node.Duty.SERVING));
-    nodes.add(node(5, "c", true, Node.Duty.SERVING));
+    nodes.add(node(1, "a", true, Node.AdminState.SERVING));
+    nodes.add(node(2, "b", true, Node.AdminState.SERVING));
+    nodes.add(node(4, "a", true, Node.AdminState.SERVING));
+    nodes.add(node(5, "c", true, Node.AdminState.SERVING));
     lost(3);
     assertEquals("1 2 3:leaving 5:filling", next("1 2 3"));
   }
@@ -261,7 +261,7 @@ class RepairPlannerTest {
     up(1, 2, 3);
     draining(4);
     settled = true;
-    nodes.set(0, node(1, "a", false, Node.Duty.SERVING));
+    nodes.set(0, node(1, "a", false, Node.AdminState.SERVING));
     assertEquals("1 2 3 4:leaving", next("1 2 3 4:leaving"));
   }
 
@@ -294,7 +294,7 @@ class RepairPlannerTest {
       groups.add(new PlacementGroup(id, 1, 3, group.members()));
     }
     assertEquals(
-        RepairPlanner.MAX_FILLING_PER_NODE, RepairPlanner.plan(nodes, groups, sight()).size());
+        RepairPlanner.MAX_BACKFILLS_PER_NODE, RepairPlanner.plan(nodes, groups, sight()).size());
   }
 
   @Test
@@ -303,7 +303,7 @@ class RepairPlannerTest {
     draining(3);
     lost(5);
     List<PlacementGroup> groups = new ArrayList<>();
-    for (int id = 1; id <= RepairPlanner.MAX_FILLING_PER_NODE; id++) {
+    for (int id = 1; id <= RepairPlanner.MAX_BACKFILLS_PER_NODE; id++) {
       groups.add(new PlacementGroup(id, 1, 3, group(3, "1 2 3:leaving 4:filling").members()));
     }
     groups.add(new PlacementGroup(20, 1, 3, group(3, "1 2 5").members()));
@@ -329,7 +329,7 @@ class RepairPlannerTest {
     up(1, 2, 4);
     lost(3);
     List<PlacementGroup> groups = new ArrayList<>(List.of(group(3, "1 2 3")));
-    for (int id = 10; id < 10 + 2 * RepairPlanner.MAX_FILLING_PER_NODE; id++) {
+    for (int id = 10; id < 10 + 2 * RepairPlanner.MAX_BACKFILLS_PER_NODE; id++) {
       List<Member> members =
           group(1, id % 2 == 0 ? "3:leaving 4:filling" : "3:leaving 2:filling").members();
       groups.add(new PlacementGroup(id, 1, 1, members).in(id - id % 2));
@@ -344,7 +344,8 @@ class RepairPlannerTest {
     up(1, 2, 5);
     lost(3);
     nodes.add(
-        node(4, "a", true, Node.Duty.SERVING).withState(true, "h:4", new Node.Space(1L << 40, 0)));
+        node(4, "a", true, Node.AdminState.SERVING)
+            .withState(true, "h:4", new Node.Space(1L << 40, 0)));
     assertEquals("1 2 3:leaving 4:filling 5:filling", next("1 2 3:leaving 4:filling"));
     assertEquals("1 2 3:leaving 4:leaving 5", next("1 2 3:leaving 4:filling 5"));
   }
@@ -354,7 +355,7 @@ class RepairPlannerTest {
     up(1, 2, 5);
     lost(3);
     nodes.add(
-        node(4, "a", true, Node.Duty.SERVING)
+        node(4, "a", true, Node.AdminState.SERVING)
             .withState(true, "h:4", new Node.Space(1L << 37, 1L << 37)));
     assertEquals("1 2 3:leaving 5:filling", next("1 2 3"));
   }
@@ -362,21 +363,21 @@ class RepairPlannerTest {
   @Test
   void p6ASiteThatIsBackKeepsItsCopy() {
     up(1, 2, 4);
-    nodes.add(node(3, "b", true, Node.Duty.SERVING));
+    nodes.add(node(3, "b", true, Node.AdminState.SERVING));
     List<PlacementGroup> repaired = List.of(group(3, "1 2 3:surplus 4"));
-    assertEquals(List.of(), SpreadPlanner.takeBack(nodes, repaired, node -> false));
-    assertEquals(repaired, SpreadPlanner.crowdedOf(nodes, repaired));
+    assertEquals(List.of(), SpreadPlanner.reinstate(nodes, repaired, node -> false));
+    assertEquals(repaired, SpreadPlanner.poorlySpreadGroups(nodes, repaired));
 
-    List<PlacementGroup> back = SpreadPlanner.takeBack(nodes, repaired, node -> true);
+    List<PlacementGroup> back = SpreadPlanner.reinstate(nodes, repaired, node -> true);
 
     assertEquals("1 2 4:moving 3:filling", words(back.getFirst()));
-    assertEquals(List.of(), SpreadPlanner.takeBack(nodes, back, node -> true));
+    assertEquals(List.of(), SpreadPlanner.reinstate(nodes, back, node -> true));
     assertEquals("1 2 4:moving 3:filling", next("1 2 4:moving 3:filling"));
     swept = true;
     settled = true;
     assertEquals("1 2 4:surplus 3", next("1 2 4:moving 3:filling"));
     List<PlacementGroup> spread = List.of(group(3, "1 2 4:surplus 3"));
-    assertEquals(List.of(), SpreadPlanner.takeBack(nodes, spread, node -> true));
-    assertEquals(List.of(), SpreadPlanner.crowdedOf(nodes, spread));
+    assertEquals(List.of(), SpreadPlanner.reinstate(nodes, spread, node -> true));
+    assertEquals(List.of(), SpreadPlanner.poorlySpreadGroups(nodes, spread));
   }
 }

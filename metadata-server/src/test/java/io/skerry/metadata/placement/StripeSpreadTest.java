@@ -25,7 +25,7 @@ class StripeSpreadTest {
   private void nodes(String places) {
     for (String word : places.split(" ", -1)) {
       int id = nodes.size() + 1;
-      Node.Place place = new Node.Place(word.substring(0, 1), word.substring(1));
+      Node.Location place = new Node.Location(word.substring(0, 1), word.substring(1));
       nodes.add(new Node(id, "s" + id, Role.STORAGE, place, "h", true, new Node.Space(1_000, 900)));
     }
   }
@@ -44,17 +44,17 @@ class StripeSpreadTest {
   private void surplus(int group, int node) {
     List<Member> members = new ArrayList<>(groups.get(group - 1).members());
     members.add(new Member(node, State.SURPLUS, 1));
-    apply(List.of(groups.get(group - 1).changed(members)));
+    apply(List.of(groups.get(group - 1).withMembers(members)));
   }
 
   private List<PlacementGroup> balance() {
-    RebalancePlanner.Sight sight =
-        new RebalancePlanner.Sight(node -> false, group -> 10, group -> List.of());
+    RebalancePlanner.Inputs sight =
+        new RebalancePlanner.Inputs(node -> false, group -> 10, group -> List.of());
     return RebalancePlanner.plan(nodes, groups, RULE, sight);
   }
 
   private List<PlacementGroup> takeBack() {
-    return SpreadPlanner.takeBack(nodes, groups, node -> true);
+    return SpreadPlanner.reinstate(nodes, groups, node -> true);
   }
 
   private boolean apply(List<PlacementGroup> changed) {
@@ -62,15 +62,15 @@ class StripeSpreadTest {
     for (List<PlacementGroup> stripe : Stripes.of(groups)) {
       List<Integer> holders = stripe.stream().flatMap(it -> it.holders().stream()).toList();
       assertEquals(holders.size(), holders.stream().distinct().count(), stripe::toString);
-      assertFalse(stripe.stream().anyMatch(it -> it.complete().isEmpty()), stripe::toString);
+      assertFalse(stripe.stream().anyMatch(it -> it.completeNodes().isEmpty()), stripe::toString);
     }
     return !changed.isEmpty();
   }
 
   /// Runs the planners until they rest; answers how many fragments balancing has moved.
   private int settle() {
-    RepairPlanner.Sight done =
-        new RepairPlanner.Sight(node -> false, (group, member) -> true, group -> true);
+    RepairPlanner.Inputs done =
+        new RepairPlanner.Inputs(node -> false, (group, member) -> true, group -> true);
     int moves = 0;
     for (int round = 0; round < 100; round++) {
       List<PlacementGroup> begun = balance();
@@ -85,7 +85,7 @@ class StripeSpreadTest {
   private String places() {
     return groups.stream()
         .flatMap(group -> group.writers().stream())
-        .map(node -> nodes.get(node - 1).place())
+        .map(node -> nodes.get(node - 1).location())
         .map(place -> place.site() + place.rack())
         .sorted()
         .collect(Collectors.joining(" "));
@@ -97,7 +97,7 @@ class StripeSpreadTest {
     stripe(1, 2, 3, 4, 5, 7);
     assertEquals(2, settle());
     assertEquals("a1 a1 b1 b1 c1 c1", places());
-    assertEquals(List.of(), SpreadPlanner.crowdedOf(nodes, groups));
+    assertEquals(List.of(), SpreadPlanner.poorlySpreadGroups(nodes, groups));
   }
 
   @Test
@@ -123,11 +123,11 @@ class StripeSpreadTest {
   void aSiteWhoseNodesAllHaveAFragmentGetsNoOther() {
     nodes("a1 a1 a1 a1 a1 a1 b1");
     stripe(1, 2, 3, 4, 5, 7);
-    assertEquals(List.of(), SpreadPlanner.crowdedOf(nodes, groups));
+    assertEquals(List.of(), SpreadPlanner.poorlySpreadGroups(nodes, groups));
 
     nodes("b1");
     set(8, true, 0);
-    assertEquals(5, SpreadPlanner.crowdedOf(nodes, groups).size());
+    assertEquals(5, SpreadPlanner.poorlySpreadGroups(nodes, groups).size());
     assertEquals(List.of(), balance(), "the only one that has none is full");
   }
 
@@ -163,8 +163,8 @@ class StripeSpreadTest {
     assertEquals(List.of(), takeBack());
 
     List<Member> repairing =
-        List.of(new Member(4, State.LEAVING, 2), new Member(6, State.FILLING, 2));
-    groups.set(3, groups.get(3).changed(repairing));
+        List.of(new Member(4, State.LEAVING, 2), new Member(6, State.BACKFILLING, 2));
+    groups.set(3, groups.get(3).withMembers(repairing));
     assertEquals(List.of(), takeBack());
     assertEquals(List.of(), balance());
   }
@@ -180,10 +180,10 @@ class StripeSpreadTest {
     List.of(2, 3, 5).forEach(node -> set(node, true, 800));
     set(1, true, 0);
     set(4, true, 1_000);
-    apply(List.of(SpreadPlanner.moved(groups.getFirst(), 1, 5)));
+    apply(List.of(SpreadPlanner.withMove(groups.getFirst(), 1, 5)));
 
     assertTrue(apply(balance()));
 
-    assertEquals(List.of(), SpreadPlanner.crowdedOf(nodes, groups));
+    assertEquals(List.of(), SpreadPlanner.poorlySpreadGroups(nodes, groups));
   }
 }

@@ -60,10 +60,10 @@ final class LocateEntriesTest {
   private LocateEntries.Located list(Caller caller, String path, int maxExtents)
       throws RejectedException {
     ListDirectory listing = new ListDirectory(caller, Scene.at(path), Optional.empty(), 100);
-    return new LocateEntries(listing, maxExtents).answer(fixture.store());
+    return new LocateEntries(listing, maxExtents).execute(fixture.store());
   }
 
   private static List<Optional<Integer>> runs(LocateEntries.Located located) {
-    return located.contents().stream().map(content -> content.map(List::size)).toList();
+    return located.layouts().stream().map(content -> content.map(List::size)).toList();
   }
 }

@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 
 class P5UnauthorizedLocksTest {
   private static final User BOBS = new User("bob", BOB.uid(), BOB.gid(), BOB.groups());
-  private static final Roles READING = Roles.OPEN.withEverybody(NamespaceRole.READER);
-  private static final Roles CLOSED = Roles.OPEN.withEverybody(NamespaceRole.NONE);
+  private static final Roles READING = Roles.OPEN.withDefaultRole(NamespaceRole.READER);
+  private static final Roles CLOSED = Roles.OPEN.withDefaultRole(NamespaceRole.NONE);
 
   private final Scene fixture = new Scene();
 
@@ -43,7 +43,7 @@ class P5UnauthorizedLocksTest {
     return new UnauthorizedLocks(
             principal -> Optional.ofNullable(users.get(principal)),
             id -> fixture.store().get(Namespace.key(id)).map(row -> row.withRoles(roles)))
-        .answer(fixture.store());
+        .execute(fixture.store());
   }
 
   @Test

@@ -35,7 +35,7 @@ class QueryTest {
     Optional<Name> after = Optional.empty();
     boolean more = true;
     while (more) {
-      ListDirectory.Page page = new ListDirectory(BOB, at(""), after, 2).answer(fixture.store());
+      ListDirectory.Page page = new ListDirectory(BOB, at(""), after, 2).execute(fixture.store());
       page.entries().forEach(entry -> listed.add(entry.name().value()));
       after = Optional.of(page.entries().get(page.entries().size() - 1).name());
       more = page.more();
@@ -56,13 +56,13 @@ class QueryTest {
     fixture.done(fixture.commit(ALICE, session, file, chunks));
 
     OpenForRead.Content content =
-        new OpenForRead(ALICE, at("f"), 150, 1, 0).answer(fixture.store());
+        new OpenForRead(ALICE, at("f"), 150, 1, 0).execute(fixture.store());
     assertEquals(List.of(100L), content.extents().stream().map(Extent::offset).toList());
     assertTrue(content.moreExtents());
     assertEquals(ids.get(1), content.chunks().get(0).id());
     assertEquals(1, content.keys().size());
     assertEquals(1, content.placementGroups().size());
-    OpenForRead.Content rest = new OpenForRead(ALICE, at("f"), 200, 9, 2).answer(fixture.store());
+    OpenForRead.Content rest = new OpenForRead(ALICE, at("f"), 200, 9, 2).execute(fixture.store());
     assertFalse(rest.moreExtents());
 
     assertRefused(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, at("f"), 0, 9, 0));
@@ -73,14 +73,14 @@ class QueryTest {
 
   private void assertRefused(ErrorCode code, OpenForRead query) {
     RejectedException e =
-        assertThrows(RejectedException.class, () -> query.answer(fixture.store()));
+        assertThrows(RejectedException.class, () -> query.execute(fixture.store()));
     assertEquals(code, e.code());
   }
 
   @Test
   void spaceIsThatOfTheNodesInPlacementGroups() throws RejectedException {
     fixture.file(ALICE, "f", 0644);
-    FileSystemSpace.Space space = new FileSystemSpace(Scene.NAMESPACE).answer(fixture.store());
+    FileSystemSpace.Space space = new FileSystemSpace(Scene.NAMESPACE).execute(fixture.store());
 
     assertEquals(
         new FileSystemSpace.Space(4L << 40, 4L << 39, 3, 2, 0, Namespace.Quota.NONE), space);

@@ -39,7 +39,7 @@ class SumTreeTest {
 
   private SumTree.Sum piece(Caller caller, List<Name> counted, int entries)
       throws RejectedException {
-    return new SumTree(caller, at("t"), counted, entries).answer(fixture.store());
+    return new SumTree(caller, at("t"), counted, entries).execute(fixture.store());
   }
 
   private void assertWhole(long files, long directories, long bytes) {
@@ -61,7 +61,7 @@ class SumTreeTest {
         files += piece.files();
         directories += piece.directories();
         bytes += piece.bytes();
-        counted = piece.counted();
+        counted = piece.cursor();
       } while (!counted.isEmpty());
       assertWhole(files, directories, bytes);
     }
@@ -70,13 +70,13 @@ class SumTreeTest {
   @Test
   void theSumGoesOnBehindWhatHasGoneMeanwhile() throws RejectedException {
     SumTree.Sum first = piece(ALICE, List.of(), 8); // a b c d, in it a b c d
-    assertEquals(at("d/d").names(), first.counted());
+    assertEquals(at("d/d").names(), first.cursor());
     fixture.done(new DeleteTree(fixture.tick(), ALICE, at("t/d")));
 
-    SumTree.Sum rest = piece(ALICE, first.counted(), 100);
+    SumTree.Sum rest = piece(ALICE, first.cursor(), 100);
 
     assertEquals(2, rest.files(), "y and z of the top");
-    assertEquals(List.of(), rest.counted());
+    assertEquals(List.of(), rest.cursor());
   }
 
   @Test
@@ -86,15 +86,15 @@ class SumTreeTest {
 
     SumTree.Sum sum = piece(BOB, List.of(), 100);
 
-    assertEquals(1, sum.closed());
+    assertEquals(1, sum.inaccessible());
     assertWhole(sum.files(), sum.directories() - 1, sum.bytes());
     SumTree closed = new SumTree(BOB, at("t/private"), List.of(), 100);
-    assertThrows(RejectedException.class, () -> closed.answer(fixture.store()));
+    assertThrows(RejectedException.class, () -> closed.execute(fixture.store()));
   }
 
   @Test
   void aFileIsItsOwnSum() throws RejectedException {
-    SumTree.Sum sum = new SumTree(BOB, at("t/a"), List.of(), 100).answer(fixture.store());
+    SumTree.Sum sum = new SumTree(BOB, at("t/a"), List.of(), 100).execute(fixture.store());
     assertEquals(new SumTree.Sum(1, 0, 10, 0, List.of()), sum);
   }
 }

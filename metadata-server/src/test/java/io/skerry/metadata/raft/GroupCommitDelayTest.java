@@ -16,26 +16,26 @@ final class GroupCommitDelayTest {
 
   @Test
   void aCallerAloneNeverWaits() {
-    gathering.applied(1, 0, FLIGHT, 0);
+    gathering.onApplied(1, 0, FLIGHT, 0);
     assertEquals(0, gathering.timeoutNanos(1, 1));
   }
 
   @Test
   void aBatchGoesWhenAllAreBack() {
-    gathering.applied(15, 1, FLIGHT, 0);
+    gathering.onApplied(15, 1, FLIGHT, 0);
     assertEquals(2 * FLIGHT - 7, gathering.timeoutNanos(15, 7));
     assertEquals(0, gathering.timeoutNanos(16, 7));
   }
 
   @Test
   void aLargeBatchWaitsForNobody() {
-    gathering.applied(500, GroupCommitDelay.MAX_COMMANDS, FLIGHT, 0);
+    gathering.onApplied(500, GroupCommitDelay.MAX_COMMANDS, FLIGHT, 0);
     assertEquals(0, gathering.timeoutNanos(GroupCommitDelay.MAX_COMMANDS, 0));
   }
 
   @Test
   void aLongLineMakesNobodyWaitLonger() {
-    gathering.applied(8, 0, 80 * FLIGHT, 0);
+    gathering.onApplied(8, 0, 80 * FLIGHT, 0);
     assertEquals(GroupCommitDelay.MAX_TIMEOUT_NANOS, gathering.timeoutNanos(1, 0));
     assertEquals(0, gathering.timeoutNanos(1, GroupCommitDelay.MAX_TIMEOUT_NANOS + 1));
   }
@@ -43,7 +43,7 @@ final class GroupCommitDelayTest {
   @Test
   void waitingThatIsInVainBecomesRareAndComesBackWhenItPays() {
     assertTrue(waits(0) < ROUNDS / 40);
-    assertTrue(waits(8) >= ROUNDS - GroupCommitDelay.MAX_REST);
+    assertTrue(waits(8) >= ROUNDS - GroupCommitDelay.MAX_BACKOFF_BATCHES);
   }
 
   /// Requests of many clients at a steady rate, of which none depends on an answer.
@@ -54,13 +54,13 @@ final class GroupCommitDelayTest {
     int answered = inFlight;
     int waits = 0;
     for (int round = 0; round < ROUNDS; round++) {
-      gathering.applied(answered, inFlight, FLIGHT, 0);
+      gathering.onApplied(answered, inFlight, FLIGHT, 0);
       int more = 0;
       while (gathering.timeoutNanos(inFlight + more, more * apart) > 0) {
         more++;
       }
       answered = inFlight + more;
-      gathering.proposed(answered, more * apart);
+      gathering.onProposed(answered, more * apart);
       waits += more > 0 ? 1 : 0;
     }
     assertTrue(waits < ROUNDS / 40, waits + " have waited");
@@ -70,9 +70,9 @@ final class GroupCommitDelayTest {
   private int waits(int back) {
     int waits = 0;
     for (int round = 0; round < ROUNDS; round++) {
-      gathering.applied(8, 1, FLIGHT, 0);
+      gathering.onApplied(8, 1, FLIGHT, 0);
       boolean waiting = gathering.timeoutNanos(1, 0) > 0;
-      gathering.proposed(waiting ? 1 + back : 1, waiting ? FLIGHT : 0);
+      gathering.onProposed(waiting ? 1 + back : 1, waiting ? FLIGHT : 0);
       waits += waiting ? 1 : 0;
     }
     return waits;

@@ -76,7 +76,7 @@ final class GroupReplicaTest {
       assertTrue(committed.index() <= cluster.replica(leader).appliedIndex());
     }
     assertEquals(1_000, cluster.converged().size());
-    assertEquals(3, cluster.replica(leader).members().size());
+    assertEquals(3, cluster.replica(leader).voters().size());
     for (int other : TestCluster.others(leader)) {
       assertEquals(Optional.of(cluster.address(leader)), cluster.replica(other).leaderAddress());
     }
@@ -227,7 +227,7 @@ final class GroupReplicaTest {
     CompletableFuture<View> stale = cluster.replica(old).linearizableView();
     assertEquals(ErrorCode.RETRY, refusal(lost).code());
     assertEquals(ErrorCode.RETRY, refusal(stale).code());
-    await().atMost(TestCluster.TIMEOUT).until(() -> !cluster.replica(old).leading());
+    await().atMost(TestCluster.TIMEOUT).until(() -> !cluster.replica(old).isLeader());
     assertEquals(
         ErrorCode.NOT_LEADER,
         refusal(cluster.replica(old).submit(TestCluster.group("g", 4))).code());
@@ -252,11 +252,12 @@ final class GroupReplicaTest {
                 assertEquals(1, view.get(UserGroup.key("g")).orElseThrow().gid());
               }
             });
-    assertTrue(cluster.replica(cluster.leader()).reads().atOnce() > 0);
+    assertTrue(cluster.replica(cluster.leader()).readCounts().lease() > 0);
     for (int follower : TestCluster.others(cluster.leader())) {
       assertTrue(cluster.replica(follower).leasedView().isEmpty(), "followers have no lease");
     }
-    assertTrue(List.of(0, 1, 2).stream().anyMatch(i -> cluster.replica(i).meter().commands() > 0));
+    assertTrue(
+        List.of(0, 1, 2).stream().anyMatch(i -> cluster.replica(i).commitMetrics().commands() > 0));
   }
 
   /// P2: who allows old answers is told nothing that is older.
@@ -277,7 +278,7 @@ final class GroupReplicaTest {
         .until(() -> System.nanoTime() - changedNanos > 2 * SHORT.toNanos());
     assertTrue(replica.recentView(SHORT).isEmpty(), "it cannot know of the change");
     assertEquals(1, gid(replica.recentView(LONG).orElseThrow()));
-    assertTrue(replica.reads().recent() > 0);
+    assertTrue(replica.readCounts().stale() > 0);
 
     cluster.isolate(follower, false);
     await()
@@ -338,7 +339,7 @@ final class GroupReplicaTest {
 
   private boolean ended(int server) {
     return String.valueOf(cluster.server(server).fatal().get()).contains("is damaged")
-        && !cluster.replica(server).leading();
+        && !cluster.replica(server).isLeader();
   }
 
   private static RefusedException refusal(CompletableFuture<?> response) {

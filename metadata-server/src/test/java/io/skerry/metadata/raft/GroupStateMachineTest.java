@@ -73,7 +73,7 @@ final class GroupStateMachineTest {
 
   private long version() {
     try (var view = store.view()) {
-      return view.get(MapVersion.only()).orElseThrow().version();
+      return view.get(MapVersion.singletonKey()).orElseThrow().version();
     }
   }
 
@@ -154,16 +154,16 @@ final class GroupStateMachineTest {
     public void applied(long index, long bytes) {}
 
     @Override
-    public void leading(long term) {}
+    public void becameLeader(long term) {}
 
     @Override
-    public void notLeading() {}
+    public void lostLeadership() {}
 
     @Override
-    public void following(long term, String leader) {}
+    public void becameFollower(long term, String leader) {}
 
     @Override
-    public void members(List<String> addresses) {}
+    public void votersChanged(List<String> addresses) {}
 
     @Override
     public void fatal(Throwable cause) {

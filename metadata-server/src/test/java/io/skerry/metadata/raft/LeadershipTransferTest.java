@@ -64,10 +64,10 @@ final class LeadershipTransferTest {
     GroupReplica successor = cluster.replica(second);
     long waited = successor.delegations().counts().waited();
     long before = System.nanoTime();
-    if (!leader.vouches()) {
+    if (!leader.canDelegate()) {
       return false;
     }
-    leader.succession().handOver(cluster.address(second)).join();
+    leader.leadership().transferTo(cluster.address(second)).join();
     assertTrue(System.nanoTime() - before >= DelegationTable.LEASE.toNanos());
     if (!leadsSoon(successor)) {
       return false;
@@ -77,7 +77,7 @@ final class LeadershipTransferTest {
           state.put(new Extent(1, new InodeId(9), 0, ChunkId.of(7, 1, 1), 0, 1));
           return Outcome.done(0L);
         });
-    return successor.leading() && successor.delegations().counts().waited() == waited;
+    return successor.isLeader() && successor.delegations().counts().waited() == waited;
   }
 
   private static boolean leadsSoon(GroupReplica replica) {
@@ -90,26 +90,26 @@ final class LeadershipTransferTest {
   void callersWaitAtAFollowerForTheNextLeaderButNotAtOneThatIsCutOff() {
     assertInstanceOf(ElectionTimers.class, NodeImpl.TIMER_FACTORY);
     int follower = TestCluster.others(cluster.leader()).getFirst();
-    LeadershipTransfer succession = cluster.replica(follower).succession();
-    await().atMost(TestCluster.TIMEOUT).until(() -> !succession.pending());
+    LeadershipTransfer succession = cluster.replica(follower).leadership();
+    await().atMost(TestCluster.TIMEOUT).until(() -> !succession.isLeaderChangePending());
 
     await()
         .atMost(TestCluster.TIMEOUT)
         .pollInterval(Duration.ofMillis(5))
         .until(
             () -> {
-              boolean pending = succession.pending();
+              boolean pending = succession.isLeaderChangePending();
               cluster.isolate(follower, !longSilent(succession));
               return pending;
             });
 
     cluster.isolate(follower, true);
     await().atMost(TestCluster.TIMEOUT).until(() -> longSilent(succession));
-    assertFalse(succession.pending());
-    succession.await();
+    assertFalse(succession.isLeaderChangePending());
+    succession.awaitLeader();
   }
 
   private static boolean longSilent(LeadershipTransfer succession) {
-    return succession.silence().toMillis() >= 2 * TestServer.ELECTION_MILLIS;
+    return succession.timeSinceLeaderContact().toMillis() >= 2 * TestServer.ELECTION_MILLIS;
   }
 }

@@ -56,7 +56,7 @@ final class RestoredSnapshotTest {
   }
 
   private Optional<GroupReplica> leader() {
-    return servers.stream().map(TestServer::replica).filter(GroupReplica::leading).findFirst();
+    return servers.stream().map(TestServer::replica).filter(GroupReplica::isLeader).findFirst();
   }
 
   private static boolean knows(GroupReplica replica, String name) {
@@ -86,7 +86,7 @@ final class RestoredSnapshotTest {
               i < 2 ? founders : List.of()));
     }
     await().atMost(TIMEOUT).until(() -> leader().isPresent());
-    assertEquals(founders, leader().orElseThrow().members());
+    assertEquals(founders, leader().orElseThrow().voters());
     commit("later", 42);
     await()
         .atMost(TIMEOUT)
@@ -95,7 +95,7 @@ final class RestoredSnapshotTest {
             () -> {
               leader()
                   .orElseThrow()
-                  .change(VoterChange.ADD_VOTER, addresses.get(2))
+                  .changeMembership(VoterChange.ADD_VOTER, addresses.get(2))
                   .get(20, TimeUnit.SECONDS);
               return true;
             });

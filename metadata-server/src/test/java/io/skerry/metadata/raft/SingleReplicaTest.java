@@ -126,22 +126,22 @@ final class SingleReplicaTest {
       GroupReplica data = groups.data().getFirst();
       AntiEntropy comparing = convergences.group(1).orElseThrow();
       done(root, new Bootstrap("test", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
-      assertFalse(comparing.behind());
+      assertFalse(comparing.isBehind());
       pause(root, Duration.ofHours(1));
       done(data, withFillingMember());
       BackgroundTasks duties = new BackgroundTasks(groups, rows, housekeeping, clock);
       duties.startGroups(SessionLeases.of(groups, 20_000), new FeedRetention(1, 1));
-      duties.startConvergence(convergences);
+      duties.startAntiEntropy(convergences);
       AtomicInteger turns = new AtomicInteger();
       housekeeping.every(Duration.ofMillis(500), "as often as both", turns::incrementAndGet);
 
       await().atMost(TestCluster.TIMEOUT).until(() -> turns.get() >= 3);
       assertFalse(swept(data));
       assertEquals(List.of(), comparing.heartbeat(1, List.of(), List.of()));
-      assertTrue(comparing.behind());
+      assertTrue(comparing.isBehind());
 
       pause(root, Duration.ZERO);
-      assertTrue(comparing.behind(), "until it has had time to compare");
+      assertTrue(comparing.isBehind(), "until it has had time to compare");
       await().atMost(TestCluster.TIMEOUT).until(() -> swept(data));
       await()
           .atMost(TestCluster.TIMEOUT)
@@ -152,13 +152,14 @@ final class SingleReplicaTest {
   /// Newer than the map of group 0, so that it stays.
   private static ImportClusterMap withFillingMember() {
     ImportClusterMap map = Scene.adoption(1);
-    List<Member> members = List.of(new Member(1, State.FULL, 1), new Member(2, State.FILLING, 2));
+    List<Member> members =
+        List.of(new Member(1, State.FULL, 1), new Member(2, State.BACKFILLING, 2));
     List<PlacementGroup> filling = List.of(new PlacementGroup(1, 2, 2, members));
     return new ImportClusterMap(5, 1, map.cluster(), 100, map.nodes(), filling, List.of());
   }
 
   private static void pause(GroupReplica root, Duration time) throws Exception {
-    for (Job job : List.of(Job.REPAIR, Job.COMPARE)) {
+    for (Job job : List.of(Job.REPAIR, Job.ANTI_ENTROPY)) {
       done(root, new PauseJob(Scene.ADMIN, job, time, System.currentTimeMillis()));
     }
   }
@@ -230,7 +231,7 @@ final class SingleReplicaTest {
     try (RecoveredReplica behind = RecoveredReplica.read(older, older);
         RecoveredReplica damaged = RecoveredReplica.read(newer, newer);
         View view = RecoveredReplica.newest(List.of(behind, damaged)).rows()) {
-      assertTrue(damaged.damage().isPresent());
+      assertTrue(damaged.logError().isPresent());
       assertTrue(view.get(UserGroup.key("a")).isPresent());
     }
   }
@@ -310,7 +311,7 @@ final class SingleReplicaTest {
 
   private GroupReplica lead(GroupSettings settings) {
     GroupReplica replica = GroupReplica.start(settings, transport);
-    await().atMost(TestCluster.TIMEOUT).until(replica::leading);
+    await().atMost(TestCluster.TIMEOUT).until(replica::isLeader);
     return replica;
   }
 

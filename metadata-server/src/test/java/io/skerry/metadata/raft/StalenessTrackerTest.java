@@ -28,44 +28,44 @@ final class StalenessTrackerTest {
 
   @Test
   void countsFromTheQuestionNotFromTheAnswer() {
-    assertFalse(freshness.within(AGE));
-    ClockReading asked = freshness.asking();
+    assertFalse(freshness.isWithin(AGE));
+    ClockReading asked = freshness.now();
     pass(Duration.ofSeconds(4));
-    freshness.confirmed(asked);
+    freshness.confirm(asked);
     pass(Duration.ofSeconds(6));
-    assertTrue(freshness.within(AGE));
+    assertTrue(freshness.isWithin(AGE));
     pass(Duration.ofMillis(2));
-    assertFalse(freshness.within(AGE));
+    assertFalse(freshness.isWithin(AGE));
   }
 
   @Test
   void anEarlierQuestionMakesNothingOlder() {
-    ClockReading early = freshness.asking();
+    ClockReading early = freshness.now();
     pass(AGE);
-    freshness.confirmed(freshness.asking());
-    freshness.confirmed(early);
+    freshness.confirm(freshness.now());
+    freshness.confirm(early);
     pass(Duration.ofSeconds(1));
-    assertTrue(freshness.within(AGE));
+    assertTrue(freshness.isWithin(AGE));
   }
 
   @Test
   void aMachineThatWasSuspendedKnowsNothing() {
-    freshness.confirmed(freshness.asking());
+    freshness.confirm(freshness.now());
     pass(Duration.ofSeconds(1), Duration.ofMinutes(5)); // the monotonic clock stood still
-    assertFalse(freshness.within(AGE));
+    assertFalse(freshness.isWithin(AGE));
   }
 
   @Test
   void isAskedForAgainInTimeByOneAtATime() {
-    freshness.confirmed(freshness.asking());
+    freshness.confirm(freshness.now());
     pass(AGE.dividedBy(2));
-    assertFalse(freshness.due(AGE, TIMEOUT));
+    assertFalse(freshness.tryStartRefresh(AGE, TIMEOUT));
     pass(Duration.ofMillis(2));
-    assertTrue(freshness.due(AGE, TIMEOUT));
-    assertFalse(freshness.due(AGE, TIMEOUT), "somebody asks already");
+    assertTrue(freshness.tryStartRefresh(AGE, TIMEOUT));
+    assertFalse(freshness.tryStartRefresh(AGE, TIMEOUT), "somebody asks already");
     pass(TIMEOUT.plusMillis(2));
-    assertTrue(freshness.due(AGE, TIMEOUT), "the question was lost");
-    freshness.confirmed(freshness.asking());
-    assertFalse(freshness.due(AGE, TIMEOUT));
+    assertTrue(freshness.tryStartRefresh(AGE, TIMEOUT), "the question was lost");
+    freshness.confirm(freshness.now());
+    assertFalse(freshness.tryStartRefresh(AGE, TIMEOUT));
   }
 }

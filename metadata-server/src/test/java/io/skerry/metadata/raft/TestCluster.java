@@ -100,7 +100,7 @@ final class TestCluster {
         .until(
             () ->
                 among.stream()
-                    .filter(i -> running.containsKey(i) && replica(i).leading())
+                    .filter(i -> running.containsKey(i) && replica(i).isLeader())
                     .max(Comparator.comparingLong(i -> replica(i).term())),
             Optional::isPresent)
         .orElseThrow();

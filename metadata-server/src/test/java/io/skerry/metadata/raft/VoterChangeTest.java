@@ -101,7 +101,7 @@ final class VoterChangeTest {
         .until(
             () ->
                 List.of(among).stream()
-                    .filter(i -> servers.get(i).isPresent() && replica(i).leading())
+                    .filter(i -> servers.get(i).isPresent() && replica(i).isLeader())
                     .findFirst(),
             Optional::isPresent)
         .orElseThrow();
@@ -128,12 +128,13 @@ final class VoterChangeTest {
         .until(
             () -> {
               GroupReplica leader = replica(leader(among));
-              if (leader.members().contains(address) != add) {
+              if (leader.voters().contains(address) != add) {
                 CompletableFuture<Void> done =
-                    leader.change(add ? VoterChange.ADD_VOTER : VoterChange.REMOVE_VOTER, address);
+                    leader.changeMembership(
+                        add ? VoterChange.ADD_VOTER : VoterChange.REMOVE_VOTER, address);
                 done.get(20, TimeUnit.SECONDS);
               }
-              return leader.members().contains(address) == add;
+              return leader.voters().contains(address) == add;
             });
   }
 
@@ -148,8 +149,8 @@ final class VoterChangeTest {
     startTwo();
     commit("before", 1, 0, 1);
     start(2, List.of());
-    assertEquals(List.of(), replica(2).members());
-    assertFalse(replica(2).leading());
+    assertEquals(List.of(), replica(2).voters());
+    assertFalse(replica(2).isLeader());
     change(true, 2, 0, 1);
     await().atMost(TIMEOUT).until(() -> has(2, "before"));
     commit("three", 2, 0, 1, 2);
@@ -158,7 +159,7 @@ final class VoterChangeTest {
     commit("replaced", 3, 2, 3);
     for (int server : List.of(2, 3)) {
       await().atMost(TIMEOUT).until(() -> has(server, "before") && has(server, "replaced"));
-      assertEquals(2, replica(server).members().size());
+      assertEquals(2, replica(server).voters().size());
     }
     restartKeepsTheVoters();
   }
@@ -173,10 +174,10 @@ final class VoterChangeTest {
           .atMost(TIMEOUT)
           .until(
               () -> {
-                if (replica(founder).leading()) {
-                  var _ = replica(founder).succession().handOver(addresses.get(2));
+                if (replica(founder).isLeader()) {
+                  var _ = replica(founder).leadership().transferTo(addresses.get(2));
                 }
-                return !replica(founder).leading();
+                return !replica(founder).isLeader();
               });
       change(false, founder, 0, 1, 2, 3);
       refusesReads(founder);
@@ -204,7 +205,7 @@ final class VoterChangeTest {
     commit("after", 4, 2, 3);
     assertEquals(
         List.of(addresses.get(2), addresses.get(3)).stream().sorted().toList(),
-        replica(leader(2, 3)).members().stream().sorted().toList());
+        replica(leader(2, 3)).voters().stream().sorted().toList());
     assertTrue(has(leader(2, 3), "three"));
   }
 
@@ -213,13 +214,15 @@ final class VoterChangeTest {
     startTwo();
     commit("before", 1, 0, 1);
     GroupReplica leader = replica(leader(0, 1));
-    CompletableFuture<Void> added = leader.change(VoterChange.ADD_VOTER, addresses.get(3));
+    CompletableFuture<Void> added =
+        leader.changeMembership(VoterChange.ADD_VOTER, addresses.get(3));
     commit("meanwhile", 2, 0, 1);
     ExecutionException failure =
         assertThrows(ExecutionException.class, () -> added.get(20, TimeUnit.SECONDS));
     assertTrue(failure.getCause() instanceof RefusedException);
-    assertEquals(2, leader.members().size());
-    CompletableFuture<Void> none = leader.change(VoterChange.REMOVE_VOTER, addresses.get(3));
+    assertEquals(2, leader.voters().size());
+    CompletableFuture<Void> none =
+        leader.changeMembership(VoterChange.REMOVE_VOTER, addresses.get(3));
     assertThrows(ExecutionException.class, () -> none.get(5, TimeUnit.SECONDS));
     commit("after", 3, 0, 1);
   }
@@ -233,7 +236,7 @@ final class VoterChangeTest {
     change(false, other, leader);
     stop(other);
     commit("alone", 2, leader);
-    assertEquals(List.of(addresses.get(leader)), replica(leader).members());
+    assertEquals(List.of(addresses.get(leader)), replica(leader).voters());
     try (View view = replica(leader).linearizableView().get(5, TimeUnit.SECONDS)) {
       assertTrue(view.get(UserGroup.key("alone")).isPresent());
     }
@@ -257,7 +260,7 @@ final class VoterChangeTest {
 
     long term = replica(leader(1, 2)).term();
     assertTrue(founderTakesFirstEntry(term));
-    assertEquals(addresses.subList(0, 1), replica(0).members());
+    assertEquals(addresses.subList(0, 1), replica(0).voters());
     founderDoesNotLead("when its leader falls silent");
     assertTrue(founderTakesFirstEntry(term), "it has begun a term, which unseats the leader");
     stop(0);
@@ -280,7 +283,7 @@ final class VoterChangeTest {
     await("it does not lead " + when)
         .during(Duration.ofMillis(3 * TestServer.ELECTION_MILLIS))
         .atMost(TIMEOUT)
-        .until(() -> !replica(0).leading());
+        .until(() -> !replica(0).isLeader());
   }
 
   /// What arrives of the log if the line breaks behind its first entry, which names the founder.
@@ -324,7 +327,7 @@ final class VoterChangeTest {
     changeMembers(VoterChange.ADD_LEARNER, 2);
     await().atMost(TIMEOUT).until(() -> has(2, "before"));
     await().atMost(TIMEOUT).until(() -> replica(2).learners().contains(addresses.get(2)));
-    assertEquals(2, replica(leader(0, 1)).members().size());
+    assertEquals(2, replica(leader(0, 1)).voters().size());
     commit("learned", 2, 0, 1);
     try (View view = replica(2).linearizableView().get(10, TimeUnit.SECONDS)) {
       assertTrue(view.get(UserGroup.key("learned")).isPresent());
@@ -345,11 +348,11 @@ final class VoterChangeTest {
             () -> {
               // After a try that came too early the other founder may lead.
               for (GroupReplica founder : List.of(replica(0), replica(1))) {
-                if (founder.leading()) {
-                  var _ = founder.succession().handOver(addresses.get(2));
+                if (founder.isLeader()) {
+                  var _ = founder.leadership().transferTo(addresses.get(2));
                 }
               }
-              return replica(2).leading();
+              return replica(2).isLeader();
             });
     stop(leader);
     commit("after", 4, 1 - leader, 2);
@@ -372,7 +375,7 @@ final class VoterChangeTest {
     await().atMost(TIMEOUT).until(() -> has(2, "before"));
 
     change(true, 2, 0, 1, 2);
-    assertEquals(3, replica(leader(0, 1, 2)).members().size());
+    assertEquals(3, replica(leader(0, 1, 2)).voters().size());
   }
 
   private Node node(int server) {
@@ -380,6 +383,6 @@ final class VoterChangeTest {
   }
 
   private void changeMembers(VoterChange change, int server) throws Exception {
-    replica(leader(0, 1)).change(change, addresses.get(server)).get(20, TimeUnit.SECONDS);
+    replica(leader(0, 1)).changeMembership(change, addresses.get(server)).get(20, TimeUnit.SECONDS);
   }
 }

@@ -39,7 +39,7 @@ final class EventLoopStatTest {
   private static final Call STAT =
       Call.newBuilder().setMethod(NamespaceServiceGrpc.getStatMethod().getFullMethodName()).build();
   private static final CallBatch ONE = batch(STAT, 1);
-  private static final RowKey<MapVersion> IN_MEMORY = MapVersion.only();
+  private static final RowKey<MapVersion> IN_MEMORY = MapVersion.singletonKey();
   private static final RowKey<UserGroup> ON_DISK = UserGroup.key("staff");
 
   private long now;
@@ -106,32 +106,33 @@ final class EventLoopStatTest {
 
   private static void read(RowKey<?> key, int times) {
     for (int i = 0; i < times; i++) {
-      assertTrue(EventLoopStat.of(new Empty()).get(key).isEmpty());
+      assertTrue(EventLoopStat.restrict(new Empty()).get(key).isEmpty());
     }
   }
 
   private void assertMoves(Runnable calls) {
-    assertThrows(BlockingPolicy.Elsewhere.class, () -> glance.run(calls));
+    assertThrows(BlockingPolicy.RestartException.class, () -> glance.run(calls));
     assertRests();
   }
 
   private void assertRests() {
-    for (int i = 0; i < EventLoopStat.REST; i++) {
-      assertFalse(glance.takes(ONE));
+    for (int i = 0; i < EventLoopStat.BACKOFF_BATCHES; i++) {
+      assertFalse(glance.accepts(ONE));
     }
-    assertTrue(glance.takes(ONE));
+    assertTrue(glance.accepts(ONE));
   }
 
   @Test
   void onlyFewShortStatsAreTakenAndNoneWhereTheyWouldWait() throws Exception {
-    assertTrue(glance.takes(batch(STAT, EventLoopStat.MAX_CALLS)));
-    assertFalse(glance.takes(batch(STAT, EventLoopStat.MAX_CALLS + 1)));
+    assertTrue(glance.accepts(batch(STAT, EventLoopStat.MAX_CALLS)));
+    assertFalse(glance.accepts(batch(STAT, EventLoopStat.MAX_CALLS + 1)));
     ByteString half = ByteString.copyFrom(new byte[EventLoopStat.MAX_BYTES / 2]);
-    assertFalse(glance.takes(batch(STAT.toBuilder().setRequest(half).build(), 2)));
+    assertFalse(glance.accepts(batch(STAT.toBuilder().setRequest(half).build(), 2)));
     String other = NamespaceServiceGrpc.getUnlinkMethod().getFullMethodName();
-    assertFalse(glance.takes(ONE.toBuilder().addCalls(STAT.toBuilder().setMethod(other)).build()));
+    assertFalse(
+        glance.accepts(ONE.toBuilder().addCalls(STAT.toBuilder().setMethod(other)).build()));
 
-    FutureTask<Boolean> taken = new FutureTask<>(() -> glance.takes(ONE));
+    FutureTask<Boolean> taken = new FutureTask<>(() -> glance.accepts(ONE));
     Thread.ofVirtual().start(taken);
     assertFalse(taken.get());
   }
@@ -140,12 +141,12 @@ final class EventLoopStatTest {
   void theDiskAScanAndTooManyRowsAreForOtherThreads() {
     glance.run(() -> read(IN_MEMORY, EventLoopStat.MAX_ROWS));
     glance.run(() -> read(IN_MEMORY, EventLoopStat.MAX_ROWS));
-    assertTrue(glance.takes(ONE));
+    assertTrue(glance.accepts(ONE));
 
     assertMoves(() -> read(IN_MEMORY, EventLoopStat.MAX_ROWS + 1));
     assertMoves(() -> read(ON_DISK, 1));
-    assertMoves(() -> EventLoopStat.of(new Empty()).getAll(List.of(ON_DISK)));
-    assertMoves(() -> EventLoopStat.of(new Empty()).scan(UserGroup.all(), 1));
+    assertMoves(() -> EventLoopStat.restrict(new Empty()).getAll(List.of(ON_DISK)));
+    assertMoves(() -> EventLoopStat.restrict(new Empty()).scan(UserGroup.all(), 1));
     read(ON_DISK, EventLoopStat.MAX_ROWS + 1);
   }
 
@@ -155,7 +156,7 @@ final class EventLoopStatTest {
     int taken = 0;
     for (int i = 0; i < 1_000; i++) {
       EventLoopStat stream = new EventLoopStat(() -> now);
-      if (stream.takes(ONE)) {
+      if (stream.accepts(ONE)) {
         stream.run(() -> now += step);
         taken++;
       } else {

@@ -96,7 +96,7 @@ final class CertificateAuthorityTest {
           () -> authority.issue(identity, holder, List.of(host), NOW),
           host);
     }
-    assertTrue(CertificateAuthority.host("skerry.example"));
+    assertTrue(CertificateAuthority.isAllowedHost("skerry.example"));
   }
 
   @Test
@@ -105,11 +105,11 @@ final class CertificateAuthorityTest {
     assertThrows(
         IllegalArgumentException.class,
         () -> authority.issue(identity, holder, List.of("*.example"), NOW));
-    assertFalse(CertificateAuthority.host("a b"));
-    assertFalse(CertificateAuthority.host(""));
-    assertFalse(CertificateAuthority.host("x/y"));
-    assertFalse(CertificateAuthority.host("not:an:address"));
-    assertFalse(CertificateAuthority.host("300.1.1.1"));
-    assertTrue(CertificateAuthority.host("fe80::1"));
+    assertFalse(CertificateAuthority.isAllowedHost("a b"));
+    assertFalse(CertificateAuthority.isAllowedHost(""));
+    assertFalse(CertificateAuthority.isAllowedHost("x/y"));
+    assertFalse(CertificateAuthority.isAllowedHost("not:an:address"));
+    assertFalse(CertificateAuthority.isAllowedHost("300.1.1.1"));
+    assertTrue(CertificateAuthority.isAllowedHost("fe80::1"));
   }
 }

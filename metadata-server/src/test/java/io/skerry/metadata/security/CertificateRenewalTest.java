@@ -70,18 +70,19 @@ final class CertificateRenewalTest {
 
   @Test
   void isAskedForInTheLastThirdAndNotAllTheTime() throws Exception {
-    assertEquals("", renewal.offer());
+    assertEquals("", renewal.requestIfDue());
     now = now.plus(Duration.ofDays(5));
-    String offered = renewal.offer();
+    String offered = renewal.requestIfDue();
     assertEquals(tls.chain(), Pem.certificates(offered));
-    assertEquals("", renewal.offer());
+    assertEquals("", renewal.requestIfDue());
     now = now.plus(Duration.ofMinutes(11));
-    assertEquals(offered, renewal.offer(), "no answer came");
+    assertEquals(offered, renewal.requestIfDue(), "no answer came");
 
-    assertTrue(renewal.take(pem(next(tls.chain().get(0)))));
-    assertEquals(now.plus(Duration.ofDays(365)).getEpochSecond(), renewal.ends().getEpochSecond());
+    assertTrue(renewal.install(pem(next(tls.chain().get(0)))));
+    assertEquals(
+        now.plus(Duration.ofDays(365)).getEpochSecond(), renewal.expiresAt().getEpochSecond());
     now = now.plus(Duration.ofDays(200));
-    assertFalse(renewal.due());
+    assertFalse(renewal.isDue());
   }
 
   @Test
@@ -91,7 +92,7 @@ final class CertificateRenewalTest {
     SslContext caller = tls.clientContext();
     assertEquals(List.of(first, first), shown(port, caller));
     X509Certificate next = next(first);
-    assertTrue(renewal.take(pem(next)));
+    assertTrue(renewal.install(pem(next)));
     assertEquals(List.of(next, next), shown(port, caller));
     assertEquals(List.of(next), Pem.certificates(Files.readString(file)));
     assertEquals(first.getSubjectAlternativeNames().size(), HOSTS.size() + 3);
@@ -138,10 +139,10 @@ final class CertificateRenewalTest {
             authority.issue(other, pair.getPublic(), HOSTS, now),
             authority.issue(SERVER, otherPair.getPublic(), HOSTS, now),
             stranger.issue(SERVER, pair.getPublic(), HOSTS, now))) {
-      assertThrows(GeneralSecurityException.class, () -> renewal.take(pem(wrong)));
+      assertThrows(GeneralSecurityException.class, () -> renewal.install(pem(wrong)));
     }
-    assertThrows(GeneralSecurityException.class, () -> renewal.take("no certificate"));
-    assertFalse(renewal.take(""));
+    assertThrows(GeneralSecurityException.class, () -> renewal.install("no certificate"));
+    assertFalse(renewal.install(""));
     assertEquals(List.of(first), tls.chain());
     assertEquals(List.of(first), Pem.certificates(Files.readString(file)));
   }
@@ -151,7 +152,7 @@ final class CertificateRenewalTest {
     X509Certificate first = tls.chain().get(0);
     Files.createDirectory(directory.resolve("certificate.pem.next"));
     String next = pem(next(first));
-    assertThrows(IOException.class, () -> renewal.take(next));
+    assertThrows(IOException.class, () -> renewal.install(next));
     assertEquals(List.of(first), tls.chain());
   }
 

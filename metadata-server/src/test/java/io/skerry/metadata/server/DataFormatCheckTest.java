@@ -32,7 +32,7 @@ final class DataFormatCheckTest {
     Path file = write(name, HexFormat.of().parseHex(hex));
 
     StartRefusedException refusal =
-        assertThrows(StartRefusedException.class, () -> DataLock.take(data));
+        assertThrows(StartRefusedException.class, () -> DataLock.acquire(data));
 
     assertEquals(FormatLevel.incompatibleData("data directory " + data), refusal.getMessage());
     assertEquals(hex, HexFormat.of().formatHex(Files.readAllBytes(file)));
@@ -47,7 +47,7 @@ final class DataFormatCheckTest {
     write("group-1/state/identity", new byte[16]);
     write("group-1/log/segment-0.log", new byte[16]);
     write("group-1/log/segment-1.log", new byte[0]);
-    DataLock.take(data).close();
+    DataLock.acquire(data).close();
   }
 
   private Path write(String name, byte[] bytes) throws Exception {

@@ -37,7 +37,7 @@ final class KeyServiceOutageTest {
     return RequestId.newBuilder()
         .setSession(session)
         .setNumber(number)
-        .setAnsweredBelow(number)
+        .setAcknowledgedBelow(number)
         .build();
   }
 
@@ -130,7 +130,8 @@ final class KeyServiceOutageTest {
                                 .health(HealthRequest.getDefaultInstance()))
                     .getProblemsList()
                     .stream()
-                    .anyMatch(problem -> problem.getWhat().contains("cannot use its master key")));
+                    .anyMatch(
+                        problem -> problem.getDescription().contains("cannot use its master key")));
     servers.stop("m2");
     StartRefusedException refusal =
         assertThrows(StartRefusedException.class, () -> servers.start("m2"));

@@ -152,12 +152,12 @@ final class LocalServers implements AutoCloseable {
     return new MutualTls(
         pair.getPrivate(),
         Pem.certificates(reply.getCertificateChain()),
-        Pem.certificates(reply.getAuthority()).get(0));
+        Pem.certificates(reply.getCaCertificate()).get(0));
   }
 
   /// Like the caller that has no certificate yet.
   SslContext anonymous() throws IOException, GeneralSecurityException {
-    return GrpcSslContexts.forClient().trustManager(admin().authority()).build();
+    return GrpcSslContexts.forClient().trustManager(admin().ca()).build();
   }
 
   String cluster() throws IOException, GeneralSecurityException {

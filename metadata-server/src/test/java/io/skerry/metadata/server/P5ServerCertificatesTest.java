@@ -12,6 +12,7 @@ import io.skerry.metadata.security.BootstrapMaterial;
 import io.skerry.metadata.security.CertificateAuthority;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.security.KeyStore;
+import io.skerry.proto.rpc.ClaimTaskRequest;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateTokenRequest;
 import io.skerry.proto.rpc.HealthRequest;
@@ -22,7 +23,6 @@ import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.SessionServiceGrpc;
 import io.skerry.proto.rpc.StorageMembershipServiceGrpc;
-import io.skerry.proto.rpc.TakeTaskRequest;
 import io.skerry.proto.rpc.TaskServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FormatLevel;
@@ -59,9 +59,7 @@ final class P5ServerCertificatesTest {
         BootstrapMaterial.read(directory.resolve("m1/conf/bootstrap.bin")).secrets();
     authority =
         new KeyRing(KeyStore.open(directory.resolve("keys/master.key")))
-            .authority(
-                secret(secrets, Secret.Kind.AUTHORITY_KEY),
-                secret(secrets, Secret.Kind.AUTHORITY_CERTIFICATE));
+            .ca(secret(secrets, Secret.Kind.CA_KEY), secret(secrets, Secret.Kind.CA_CERTIFICATE));
     servers.startAll();
     MutualTls newcomer = issued(Role.METADATA, "m9", 0);
     await("the founders are written down")
@@ -160,7 +158,7 @@ final class P5ServerCertificatesTest {
     String next = beat(issued(Role.WORKER, "w4", 300), "a").getCertificateChain();
 
     Instant since = Pem.certificates(next).getFirst().getNotBefore().toInstant();
-    assertTrue(Revocations.revoked(since, revokedAtMillis));
+    assertTrue(Revocations.predatesRevocation(since, revokedAtMillis));
   }
 
   private static MutualTls issued(Role role, String name, int daysAgo) throws Exception {
@@ -183,7 +181,7 @@ final class P5ServerCertificatesTest {
             .setFormatLevel(FormatLevel.NEWEST)
             .setCluster(identity.cluster())
             .setName(identity.name())
-            .setRole(identity.role().word())
+            .setRole(identity.role().label())
             .setSite(site)
             .setRack("r1")
             .setAddress("127.0.0.1:1")
@@ -194,12 +192,13 @@ final class P5ServerCertificatesTest {
   }
 
   private static boolean mayAskForTasks(MutualTls worker) throws IOException {
-    TakeTaskRequest request = TakeTaskRequest.newBuilder().setGroup(1).build();
+    ClaimTaskRequest request = ClaimTaskRequest.newBuilder().setGroup(1).build();
     return servers.onLeader(
         worker,
         channel -> {
           try {
-            return TaskServiceGrpc.newBlockingStub(channel).takeTask(request).getNextMillis() > 0;
+            return TaskServiceGrpc.newBlockingStub(channel).claimTask(request).getNextPollMillis()
+                > 0;
           } catch (StatusRuntimeException e) {
             if (String.valueOf(e.getMessage()).contains("has not reported")) {
               return false;
@@ -237,7 +236,7 @@ final class P5ServerCertificatesTest {
     return servers
         .onLeader(servers.admin(), it -> ClusterServiceGrpc.newBlockingStub(it).revokeNode(request))
         .getNode()
-        .getDuty();
+        .getAdminState();
   }
 
   private static RequestId id() throws Exception {
@@ -247,7 +246,7 @@ final class P5ServerCertificatesTest {
             .onLeader(
                 servers.admin(), it -> SessionServiceGrpc.newBlockingStub(it).openSession(request))
             .getSession();
-    return RequestId.newBuilder().setSession(session).setNumber(1).setAnsweredBelow(1).build();
+    return RequestId.newBuilder().setSession(session).setNumber(1).setAcknowledgedBelow(1).build();
   }
 
   private static void assertRefused(ErrorCode expected, Executable call) {

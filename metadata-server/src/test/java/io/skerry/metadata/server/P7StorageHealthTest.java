@@ -57,7 +57,7 @@ final class P7StorageHealthTest {
         .atMost(TIMEOUT)
         .untilAsserted(
             () -> {
-              send(s1, beat("s1").setDamage("/one: rotten"));
+              send(s1, beat("s1").setCorruption("/one: rotten"));
               send(s2, beat("s2"));
               HealthReply health = health();
               assertEquals("degraded", health.getStatus());
@@ -65,8 +65,10 @@ final class P7StorageHealthTest {
               assertEquals(1, problems.size(), problems.toString());
               Problem problem = problems.getFirst();
               assertEquals("storage node s1", problem.getSubject());
-              assertEquals("its list of chunks is damaged: /one: rotten", problem.getWhat());
-              assertTrue(problem.getTodo().startsWith("skerry node drain s1"), problem.getTodo());
+              assertEquals("its list of chunks is damaged: /one: rotten", problem.getDescription());
+              assertTrue(
+                  problem.getOperatorAction().startsWith("skerry node drain s1"),
+                  problem.getOperatorAction());
             });
 
     send(s1, beat("s1").setStopping(true));
@@ -81,7 +83,11 @@ final class P7StorageHealthTest {
 
   private static int createNamespace(Channel channel) {
     NamespaceInfo.Builder single =
-        NamespaceInfo.newBuilder().setName("demo").setOwner("admin").setCopies(1).setMinCopies(1);
+        NamespaceInfo.newBuilder()
+            .setName("demo")
+            .setOwner("admin")
+            .setReplicas(1)
+            .setMinReplicas(1);
     return ClusterServiceGrpc.newBlockingStub(channel)
         .createNamespace(
             CreateNamespaceRequest.newBuilder().setId(first(channel)).setNamespace(single).build())
@@ -107,7 +113,7 @@ final class P7StorageHealthTest {
         SessionServiceGrpc.newBlockingStub(channel)
             .openSession(OpenSessionRequest.getDefaultInstance())
             .getSession();
-    return RequestId.newBuilder().setSession(session).setNumber(1).setAnsweredBelow(1).build();
+    return RequestId.newBuilder().setSession(session).setNumber(1).setAcknowledgedBelow(1).build();
   }
 
   private HeartbeatRequest.Builder beat(String name) throws Exception {

@@ -73,7 +73,7 @@ final class RandomCallsTest {
   private static final long SEED = Long.getLong("seed", new Random().nextLong());
 
   /// These wait for something to happen, as long as the caller does.
-  private static final List<String> WAITING = List.of("Follow", "AwaitLock");
+  private static final List<String> WAITING = List.of("Watch", "AwaitLock");
 
   private static final List<io.grpc.ServiceDescriptor> SERVICES =
       List.of(
@@ -269,7 +269,7 @@ final class RandomCallsTest {
       return RequestId.newBuilder()
           .setSession(of)
           .setNumber(number)
-          .setAnsweredBelow(number)
+          .setAcknowledgedBelow(number)
           .build();
     }
 

@@ -15,16 +15,16 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.ProtoMethodDescriptorSupplier;
 import io.grpc.stub.StreamObserver;
 import io.netty.handler.ssl.SslContext;
-import io.skerry.proto.rpc.AnswerBatch;
 import io.skerry.proto.rpc.Call;
-import io.skerry.proto.rpc.CallAnswer;
 import io.skerry.proto.rpc.CallBatch;
+import io.skerry.proto.rpc.CallReply;
+import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
 import io.skerry.proto.rpc.DelegateReply;
 import io.skerry.proto.rpc.DelegateRequest;
-import io.skerry.proto.rpc.DelegationBegin;
+import io.skerry.proto.rpc.DelegationStart;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
@@ -142,20 +142,20 @@ final class RandomStreamsTest {
       Call stat =
           Call.newBuilder()
               .setMethod(NamespaceServiceGrpc.getStatMethod().getFullMethodName())
-              .setPatienceMillis(20_000)
+              .setTimeoutMillis(20_000)
               .setRequest(look.toByteString())
               .build();
       CallBatch batch = CallBatch.newBuilder().addAllCalls(Collections.nCopies(500, stat)).build();
       var stream =
           CallServiceGrpc.newBlockingV2Stub(channels.getFirst())
               .withDeadlineAfter(5, TimeUnit.MINUTES)
-              .calls();
+              .multiplex();
       memory.mark();
 
       for (int i = 0; i < 300; i++) {
         stream.write(batch);
         for (int left = batch.getCallsCount(); left > 0; ) {
-          left -= Objects.requireNonNull(stream.read()).getAnswersCount();
+          left -= Objects.requireNonNull(stream.read()).getRepliesCount();
         }
       }
 
@@ -257,7 +257,11 @@ final class RandomStreamsTest {
 
   private RequestId id(long of) {
     number++;
-    return RequestId.newBuilder().setSession(of).setNumber(number).setAnsweredBelow(number).build();
+    return RequestId.newBuilder()
+        .setSession(of)
+        .setNumber(number)
+        .setAcknowledgedBelow(number)
+        .build();
   }
 
   private void delegations(Channel channel) {
@@ -265,9 +269,9 @@ final class RandomStreamsTest {
     StreamObserver<DelegateRequest> stream =
         SessionServiceGrpc.newStub(channel).delegate(responses);
     if (random.nextInt(4) > 0) {
-      DelegationBegin begin =
-          DelegationBegin.newBuilder().setNamespace("demo").setSession(session).build();
-      stream.onNext(DelegateRequest.newBuilder().setBegin(begin).build());
+      DelegationStart begin =
+          DelegationStart.newBuilder().setNamespace("demo").setSession(session).build();
+      stream.onNext(DelegateRequest.newBuilder().setStart(begin).build());
     }
     for (int i = random.nextInt(5); i > 0; i--) {
       stream.onNext(random(DelegateRequest.getDefaultInstance()));
@@ -276,26 +280,26 @@ final class RandomStreamsTest {
     try {
       var _ = responses.await();
     } finally {
-      leases += (int) responses.all.stream().filter(DelegateReply::hasBegun).count();
+      leases += (int) responses.all.stream().filter(DelegateReply::hasStarted).count();
     }
   }
 
   private void calls(Channel channel) {
-    Answers<AnswerBatch> responses = new Answers<>();
-    StreamObserver<CallBatch> stream = CallServiceGrpc.newStub(channel).calls(responses);
+    Answers<CallReplyBatch> responses = new Answers<>();
+    StreamObserver<CallBatch> stream = CallServiceGrpc.newStub(channel).multiplex(responses);
     int asked = 0;
     for (int i = random.nextInt(4); i > 0; i--) {
       CallBatch.Builder batch = CallBatch.newBuilder();
       for (int j = random.nextInt(6); j > 0; j--) {
-        batch.addCalls(call().setNumber(++asked));
+        batch.addCalls(call().setCallId(++asked));
       }
       stream.onNext(batch.build());
     }
     stream.onCompleted();
-    List<CallAnswer> all = new ArrayList<>();
-    responses.await().forEach(batch -> all.addAll(batch.getAnswersList()));
+    List<CallReply> all = new ArrayList<>();
+    responses.await().forEach(batch -> all.addAll(batch.getRepliesList()));
     assertEquals(asked, all.size());
-    for (CallAnswer response : all) {
+    for (CallReply response : all) {
       ErrorCode code = ErrorCode.ofNumber(response.getError().getCode());
       if (response.getStatus() == 0) {
         done++;
@@ -322,7 +326,7 @@ final class RandomStreamsTest {
     }
     return Call.newBuilder()
         .setMethod(random.nextInt(10) == 0 ? "no/such" : method.getFullMethodName())
-        .setPatienceMillis(random.nextInt(10) == 0 ? -1 : 20_000)
+        .setTimeoutMillis(random.nextInt(10) == 0 ? -1 : 20_000)
         .setRequest(request);
   }
 

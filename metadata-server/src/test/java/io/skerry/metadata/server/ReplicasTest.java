@@ -19,7 +19,7 @@ final class ReplicasTest {
     Command create =
         new CreateNamespace(
             Scene.ADMIN, "lake", "", "", 0, new Namespace.Policy(0, 0, 0, 0), Scene.KEY, founders);
-    return Replicas.takenWhenFull(0, new Submission(Scene.ADMIN, Optional.empty(), create));
+    return Replicas.isAllowedWhenFull(0, new Submission(Scene.ADMIN, Optional.empty(), create));
   }
 
   @Test

@@ -16,6 +16,7 @@ import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.CommitFileRequest;
+import io.skerry.proto.rpc.CreateDirectoryRequest;
 import io.skerry.proto.rpc.CreateFileRequest;
 import io.skerry.proto.rpc.CreateNamespaceRequest;
 import io.skerry.proto.rpc.CreateTokenRequest;
@@ -24,7 +25,6 @@ import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
 import io.skerry.proto.rpc.ListRequest;
-import io.skerry.proto.rpc.MakeDirectoryRequest;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NamespaceReply;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
@@ -79,7 +79,7 @@ final class ThreeServersTest {
     createUser("alice");
     NamespaceReply made = createNamespace("demo", "alice");
     assertEquals("alice", made.getNamespace().getOwner());
-    assertEquals(3, made.getNamespace().getCopies());
+    assertEquals(3, made.getNamespace().getReplicas());
     MutualTls alice = servers.join(token("user", "alice"));
     StatReply directory =
         servers.onLeader(
@@ -87,8 +87,8 @@ final class ThreeServersTest {
             channel -> {
               long own = openSession(channel, "demo");
               return NamespaceServiceGrpc.newBlockingStub(channel)
-                  .makeDirectory(
-                      MakeDirectoryRequest.newBuilder()
+                  .createDirectory(
+                      CreateDirectoryRequest.newBuilder()
                           .setId(request(own, 1))
                           .setDirectory(file("demo", "d"))
                           .setMode(0750)
@@ -128,7 +128,7 @@ final class ThreeServersTest {
     ByteString handle = open(grace, byPath).getReadHandle();
 
     OpenFileRequest stale = byPath.toBuilder().setStalenessMillis(20_000).build();
-    assertEquals(10_000, open(grace, stale).getReadHandleMillis());
+    assertEquals(10_000, open(grace, stale).getReadHandleTtlMillis());
     OpenFileRequest held = byNumber.toBuilder().setReadHandle(handle).build();
     assertEquals(inode, open(grace, held).getAttributes().getInode());
     assertRefused(ErrorCode.PERMISSION_DENIED, () -> open(grace, byNumber));
@@ -339,7 +339,7 @@ final class ThreeServersTest {
     return RequestId.newBuilder()
         .setSession(session)
         .setNumber(number)
-        .setAnsweredBelow(number)
+        .setAcknowledgedBelow(number)
         .build();
   }
 

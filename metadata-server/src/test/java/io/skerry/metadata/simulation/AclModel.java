@@ -23,7 +23,7 @@ final class AclModel {
 
   static Map<String, Integer> list(List<Acl.Entry> entries) {
     Map<String, Integer> list = new TreeMap<>();
-    entries.forEach(entry -> list.put(whom(entry), entry.rights()));
+    entries.forEach(entry -> list.put(whom(entry), entry.permissions()));
     return list;
   }
 
@@ -52,7 +52,8 @@ final class AclModel {
     for (Map.Entry<String, Integer> entry : node.rights.entrySet()) {
       String whom = entry.getKey();
       boolean group = whom.startsWith("g") || whom.equals("G");
-      if (group && caller.in(whom.equals("G") ? node.gid : Integer.parseInt(whom.substring(1)))) {
+      if (group
+          && caller.isInGroup(whom.equals("G") ? node.gid : Integer.parseInt(whom.substring(1)))) {
         member = true;
         if ((entry.getValue() & mask & bits) == bits) {
           return true;

@@ -9,8 +9,8 @@ import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.query.FollowFeed;
-import io.skerry.metadata.query.FollowFeed.Seen;
-import io.skerry.metadata.query.FollowFeed.Way;
+import io.skerry.metadata.query.FollowFeed.EntryPath;
+import io.skerry.metadata.query.FollowFeed.VisibleEvent;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.types.InodeId;
@@ -40,7 +40,7 @@ final class FeedMirror {
 
   FeedMirror(Random random, StateReader state) {
     this.random = random;
-    this.place = FeedRetention.Extent.of(state, Scene.NAMESPACE).last();
+    this.place = FeedRetention.Bounds.of(state, Scene.NAMESPACE).last();
   }
 
   /// Number of the last event that was read.
@@ -73,7 +73,7 @@ final class FeedMirror {
   private void follow(StateReader state, int limit) {
     FollowFeed query = new FollowFeed(Scene.ADMIN, Scene.NAMESPACE, InodeId.ROOT, place, limit);
     try {
-      FollowFeed.Page page = query.answer(state);
+      FollowFeed.Page page = query.execute(state);
       page.events().forEach(event -> apply(state, event));
       place = page.last();
     } catch (RejectedException e) {
@@ -81,16 +81,16 @@ final class FeedMirror {
     }
   }
 
-  private void apply(StateReader state, Seen seen) {
+  private void apply(StateReader state, VisibleEvent seen) {
     assertEquals(place + 1, seen.number(), "an event is missing");
     place = seen.number();
-    InodeId inode = seen.event().what().inode();
+    InodeId inode = seen.event().subject().inode();
     switch (seen.kind()) {
       case CREATED, LINKED, MOVED, EXCHANGED -> {
         seen.from().ifPresent(from -> remove(from, inode));
         entries(seen.path()).put(name(seen.path()), inode);
         boolean unknown = seen.kind() == FeedBatch.Kind.CREATED || !known.contains(inode);
-        if (unknown && seen.event().what().filled()) {
+        if (unknown && seen.event().subject().hasChildren()) {
           list(state, inode); // it was in the trash: of what is in it nothing else is told
         }
       }
@@ -111,15 +111,15 @@ final class FeedMirror {
     }
   }
 
-  private Map<Name, InodeId> entries(Way way) {
+  private Map<Name, InodeId> entries(EntryPath way) {
     return directories.computeIfAbsent(way.parent(), any -> new TreeMap<>());
   }
 
-  private void remove(Way way, InodeId inode) {
+  private void remove(EntryPath way, InodeId inode) {
     entries(way).remove(name(way), inode);
   }
 
-  private static Name name(Way way) {
+  private static Name name(EntryPath way) {
     return new Name(way.path().substring(way.path().lastIndexOf('/') + 1));
   }
 
@@ -135,7 +135,7 @@ final class FeedMirror {
         inode.ownership(),
         inode.size(),
         inode.version(),
-        inode.directory() ? 0L : inode.times().mtimeNanos(),
+        inode.isDirectory() ? 0L : inode.times().mtimeNanos(),
         inode.linkTarget(),
         inode.extras().acl(),
         inode.extras().defaultAcl(),
@@ -149,7 +149,7 @@ final class FeedMirror {
     if (!listed) {
       return;
     }
-    while (place < FeedRetention.Extent.of(state, Scene.NAMESPACE).last()) {
+    while (place < FeedRetention.Bounds.of(state, Scene.NAMESPACE).last()) {
       follow(state, 1_000);
     }
     compare(state, InodeId.ROOT, "");
@@ -158,7 +158,7 @@ final class FeedMirror {
   private void compare(StateReader state, InodeId id, String path) {
     Inode inode = state.get(Inode.key(Scene.NAMESPACE, id)).orElseThrow();
     assertEquals(known(state, inode), files.get(id), () -> "copy of /" + path);
-    if (!inode.directory()) {
+    if (!inode.isDirectory()) {
       return;
     }
     Map<Name, InodeId> entries = new TreeMap<>();

@@ -58,14 +58,14 @@ final class ModelAttributes {
     if (change.uid().isPresent() || change.gid().isPresent()) {
       ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
       ModelRules.check(uid == node.uid || c.caller().superuser(), NOT_PERMITTED);
-      boolean joins = gid == node.gid || c.caller().superuser() || c.caller().in(gid);
+      boolean joins = gid == node.gid || c.caller().superuser() || c.caller().isInGroup(gid);
       ModelRules.check(joins, NOT_PERMITTED);
       mode = node.directory() ? mode : ModelRules.withoutSetId(c.caller(), node);
     }
     if (change.mode().isPresent()) {
       ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
       ModelRules.check(node.type != FileType.SYMBOLIC_LINK, NOT_SUPPORTED);
-      boolean group = c.caller().superuser() || c.caller().in(gid);
+      boolean group = c.caller().superuser() || c.caller().isInGroup(gid);
       mode = change.mode().getAsInt() & (group ? 07777 : 05777);
     }
     if (change.atimeNow() && change.mtimeNow()) {
@@ -89,9 +89,9 @@ final class ModelAttributes {
     ModelRules.check(c.entries().size() <= 64, NO_SPACE);
     Map<String, Integer> list = AclModel.list(c.entries());
     ModelRules.check(AclModel.wellFormed(c.entries(), list), INVALID_ARGUMENT);
-    ModelRules.check(!c.byDefault() || node.directory() || list.isEmpty(), PERMISSION_DENIED);
+    ModelRules.check(!c.isDefault() || node.directory() || list.isEmpty(), PERMISSION_DENIED);
     ModelRules.check(ModelRules.owns(c.caller(), node), NOT_PERMITTED);
-    if (c.byDefault()) {
+    if (c.isDefault()) {
       node.defaults = list;
       return Optional.empty();
     }
@@ -104,7 +104,7 @@ final class ModelAttributes {
               | group << 3
               | list.getOrDefault("x", 0);
     }
-    boolean member = c.caller().superuser() || c.caller().in(node.gid);
+    boolean member = c.caller().superuser() || c.caller().isInGroup(node.gid);
     node.mode &= member ? 07777 : 05777;
     return Optional.of(node);
   }
@@ -128,8 +128,10 @@ final class ModelAttributes {
     ModelRules.check(c.value().length <= 64 << 10, TOO_BIG);
     ModelNode node = attributed(c.caller(), c.target());
     boolean there = node.attributes.containsKey(c.name());
-    ModelRules.check(c.when() != SetExtendedAttribute.When.ABSENT || !there, ALREADY_EXISTS);
-    ModelRules.check(c.when() != SetExtendedAttribute.When.PRESENT || there, NO_DATA);
+    ModelRules.check(
+        c.precondition() != SetExtendedAttribute.Precondition.ABSENT || !there, ALREADY_EXISTS);
+    ModelRules.check(
+        c.precondition() != SetExtendedAttribute.Precondition.PRESENT || there, NO_DATA);
     Map<String, Integer> after = new TreeMap<>(node.attributes);
     after.put(c.name(), c.value().length);
     int bytes =

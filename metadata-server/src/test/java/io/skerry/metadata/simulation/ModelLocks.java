@@ -61,16 +61,16 @@ final class ModelLocks {
   }
 
   void take(AcquireLock c, Outcome outcome) {
-    checkSession(c.wish().owner().session());
+    checkSession(c.request().owner().session());
     ModelNode node = ModelRules.regular(paths.find(c.caller(), c.target()));
-    boolean writes = c.wish().exclusive() && c.wish().owner().kind() == Lock.Kind.RANGE;
-    String opened = c.target().opened().name();
+    boolean writes = c.request().exclusive() && c.request().owner().kind() == Lock.Kind.RANGE;
+    String opened = c.target().openProof().name();
     boolean open = writes ? opened.endsWith("_TO_WRITE") : !opened.equals("NO");
     boolean may = ModelRules.may(c.caller(), node, 2);
     boolean reads = !writes && ModelRules.may(c.caller(), node, 4);
     ModelRules.check(open || may || reads, PERMISSION_DENIED);
-    checkFree(node.id, c.wish());
-    grant(node.id, c.wish(), outcome);
+    checkFree(node.id, c.request());
+    grant(node.id, c.request(), outcome);
   }
 
   private void checkFree(long inode, LockRequest wish) {
@@ -175,10 +175,10 @@ final class ModelLocks {
     Map<Long, Integer> ofHolding = new TreeMap<>();
     for (Lock lock : rows) {
       ofSession.merge(lock.owner().session(), 1, Integer::sum);
-      ofHolding.merge(lock.holding(), 1, Integer::sum);
+      ofHolding.merge(lock.fencingToken(), 1, Integer::sum);
       assertEquals(
           holdings.getOrDefault(lock.owner().session(), Map.of()).get(lock.inode().value()),
-          lock.holding());
+          lock.fencingToken());
     }
     Map<Long, Integer> counted = new TreeMap<>();
     store.all(LockFence.class).forEach(row -> counted.put(row.number(), row.locks()));

@@ -82,7 +82,7 @@ final class ModelNode {
   static int[] places(NewChunk chunk) {
     int[] places = new int[chunk.length()];
     Arrays.setAll(places, i -> (int) chunk.offset() + i);
-    for (NewChunk.Jump jump : chunk.jumps()) {
+    for (NewChunk.ExtentMapping jump : chunk.mappings()) {
       for (int i = jump.chunkOffset(); i < places.length; i++) {
         places[i] = (int) jump.offset() + i - jump.chunkOffset();
       }

@@ -63,7 +63,7 @@ final class ModelQuotas {
   /// The same for what is moved, and for what comes back for it.
   static void requireCountable(Rename c, ModelWalk.Spot from, ModelWalk.Spot to, Outcome outcome) {
     requireCountable(from.node().orElseThrow(), to.directory().quota, outcome);
-    if (c.over() == Rename.Over.EXCHANGE) {
+    if (c.mode() == Rename.RenameMode.EXCHANGE) {
       requireCountable(to.node().orElseThrow(), from.directory().quota, outcome);
     }
   }

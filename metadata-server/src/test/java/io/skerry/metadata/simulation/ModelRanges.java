@@ -76,7 +76,7 @@ final class ModelRanges {
 
   private void mayWrite(Caller caller, FileTarget target, long session, ModelNode node) {
     boolean writes =
-        target.opened().name().endsWith("_TO_WRITE")
+        target.openProof().name().endsWith("_TO_WRITE")
             && (ModelRules.owns(caller, node) || sessions.holds(session, node.id));
     ModelRules.check(writes || ModelRules.may(caller, node, 2), PERMISSION_DENIED);
   }

@@ -53,7 +53,7 @@ final class ModelRules {
   }
 
   static int withoutSetId(Caller caller, ModelNode node) {
-    boolean member = caller.superuser() || caller.in(node.gid);
+    boolean member = caller.superuser() || caller.isInGroup(node.gid);
     return (node.mode & 010) != 0 || !member ? node.mode & 01777 : node.mode & 03777;
   }
 
@@ -68,7 +68,7 @@ final class ModelRules {
     if (!node.rights.isEmpty() && caller.uid() != node.uid) {
       return AclModel.may(caller, node, bits);
     }
-    int shift = caller.uid() == node.uid ? 6 : caller.in(node.gid) ? 3 : 0;
+    int shift = caller.uid() == node.uid ? 6 : caller.isInGroup(node.gid) ? 3 : 0;
     return (node.mode >> shift & bits) == bits;
   }
 

@@ -2,7 +2,7 @@ package io.skerry.metadata.simulation;
 
 import static io.skerry.proto.types.ErrorCode.KEY_DESTROYED;
 import static io.skerry.proto.types.ErrorCode.NOT_ALLOCATED;
-import static io.skerry.proto.types.ErrorCode.NOT_ENOUGH_COPIES;
+import static io.skerry.proto.types.ErrorCode.NOT_ENOUGH_REPLICAS;
 import static io.skerry.proto.types.ErrorCode.NOT_INLINE;
 import static io.skerry.proto.types.ErrorCode.QUOTA_EXCEEDED;
 import static io.skerry.proto.types.ErrorCode.STALE_EPOCH;
@@ -95,7 +95,7 @@ final class ModelSessions {
       }
       long replicas = chunk.receipts().stream().filter(r -> r.node() != FORMER_NODE).count();
       boolean left = replicas < chunk.receipts().size();
-      ModelRules.check(replicas >= 2, left ? STALE_EPOCH : NOT_ENOUGH_COPIES);
+      ModelRules.check(replicas >= 2, left ? STALE_EPOCH : NOT_ENOUGH_REPLICAS);
     }
   }
 

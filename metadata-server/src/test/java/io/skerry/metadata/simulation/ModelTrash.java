@@ -171,7 +171,7 @@ final class ModelTrash {
   }
 
   void empty(EmptyTrash c, Outcome outcome) {
-    ModelRules.check(c.numbers().size() <= EmptyTrash.MAX_NUMBERS, INVALID_ARGUMENT);
+    ModelRules.check(c.numbers().size() <= EmptyTrash.MAX_ENTRIES, INVALID_ARGUMENT);
     List<Long> going =
         c.numbers().stream()
             .distinct()

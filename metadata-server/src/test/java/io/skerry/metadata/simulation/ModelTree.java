@@ -158,7 +158,7 @@ final class ModelTree {
     boolean inherits = (spot.directory().mode & 02000) != 0;
     node.gid = inherits ? spot.directory().gid : caller.gid();
     ModelAttributes.inherit(spot.directory(), node, mode);
-    boolean member = caller.superuser() || caller.in(node.gid);
+    boolean member = caller.superuser() || caller.isInGroup(node.gid);
     if (!node.directory() && !member && (node.mode & 02010) == 02010) {
       node.mode &= ~02000;
     }
@@ -188,16 +188,16 @@ final class ModelTree {
 
   private void createFile(CreateFile c, Outcome outcome) {
     ModelWalk.Spot spot = free(c.caller(), c.target(), FileType.REGULAR);
-    if (c.start() instanceof CreateFile.Content content) {
+    if (c.initialData() instanceof CreateFile.Content content) {
       sessions.checkKey(content.session(), content.fileKey());
       sessions.checkChunks(content.session(), content.fileKey(), content.chunks(), 0, 0);
     }
     sessions.checkRoom();
     ModelNode node = born(c.caller(), spot, FileType.REGULAR, c.mode(), done(outcome).ids().get(0));
     node.key = done(outcome).ids().get(1);
-    switch (c.start()) {
+    switch (c.initialData()) {
       case CreateFile.Empty empty ->
-          sessions.allocate(empty.demand().session(), done(outcome).chunks());
+          sessions.allocate(empty.allocation().session(), done(outcome).chunks());
       case CreateFile.Content content -> {
         sessions.takeKey(content.session(), content.fileKey());
         if (!content.chunks().isEmpty()) {
@@ -221,9 +221,9 @@ final class ModelTree {
     ModelNode node = ModelRules.regular(paths.find(c.caller(), c.target()));
     ModelRules.check(ModelRules.may(c.caller(), node, 2), PERMISSION_DENIED);
     if (!ModelRules.owns(c.caller(), node)) {
-      sessions.hold(c.demand().session(), node.id);
+      sessions.hold(c.request().session(), node.id);
     }
-    sessions.allocate(c.demand().session(), done(outcome).chunks());
+    sessions.allocate(c.request().session(), done(outcome).chunks());
     node.key = done(outcome).ids().get(1); // another one, if fewer may read the file now
   }
 
@@ -233,8 +233,8 @@ final class ModelTree {
     ModelRules.check(writer, PERMISSION_DENIED);
     ModelRules.check(c.ifVersion() == 0 || c.ifVersion() == node.version, VERSION_CONFLICT);
     ModelRules.check(c.chunks().isEmpty() || c.fileKey() == node.key, INVALID_ARGUMENT);
-    boolean instead = c.where() == CommitFile.Where.INSTEAD;
-    long base = c.where() == CommitFile.Where.APPENDED ? node.bytes.length : 0;
+    boolean instead = c.writeMode() == CommitFile.WriteMode.REPLACE;
+    long base = c.writeMode() == CommitFile.WriteMode.APPEND ? node.bytes.length : 0;
     sessions.checkChunks(
         c.session(), c.fileKey(), c.chunks(), instead ? 0 : node.bytes.length, base);
     if (c.chunks().isEmpty() && !instead) {
@@ -267,9 +267,10 @@ final class ModelTree {
   private void rename(Rename c, Outcome outcome) {
     ModelWalk.Spot from = paths.spot(c.caller(), c.source(), INVALID_ARGUMENT);
     ModelWalk.Spot to = paths.spot(c.caller(), c.target(), INVALID_ARGUMENT);
-    boolean exchange = c.over() == Rename.Over.EXCHANGE;
+    boolean exchange = c.mode() == Rename.RenameMode.EXCHANGE;
     ModelNode moved = from.node().orElseThrow(() -> new ModelRules.No(NOT_FOUND));
-    ModelRules.check(c.over() != Rename.Over.NO_REPLACE || to.node().isEmpty(), ALREADY_EXISTS);
+    ModelRules.check(
+        c.mode() != Rename.RenameMode.NO_REPLACE || to.node().isEmpty(), ALREADY_EXISTS);
     ModelRules.check(!exchange || to.node().isPresent(), NOT_FOUND);
     ModelRules.check(!moved.directory() || !moved.isSameOrAbove(to.directory()), INVALID_ARGUMENT);
     boolean above =
@@ -351,7 +352,7 @@ final class ModelTree {
 
   private void deleteTree(DeleteTree c, Outcome outcome) {
     ModelWalk.Spot spot = remove(c.caller(), c.target(), Optional.empty());
-    if (!c.forGood()) {
+    if (!c.skipTrash()) {
       trash.take(c.caller(), c.nowNanos(), spot, outcome);
     }
   }

@@ -104,7 +104,7 @@ final class ModelWalk {
       return node;
     }
     if (!node.directory()) {
-      boolean opened = target.opened() != FileTarget.Opened.NO;
+      boolean opened = target.openProof() != FileTarget.OpenProof.NONE;
       ModelRules.check(opened || ModelRules.owns(caller, node), PERMISSION_DENIED);
       return node;
     }
@@ -149,7 +149,7 @@ final class ModelWalk {
   ///   one
   ModelNode findToRead(Caller caller, FileTarget target, boolean refused) {
     ModelNode file = find(caller, target);
-    boolean expired = target.opened().name().startsWith("HELD");
+    boolean expired = target.openProof().name().startsWith("HELD");
     boolean named = !file.homes.isEmpty() || refused;
     ModelRules.check(!expired || !named || ModelRules.owns(caller, file), CAPABILITY_REFUSED);
     return file;
@@ -159,7 +159,7 @@ final class ModelWalk {
   /// deleted tree no handle does.
   ModelNode findToLink(Caller caller, FileTarget target, Optional<ErrorCode> real) {
     ModelNode file = find(caller, target);
-    boolean doubtful = target.opened().name().startsWith("HELD") || file.limbo;
+    boolean doubtful = target.openProof().name().startsWith("HELD") || file.limbo;
     boolean refused = real.equals(Optional.of(CAPABILITY_REFUSED));
     ModelRules.check(!refused || !doubtful || ModelRules.owns(caller, file), CAPABILITY_REFUSED);
     return file;

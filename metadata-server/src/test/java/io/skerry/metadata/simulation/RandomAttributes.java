@@ -15,12 +15,12 @@ import java.util.Random;
 record RandomAttributes(Random random, Living living, RandomTargets at) {
   private static final int MAX_VALUE_BYTES = 64 << 10;
 
-  private static final List<SetExtendedAttribute.When> WHEN =
+  private static final List<SetExtendedAttribute.Precondition> WHEN =
       List.of(
-          SetExtendedAttribute.When.ALWAYS,
-          SetExtendedAttribute.When.ALWAYS,
-          SetExtendedAttribute.When.ABSENT,
-          SetExtendedAttribute.When.PRESENT);
+          SetExtendedAttribute.Precondition.ALWAYS,
+          SetExtendedAttribute.Precondition.ALWAYS,
+          SetExtendedAttribute.Precondition.ABSENT,
+          SetExtendedAttribute.Precondition.PRESENT);
 
   /// Now and then as large as can be, and then mostly where such a one is already.
   SetExtendedAttribute set(long now, Caller caller) {
@@ -31,7 +31,7 @@ record RandomAttributes(Random random, Living living, RandomTargets at) {
       List<ModelNode> heavy = living.those(node -> node.attributes.containsValue(MAX_VALUE_BYTES));
       target = heavy.isEmpty() ? target : at.target(at.node(heavy));
     }
-    SetExtendedAttribute.When when = WHEN.get(random.nextInt(WHEN.size()));
+    SetExtendedAttribute.Precondition when = WHEN.get(random.nextInt(WHEN.size()));
     return new SetExtendedAttribute(now, caller, target, name(), new byte[bytes], when);
   }
 

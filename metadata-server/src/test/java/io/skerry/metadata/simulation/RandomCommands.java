@@ -233,9 +233,9 @@ final class RandomCommands {
   }
 
   private Rename rename(long now, Caller caller) {
-    Rename.Over over = chance(6) ? Rename.Over.NO_REPLACE : Rename.Over.REPLACE;
+    Rename.RenameMode over = chance(6) ? Rename.RenameMode.NO_REPLACE : Rename.RenameMode.REPLACE;
     if (chance(4)) {
-      return new Rename(now, caller, at.any(), at.any(), Rename.Over.EXCHANGE);
+      return new Rename(now, caller, at.any(), at.any(), Rename.RenameMode.EXCHANGE);
     }
     return new Rename(now, caller, at.any(), chance(3) ? at.any() : at.freeSpot(), over);
   }
@@ -278,9 +278,9 @@ final class RandomCommands {
         file.key,
         newChunks(session),
         chance(4)
-            ? CommitFile.Where.INSTEAD
-            : chance(3) ? CommitFile.Where.APPENDED : CommitFile.Where.OVER,
-        CommitFile.Given.NONE,
+            ? CommitFile.WriteMode.REPLACE
+            : chance(3) ? CommitFile.WriteMode.APPEND : CommitFile.WriteMode.OVERWRITE,
+        CommitFile.Attributes.NONE,
         version);
   }
 
@@ -313,9 +313,9 @@ final class RandomCommands {
     NewChunk whole = chunks.get(which);
     int third = whole.length() / 3;
     if (third > 0) {
-      NewChunk.Jump on = new NewChunk.Jump(third, end + random.nextInt(3));
-      NewChunk.Jump back = new NewChunk.Jump(2 * third, whole.offset() + third);
-      chunks.set(which, whole.withJumps(List.of(on, back)));
+      NewChunk.ExtentMapping on = new NewChunk.ExtentMapping(third, end + random.nextInt(3));
+      NewChunk.ExtentMapping back = new NewChunk.ExtentMapping(2 * third, whole.offset() + third);
+      chunks.set(which, whole.withMappings(List.of(on, back)));
     }
     return chunks;
   }
@@ -340,7 +340,7 @@ final class RandomCommands {
   }
 
   /// Empty, or with what was written before the file has a name.
-  private CreateFile.Start start(long session) {
+  private CreateFile.InitialData start(long session) {
     List<Long> keys = List.copyOf(model.sessions.keys(session));
     if (keys.isEmpty() || chance(2)) {
       return new CreateFile.Empty(fixture.key(), demand(session));

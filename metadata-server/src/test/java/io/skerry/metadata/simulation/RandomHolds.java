@@ -25,15 +25,15 @@ record RandomHolds(Set<Long> open) implements OpenFileLeases {
   }
 
   @Override
-  public long lifeMillis() {
+  public long ttlMillis() {
     return 60_000;
   }
 
   @Override
-  public boolean held(int namespace, InodeId inode) {
+  public boolean isLeased(int namespace, InodeId inode) {
     return open.contains(inode.value());
   }
 
   @Override
-  public void opened(int namespace, InodeId inode, long session) {}
+  public void recordOpen(int namespace, InodeId inode, long session) {}
 }

@@ -17,7 +17,7 @@ final class RandomTargets {
   /// How often a place that the actor cannot change is drawn again.
   private static final int REDRAWS = 8;
 
-  private static final List<FileTarget.Opened> OPENED = List.of(FileTarget.Opened.values());
+  private static final List<FileTarget.OpenProof> OPENED = List.of(FileTarget.OpenProof.values());
 
   private final Random random;
   private final Living living;
@@ -95,13 +95,14 @@ final class RandomTargets {
         new InodeId(node.id),
         List.of(),
         false,
-        opened ? pick(OPENED) : FileTarget.Opened.NO);
+        opened ? pick(OPENED) : FileTarget.OpenProof.NONE);
   }
 
   /// The same, or a link that leads somewhere.
   FileTarget followed(FileTarget plain) {
     FileTarget target = chance(4) ? some(FileType.SYMBOLIC_LINK) : plain;
-    return new FileTarget(target.namespace(), target.base(), target.names(), true, target.opened());
+    return new FileTarget(
+        target.namespace(), target.base(), target.names(), true, target.openProof());
   }
 
   /// Named from the root, or from the directory itself.

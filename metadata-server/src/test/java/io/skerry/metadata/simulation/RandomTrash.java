@@ -26,7 +26,7 @@ final class RandomTrash {
     if (random.nextInt(4) == 0) {
       List<Long> numbers = new ArrayList<>(List.of(number(), number()));
       if (random.nextInt(10) == 0) {
-        numbers = Collections.nCopies(EmptyTrash.MAX_NUMBERS + 1, number());
+        numbers = Collections.nCopies(EmptyTrash.MAX_ENTRIES + 1, number());
       }
       return new EmptyTrash(now, caller, Scene.NAMESPACE, numbers);
     }

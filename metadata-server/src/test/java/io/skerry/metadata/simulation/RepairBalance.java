@@ -28,8 +28,8 @@ final class RepairBalance {
       IntPredicate out) {
     Map<Integer, Long> bytes = new TreeMap<>();
     data.all(Chunk.class).forEach(row -> bytes.merge(row.pg(), CHUNK_BYTES, Long::sum));
-    RebalancePlanner.Sight sight =
-        new RebalancePlanner.Sight(
+    RebalancePlanner.Inputs sight =
+        new RebalancePlanner.Inputs(
             out, group -> bytes.getOrDefault(group, 0L), group -> owing(data, group));
     List<Node> filled = nodes.stream().map(node -> filled(node, disks)).toList();
     return RebalancePlanner.plan(filled, groups, RULE, sight);
@@ -42,7 +42,7 @@ final class RepairBalance {
   }
 
   private static List<Integer> owing(MemoryStore data, PlacementGroup group) {
-    return group.full().stream()
+    return group.fullNodes().stream()
         .filter(node -> !data.scan(MissingReplica.of(node, group.id()), 1).isEmpty())
         .toList();
   }

@@ -36,10 +36,10 @@ final class RepairBeats {
   /// Whether enough is left of a chunk on any disk.
   boolean exists(ChunkId chunk) {
     return disks.nodes().stream().anyMatch(node -> disks.of(node).good(chunk))
-        || data.store().get(Chunk.key(chunk)).flatMap(Chunk::coded).stream()
+        || data.store().get(Chunk.key(chunk)).flatMap(Chunk::shardSet).stream()
             .anyMatch(
                 coded ->
-                    coded.shards().stream().filter(this::exists).count() >= coded.coding().data());
+                    coded.shards().stream().filter(this::exists).count() >= coded.scheme().data());
   }
 
   /// A heartbeat: the node deals with its tasks as its mood is.
@@ -126,14 +126,20 @@ final class RepairBeats {
   /// P6: a copy goes only while as many full members as there are to be copies have been given the
   /// chunk. What has become of it there, the group may not know yet.
   private void checkSurplus(Garbage garbage) {
-    if (data.store().get(Chunk.key(garbage.chunk())).filter(row -> !row.placeless()).isEmpty()) {
+    if (data.store()
+        .get(Chunk.key(garbage.chunk()))
+        .filter(row -> !row.hasNoReplicas())
+        .isEmpty()) {
       return;
     }
     PlacementGroup group = files.group(garbage.chunk());
     long holders =
-        group.full().stream().map(disks::of).filter(disk -> disk.given(garbage.chunk())).count();
+        group.fullNodes().stream()
+            .map(disks::of)
+            .filter(disk -> disk.given(garbage.chunk()))
+            .count();
     assertTrue(
-        group.striped() || holders >= group.replicas(),
+        group.isStriped() || holders >= group.replicas(),
         () -> "a copy is deleted though too few others hold it: " + garbage + " of " + group);
   }
 
@@ -146,6 +152,6 @@ final class RepairBeats {
                         .map(disks::of)
                         .anyMatch(holder -> holder.up && holder.good(shard.chunk().id())))
             .count();
-    return readable >= rebuild.coded().coding().data();
+    return readable >= rebuild.coded().scheme().data();
   }
 }

@@ -24,14 +24,14 @@ record RepairChecks(MemoryStore root, Scene data, RepairDisks disks, RepairFiles
     for (PlacementGroup group : root.all(PlacementGroup.class)) {
       Set<Integer> others = nodes.computeIfAbsent(group.stripe(), any -> new TreeSet<>());
       assertTrue(
-          !group.striped() || group.holders().stream().allMatch(others::add),
+          !group.isStriped() || group.holders().stream().allMatch(others::add),
           () -> "two fragments on one node: " + group);
     }
   }
 
   boolean usable(int node) {
     return !disks.of(node).lost
-        && root.get(Node.key(node)).orElseThrow().duty() == Node.Duty.SERVING;
+        && root.get(Node.key(node)).orElseThrow().adminState() == Node.AdminState.SERVING;
   }
 
   List<MissingReplica> owed() {
@@ -46,8 +46,8 @@ record RepairChecks(MemoryStore root, Scene data, RepairDisks disks, RepairFiles
     return root.all(PlacementGroup.class).stream()
         .allMatch(
             group ->
-                group.full().stream().filter(this::usable).count() >= group.replicas()
-                    && group.full().stream()
+                group.fullNodes().stream().filter(this::usable).count() >= group.replicas()
+                    && group.fullNodes().stream()
                         .filter(node -> usable(node) && !disks.of(node).full)
                         .allMatch(
                             node ->
@@ -62,7 +62,7 @@ record RepairChecks(MemoryStore root, Scene data, RepairDisks disks, RepairFiles
         && root.all(PlacementGroup.class).stream()
             .allMatch(
                 group ->
-                    group.full().stream().filter(this::usable).count() == group.replicas()
+                    group.fullNodes().stream().filter(this::usable).count() == group.replicas()
                         && group.members().stream()
                             .filter(member -> !disks.of(member.node()).lost)
                             .allMatch(member -> member.state() == State.FULL)
@@ -73,11 +73,11 @@ record RepairChecks(MemoryStore root, Scene data, RepairDisks disks, RepairFiles
 
   void checkEverything() {
     for (Chunk chunk : data.store().all(Chunk.class)) {
-      if (chunk.placeless()) {
+      if (chunk.hasNoReplicas()) {
         continue;
       }
       PlacementGroup group = files.group(chunk.id());
-      for (int node : group.full()) {
+      for (int node : group.fullNodes()) {
         assertTrue(disks.of(node).good(chunk.id()), () -> node + " lacks " + chunk);
       }
     }

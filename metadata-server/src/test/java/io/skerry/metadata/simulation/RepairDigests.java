@@ -127,7 +127,7 @@ final class RepairDigests {
         now.all(Inconsistency.class).stream()
             .filter(
                 row ->
-                    NodeVerifier.over(
+                    NodeVerifier.isObsolete(
                         picture.orElseThrow(), row, Optional.ofNullable(watches.get(row.node()))))
             .<RowKey<Inconsistency>>map(row -> Inconsistency.key(row.pg(), row.node()))
             .toList();
@@ -154,26 +154,26 @@ final class RepairDigests {
 
   private DigestResult answer(Disk disk, DigestProbe question) {
     ChunkDigest digest = ChunkDigest.EMPTY;
-    List<DigestResult.Held> named = new ArrayList<>();
+    List<DigestResult.StoredChunk> named = new ArrayList<>();
     if (disk.mood == RepairDisks.Mood.LYING && random.nextBoolean()) {
-      return new DigestResult(question.number(), digest, named, Optional.empty());
+      return new DigestResult(question.id(), digest, named, Optional.empty());
     }
     for (ChunkId chunk : disk.chunks) {
       boolean inside =
           placeOf(chunk) == question.pg()
               && chunk.compareTo(question.from()) >= 0
               && chunk.compareTo(question.to()) < 0
-              && !question.except().contains(chunk);
+              && !question.excluded().contains(chunk);
       if (inside && question.list() && named.size() == MAX_LISTED) {
-        return new DigestResult(question.number(), digest, named, Optional.of(chunk));
+        return new DigestResult(question.id(), digest, named, Optional.of(chunk));
       }
       if (inside) {
         digest = digest.plus(held(disk, chunk));
-        named.add(new DigestResult.Held(chunk, disks.length(chunk), disk.checksum(chunk)));
+        named.add(new DigestResult.StoredChunk(chunk, disks.length(chunk), disk.checksum(chunk)));
       }
     }
     return new DigestResult(
-        question.number(), digest, question.list() ? named : List.of(), Optional.empty());
+        question.id(), digest, question.list() ? named : List.of(), Optional.empty());
   }
 
   private ChunkDigest held(Disk disk, ChunkId chunk) {
@@ -182,35 +182,35 @@ final class RepairDigests {
 
   /// The heartbeat under way arrives, and its answer at once.
   private void exchange(int node) {
-    if (picture.isEmpty() || !book.counted() || !said.containsKey(node)) {
+    if (picture.isEmpty() || !book.isIndexed() || !said.containsKey(node)) {
       return;
     }
     Said next = Optional.ofNullable(said.remove(node)).orElseThrow();
     NodeVerifier watch = watches.computeIfAbsent(node, id -> new NodeVerifier(id, () -> number++));
     differed.put(node, next.differs());
-    watch.heard(next.holds(), next.responses(), data.store().appliedIndex());
+    watch.onHeartbeat(next.holds(), next.responses(), data.store().appliedIndex());
     judge(node, watch);
-    asked.put(node, watch.ask(picture.orElseThrow(), nanos));
+    asked.put(node, watch.nextProbes(picture.orElseThrow(), nanos));
   }
 
   private void judge(int node, NodeVerifier watch) {
     DigestSnapshot now = picture.orElseThrow();
-    book.passTime(Long.MAX_VALUE); // nodes are told to delete without any grace here
+    book.advanceTime(Long.MAX_VALUE); // nodes are told to delete without any grace here
     long known = watch.inconsistent();
-    List<ChunkDifference> findings = watch.judge(now, nanos);
+    List<ChunkDifference> findings = watch.evaluate(now, nanos);
     if (watch.inconsistent() > known) {
       assertTrue(differed.getOrDefault(node, false), () -> "no divergence on node " + node);
     }
-    assertTrue(watch.nonsense().isEmpty());
+    assertTrue(watch.takeViolation().isEmpty());
     for (ChunkDifference found : findings) {
       data.done(
           new ReconcileReplicas(
-              data.nowMillis(), node, found.pg(), found.lacking(), found.unknown()));
-      watch.decided(found);
+              data.nowMillis(), node, found.pg(), found.missing(), found.unexpected()));
+      watch.onRepairCommitted(found);
     }
     List<Inconsistency> rows = new ArrayList<>();
     List<RowKey<Inconsistency>> gone = new ArrayList<>();
-    watch.note(now, data.nowMillis(), rows, gone);
+    watch.collectUpdates(now, data.nowMillis(), rows, gone);
     data.done(new RecordInconsistencies(rows, gone));
   }
 
@@ -219,7 +219,7 @@ final class RepairDigests {
     MemoryStore rows = data.store();
     Disk disk = disks.of(node);
     for (Chunk chunk : placed(rows)) {
-      boolean full = group(chunk.pg()).full().contains(node);
+      boolean full = group(chunk.pg()).fullNodes().contains(node);
       boolean owed = rows.get(MissingReplica.key(node, chunk.pg(), chunk.id())).isPresent();
       boolean there =
           disk.chunks.contains(chunk.id()) && disk.checksum(chunk.id()) == chunk.checksum();
@@ -232,7 +232,7 @@ final class RepairDigests {
 
   /// Chunks that nodes hold under their own id.
   private static List<Chunk> placed(MemoryStore rows) {
-    return rows.all(Chunk.class).stream().filter(chunk -> !chunk.placeless()).toList();
+    return rows.all(Chunk.class).stream().filter(chunk -> !chunk.hasNoReplicas()).toList();
   }
 
   private PlacementGroup group(int pg) {
@@ -278,7 +278,7 @@ final class RepairDigests {
   void tamper() {
     for (Chunk chunk : placed(data.store())) {
       List<Integer> full =
-          group(chunk.pg()).full().stream().filter(node -> disks.of(node).up).toList();
+          group(chunk.pg()).fullNodes().stream().filter(node -> disks.of(node).up).toList();
       int node = full.get(random.nextInt(full.size()));
       if (chunk.partOf().isPresent() && !files.keptWithout(node, chunk.partOf().get())) {
         continue;
@@ -289,7 +289,7 @@ final class RepairDigests {
         default -> {}
       }
     }
-    long last = data.store().get(Counter.key(Counter.Kind.CHUNK, 0)).orElseThrow().last();
+    long last = data.store().get(Counter.key(Counter.Kind.CHUNK, 0)).orElseThrow().value();
     for (ChunkId chunk : placed.keySet()) {
       boolean given = chunk.low() <= last && data.store().get(Chunk.key(chunk)).isEmpty();
       for (int node : disks.nodes()) {

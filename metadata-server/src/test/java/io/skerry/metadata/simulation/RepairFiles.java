@@ -56,7 +56,7 @@ final class RepairFiles {
   /// Cuts a chunk into fragments, if every node of a stripe is there.
   void code() {
     List<Chunk> codable =
-        data.store().all(Chunk.class).stream().filter(CommitErasureCoding::codable).toList();
+        data.store().all(Chunk.class).stream().filter(CommitErasureCoding::isEligible).toList();
     if (codable.isEmpty()) {
       return;
     }
@@ -91,18 +91,18 @@ final class RepairFiles {
   boolean keptWithout(int node, ChunkId chunk) {
     Optional<Chunk> row = data.store().get(Chunk.key(chunk));
     boolean whole =
-        row.filter(Chunk::placeless).isEmpty()
+        row.filter(Chunk::hasNoReplicas).isEmpty()
             && group(chunk).members().stream()
                 .filter(member -> member.node() != node && member.state() != State.SURPLUS)
                 .anyMatch(member -> disks.of(member.node()).good(chunk));
     return whole
-        || row.flatMap(Chunk::coded).stream()
+        || row.flatMap(Chunk::shardSet).stream()
             .anyMatch(
                 coded ->
                     coded.shards().stream()
                             .filter(it -> !disks.feigned(it) && keptWithout(node, it))
                             .count()
-                        >= coded.coding().data());
+                        >= coded.scheme().data());
   }
 
   /// Whether a chunk survives it if what one node has of it is bad, or nothing.
@@ -110,7 +110,7 @@ final class RepairFiles {
     if (data.store().get(Chunk.key(chunk)).filter(row -> row.partOf().isPresent()).isPresent()) {
       return keptWithout(node, whole(chunk));
     }
-    return group(chunk).full().stream()
+    return group(chunk).fullNodes().stream()
         .anyMatch(other -> other != node && disks.of(other).good(chunk));
   }
 

@@ -27,7 +27,7 @@ final class RepairRot {
   /// A copy rots of which there is a good one elsewhere.
   void strike(int node) {
     List<Chunk> chunks =
-        data.store().all(Chunk.class).stream().filter(chunk -> !chunk.placeless()).toList();
+        data.store().all(Chunk.class).stream().filter(chunk -> !chunk.hasNoReplicas()).toList();
     if (chunks.isEmpty()) {
       return;
     }
@@ -42,11 +42,11 @@ final class RepairRot {
   /// A fragment that moves is given up at its old place without being read again at the new one. So
   /// one that has rotted at either does not count.
   private boolean stripeBears(ChunkId struck) {
-    return data.store().get(Chunk.key(files.whole(struck))).flatMap(Chunk::coded).stream()
+    return data.store().get(Chunk.key(files.whole(struck))).flatMap(Chunk::shardSet).stream()
         .allMatch(
             coded ->
                 coded.shards().stream().filter(it -> !it.equals(struck) && sound(it)).count()
-                    >= coded.coding().data());
+                    >= coded.scheme().data());
   }
 
   private boolean sound(ChunkId shard) {
@@ -63,12 +63,15 @@ final class RepairRot {
         disk.mood == Mood.LYING
             ? disk.chunks.stream().filter(any -> random.nextInt(4) == 0)
             : Stream.empty();
-    List<ReplaceCorruptReplicas.Copy> found =
+    List<ReplaceCorruptReplicas.Replica> found =
         Stream.concat(disk.rotten.stream(), slandered)
             .filter(
                 chunk ->
-                    data.store().get(Chunk.key(chunk)).filter(row -> !row.placeless()).isPresent())
-            .map(chunk -> new ReplaceCorruptReplicas.Copy(files.group(chunk).id(), chunk))
+                    data.store()
+                        .get(Chunk.key(chunk))
+                        .filter(row -> !row.hasNoReplicas())
+                        .isPresent())
+            .map(chunk -> new ReplaceCorruptReplicas.Replica(files.group(chunk).id(), chunk))
             .toList();
     if (!found.isEmpty()) {
       data.done(new ReplaceCorruptReplicas(node, found));
@@ -78,10 +81,10 @@ final class RepairRot {
   /// Whether no member has a rotten copy of what somebody needs.
   boolean cured() {
     return data.store().all(Chunk.class).stream()
-        .filter(chunk -> !chunk.placeless())
+        .filter(chunk -> !chunk.hasNoReplicas())
         .allMatch(
             chunk ->
-                files.group(chunk.id()).full().stream()
+                files.group(chunk.id()).fullNodes().stream()
                     .noneMatch(node -> disks.of(node).rotten.contains(chunk.id())));
   }
 }

@@ -116,8 +116,8 @@ final class RepairWorld {
       case 0 -> fail(false);
       case 1 -> fail(true);
       case 2, 3 -> comeBack(anyNode());
-      case 4 -> setDuty(anyNode(), Node.Duty.DRAINING);
-      case 5 -> setDuty(anyNode(), Node.Duty.SERVING);
+      case 4 -> setDuty(anyNode(), Node.AdminState.DRAINING);
+      case 5 -> setDuty(anyNode(), Node.AdminState.SERVING);
       case 6 -> remove(random.nextBoolean());
       case 7 -> join();
       case 8, 9, 10 -> files.write();
@@ -161,7 +161,7 @@ final class RepairWorld {
     }
     calm();
     disks.setMood(4, Mood.IDLE);
-    setDuty(1, Node.Duty.DRAINING);
+    setDuty(1, Node.AdminState.DRAINING);
     for (int round = 0; round < 40; round++) {
       clock++;
       plan();
@@ -218,17 +218,17 @@ final class RepairWorld {
 
   private void comeBack(int node) {
     Disk disk = disk(node);
-    if (!disk.up && !disk.lost && duty(node) != Node.Duty.REMOVED) {
+    if (!disk.up && !disk.lost && duty(node) != Node.AdminState.REMOVED) {
       disk.up = true;
       setUp(node, true);
     }
   }
 
-  private Node.Duty duty(int node) {
-    return root.get(Node.key(node)).orElseThrow().duty();
+  private Node.AdminState duty(int node) {
+    return root.get(Node.key(node)).orElseThrow().adminState();
   }
 
-  private void setDuty(int node, Node.Duty duty) {
+  private void setDuty(int node, Node.AdminState duty) {
     var _ = atRoot(new SetNodeAdminState(node, duty));
   }
 
@@ -239,13 +239,13 @@ final class RepairWorld {
             .filter(group -> group.member(node).isPresent())
             .toList();
     long last = facts().lastReplicasOn(node, groups);
-    boolean wanted = lost ? last == 0 && disk(node).lost : duty(node) != Node.Duty.SERVING;
+    boolean wanted = lost ? last == 0 && disk(node).lost : duty(node) != Node.AdminState.SERVING;
     if (!wanted) {
       return;
     }
     List<Integer> unneeded =
         groups.stream()
-            .filter(group -> facts().unneeded(node, List.of(group)))
+            .filter(group -> facts().isUnneeded(node, List.of(group)))
             .map(PlacementGroup::id)
             .toList();
     Outcome outcome = atRoot(new RemoveNode(node, lost, unneeded));
@@ -265,14 +265,14 @@ final class RepairWorld {
     }
     int number = disks.size() + 1;
     Node.Space space = new Node.Space(1L << 40, 1L << 39);
-    Node.Place place = new Node.Place(number % 2 == 0 ? "a" : "b", "r1");
+    Node.Location place = new Node.Location(number % 2 == 0 ? "a" : "b", "r1");
     atRoot(new RegisterNode("s" + number, Role.STORAGE, place, "host:" + number, space));
     disks.add(number);
     List<Node> nodes = root.all(Node.class);
     List<PlacementGroup> groups = root.all(PlacementGroup.class);
     List<List<Integer>> more =
         PlacementGroupPlanner.plan(
-            nodes, groups.stream().filter(group -> !group.striped()).toList(), REPLICAS, 2);
+            nodes, groups.stream().filter(group -> !group.isStriped()).toList(), REPLICAS, 2);
     atRoot(new AddPlacementGroups(more));
     var stripes = Stripes.asGroups(groups, new Stripes.Kind(REPLICAS, Optional.empty()));
     atRoot(
@@ -285,15 +285,15 @@ final class RepairWorld {
       Seen now = new Seen(group.epoch(), clock);
       seen.merge(group.id(), now, (known, next) -> known.epoch() == next.epoch() ? known : next);
     }
-    RepairPlanner.Sight sight =
-        new RepairPlanner.Sight(
+    RepairPlanner.Inputs sight =
+        new RepairPlanner.Inputs(
             this::out,
-            facts()::finished,
+            facts()::isFinished,
             group ->
                 clock - Optional.ofNullable(seen.get(group.id())).orElseThrow().since()
                     >= SETTLED_AFTER);
     List<PlacementGroup> changed =
-        SpreadPlanner.takeBack(root.all(Node.class), groups, any -> true);
+        SpreadPlanner.reinstate(root.all(Node.class), groups, any -> true);
     if (changed.isEmpty()) {
       changed = RepairPlanner.plan(root.all(Node.class), groups, sight);
     }
@@ -322,8 +322,8 @@ final class RepairWorld {
         new ImportClusterMap(
             data.tick(),
             1,
-            root.get(ClusterIdentity.only()).orElseThrow(),
-            root.get(MapVersion.only()).orElseThrow().version(),
+            root.get(ClusterIdentity.singletonKey()).orElseThrow(),
+            root.get(MapVersion.singletonKey()).orElseThrow().version(),
             root.all(Node.class),
             root.all(PlacementGroup.class),
             List.of()));
@@ -388,13 +388,13 @@ final class RepairWorld {
       join();
     } else {
       for (int node : disks.nodes()) {
-        setDuty(node, Node.Duty.SERVING);
+        setDuty(node, Node.AdminState.SERVING);
       }
       int number = before + 1;
       Node.Space space = new Node.Space(1L << 40, 1L << 39);
       atRoot(
           new RegisterNode(
-              "s" + number, Role.STORAGE, new Node.Place("a", "r1"), "host:" + number, space));
+              "s" + number, Role.STORAGE, new Node.Location("a", "r1"), "host:" + number, space));
       disks.add(number);
     }
   }

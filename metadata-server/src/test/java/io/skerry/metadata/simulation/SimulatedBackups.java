@@ -95,7 +95,7 @@ final class SimulatedBackups {
 
   private static Set<ChunkId> live(MemoryStore store) {
     return store.all(Chunk.class).stream()
-        .filter(chunk -> !chunk.inline() && chunk.liveBytes() > 0)
+        .filter(chunk -> !chunk.isInline() && chunk.liveBytes() > 0)
         .map(Chunk::id)
         .collect(Collectors.toCollection(TreeSet::new));
   }
@@ -122,7 +122,8 @@ final class SimulatedBackups {
     }
     assertEquals(Set.of(), held);
     assertEquals(
-        bytes, store.get(Counter.key(Counter.Kind.HELD_BYTES, 0)).map(Counter::last).orElse(0L));
+        bytes,
+        store.get(Counter.key(Counter.Kind.RETAINED_BYTES, 0)).map(Counter::value).orElse(0L));
   }
 
   /// Ends all backups; nothing may be held any more then.

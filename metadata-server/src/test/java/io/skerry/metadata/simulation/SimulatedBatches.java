@@ -22,7 +22,7 @@ record SimulatedBatches(Random random, MemoryStore store, OpenFileLeases holds) 
     List<Outcome> outcomes = execute(first, submissions.subList(0, cut));
     List<Change> changes = first.changes();
     MemoryStore seen = random.nextInt(10) == 0 ? with(changes) : store;
-    Batch second = new Batch(first.over(seen).orElseThrow(), holds);
+    Batch second = new Batch(first.pendingState(seen).orElseThrow(), holds);
     List<Outcome> later = execute(second, submissions.subList(cut, submissions.size()));
     // Before the first is committed: what the second reads is a view of then.
     List<Change> next = second.changes();

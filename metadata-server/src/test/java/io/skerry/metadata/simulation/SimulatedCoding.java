@@ -54,7 +54,7 @@ final class SimulatedCoding {
     }
     List<Chunk> all = fixture.store().all(Chunk.class);
     dropReplicas(all);
-    List<Chunk> codable = all.stream().filter(CommitErasureCoding::codable).toList();
+    List<Chunk> codable = all.stream().filter(CommitErasureCoding::isEligible).toList();
     if (!codable.isEmpty()) {
       plan = Optional.of(begin(codable.get(random.nextInt(codable.size()))));
     }
@@ -75,7 +75,7 @@ final class SimulatedCoding {
         fixture
             .store()
             .get(Chunk.key(plan.chunk().id()))
-            .filter(CommitErasureCoding::codable)
+            .filter(CommitErasureCoding::isEligible)
             .isPresent();
     Outcome outcome =
         service.apply(fixture.coded(WORKER, session, plan.chunk(), CODING, plan.shards()));
@@ -89,7 +89,7 @@ final class SimulatedCoding {
   private void dropReplicas(List<Chunk> all) {
     List<ChunkId> due =
         all.stream()
-            .filter(chunk -> DropReplicas.due(fixture.store(), chunk))
+            .filter(chunk -> DropReplicas.isDue(fixture.store(), chunk))
             .map(Chunk::id)
             .toList();
     if (!due.isEmpty()) {

@@ -112,7 +112,7 @@ final class SimulatedCompaction {
 
   private void replace(Plan plan) {
     Extent first = plan.extents().get(0);
-    Optional<Inode> before = file(first).filter(Inode::usable);
+    Optional<Inode> before = file(first).filter(Inode::isAccessibleById);
     int length = plan.extents().stream().mapToInt(Extent::length).sum();
     long events = events();
     Optional<ErrorCode> expected = refusal(plan, before);
@@ -173,7 +173,7 @@ final class SimulatedCompaction {
     return fixture
         .store()
         .get(Counter.key(Counter.Kind.FEED, Scene.NAMESPACE))
-        .map(Counter::last)
+        .map(Counter::value)
         .orElse(0L);
   }
 }

@@ -40,7 +40,7 @@ final class SimulatedKeys {
       model.keysLost =
           store
               .get(Counter.key(Counter.Kind.FILE_KEY, Scene.NAMESPACE))
-              .map(Counter::last)
+              .map(Counter::value)
               .orElse(0L);
       service.accept(rotate(store));
     } else if (random.nextInt(30) == 0) {
@@ -82,7 +82,7 @@ final class SimulatedKeys {
 
   void check(MemoryStore store) {
     Namespace namespace = present(store);
-    boolean done = RewrapFileKeys.done(store, namespace);
+    boolean done = RewrapFileKeys.isComplete(store, namespace);
     for (FileKey key : store.all(FileKey.class)) {
       int version = key.wrapped().version();
       assertTrue(

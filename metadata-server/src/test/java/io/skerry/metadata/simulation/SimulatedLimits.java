@@ -140,12 +140,12 @@ final class SimulatedLimits {
 
   private Optional<Growth> growth(Counter after) {
     boolean bytes = after.kind() == Counter.Kind.BYTES_LIVE;
-    long before = fixture.store().get(after.key()).map(Counter::last).orElse(0L);
-    if ((!bytes && after.kind() != Counter.Kind.INODES_LIVE) || after.last() <= before) {
+    long before = fixture.store().get(after.key()).map(Counter::value).orElse(0L);
+    if ((!bytes && after.kind() != Counter.Kind.INODES_LIVE) || after.value() <= before) {
       return Optional.empty();
     }
     Tally.Limit limit = bytes ? Tally.Limit.NAMESPACE_BYTES : Tally.Limit.NAMESPACE_INODES;
-    return Optional.of(new Growth(limit, after.last(), SimulatedLimits::ofNamespace, Quota.NONE));
+    return Optional.of(new Growth(limit, after.value(), SimulatedLimits::ofNamespace, Quota.NONE));
   }
 
   private static List<Growth> growths(DirectoryQuota before, DirectoryQuota after) {

@@ -270,7 +270,8 @@ final class Simulation {
     }
     client.responses.add(new Answer(submission, actual));
     RequestKey key = submission.request().orElseThrow();
-    boolean fenced = key.holding() != 0 && !model.locks.holds(key.session(), key.holding());
+    boolean fenced =
+        key.fencingToken() != 0 && !model.locks.holds(key.session(), key.fencingToken());
     Optional<ErrorCode> expected =
         fenced ? Optional.of(ErrorCode.LOCK_LOST) : model.execute(command, actual);
     Optional<ErrorCode> code = ModelTree.refusal(actual);

@@ -62,7 +62,7 @@ final class StateCheck {
   /// What `skerry fsck` looks at is sound, too.
   private void examination() {
     FsckScan examination = new FsckScan(store);
-    while (!examination.ended()) {
+    while (!examination.isFinished()) {
       assertEquals(List.of(), examination.step(1_000));
     }
   }
@@ -74,10 +74,10 @@ final class StateCheck {
     for (Dentry entry : store.all(Dentry.class)) {
       Inode child = inode(entry.child());
       int names = named.merge(entry.child(), 1, Integer::sum);
-      assertTrue(names == 1 || !child.directory(), () -> "two names of " + child);
+      assertTrue(names == 1 || !child.isDirectory(), () -> "two names of " + child);
       assertEquals(child.type(), entry.type());
       entries.merge(entry.parent(), 1, Integer::sum);
-      if (child.directory()) {
+      if (child.isDirectory()) {
         directories.merge(entry.parent(), 1, Integer::sum);
         assertEquals(entry.parent().value(), child.parent(), () -> "parent of " + child);
       }
@@ -96,16 +96,16 @@ final class StateCheck {
       int count = entries.getOrDefault(inode.id(), 0);
       assertEquals(count, inode.children(), () -> "children of " + inode);
       int links =
-          inode.directory()
+          inode.isDirectory()
               ? 2 + directories.getOrDefault(inode.id(), 0)
               : named.getOrDefault(inode.id(), 0);
       assertEquals(gone ? 0 : links, inode.links(), () -> "links of " + inode);
     }
-    long live = store.get(Counter.key(Counter.Kind.INODES_LIVE, namespace)).orElseThrow().last();
+    long live = store.get(Counter.key(Counter.Kind.INODES_LIVE, namespace)).orElseThrow().value();
     assertEquals(inodes.size(), live);
     long bytes = store.all(Extent.class).stream().mapToLong(Extent::length).sum();
     long counted =
-        store.get(Counter.key(Counter.Kind.BYTES_LIVE, namespace)).map(Counter::last).orElse(0L);
+        store.get(Counter.key(Counter.Kind.BYTES_LIVE, namespace)).map(Counter::value).orElse(0L);
     assertEquals(bytes, counted, "bytes in extents");
   }
 
@@ -118,7 +118,7 @@ final class StateCheck {
     Set<String> known = new TreeSet<>();
     for (Inode inode : inodes.values()) {
       // One that was deleted with its tree keeps its last name until it is purged.
-      if (!inode.extras().name().isEmpty() && (!inode.directory() || inode.links() > 0)) {
+      if (!inode.extras().name().isEmpty() && (!inode.isDirectory() || inode.links() > 0)) {
         known.add(name(inode.id(), new InodeId(inode.parent()), inode.extras().name()));
       }
     }
@@ -162,7 +162,7 @@ final class StateCheck {
     Map<InodeId, Long> stored = new TreeMap<>();
     store.all(Extent.class).forEach(it -> stored.merge(it.inode(), (long) it.length(), Long::sum));
     for (Inode file : inodes.values()) {
-      if (file.type() == FileType.REGULAR && file.usable()) {
+      if (file.type() == FileType.REGULAR && file.isAccessibleById()) {
         long holes = file.size() - stored.getOrDefault(file.id(), 0L);
         assertEquals(holes, file.extras().holeBytes(), () -> "holes of " + file);
       }
@@ -177,7 +177,7 @@ final class StateCheck {
     }
     Set<ChunkId> coded = new TreeSet<>();
     for (Chunk row : store.all(Chunk.class)) {
-      if (row.placeless() && !row.inline()) {
+      if (row.hasNoReplicas() && !row.isInline()) {
         coded.add(row.id()); // its copies are garbage, or gone
         all.add(row.id());
       } else {
@@ -188,7 +188,7 @@ final class StateCheck {
       assertTrue(all.add(row.chunk()) || coded.contains(row.chunk()), () -> "twice: " + row);
       assertFalse(row.nodes().isEmpty());
     }
-    long given = store.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::last).orElse(0L);
+    long given = store.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::value).orElse(0L);
     assertEquals(given, all.size(), "chunks forgotten");
     for (MissingReplica row : store.all(MissingReplica.class)) {
       assertTrue(store.get(Chunk.key(row.chunk())).isPresent(), () -> "debt of nothing: " + row);
@@ -198,7 +198,9 @@ final class StateCheck {
   /// Just those chunks that no node has have their bytes here, and they are counted.
   private void inline() {
     Map<ChunkId, Chunk> chunks = new TreeMap<>();
-    store.all(Chunk.class).stream().filter(Chunk::inline).forEach(row -> chunks.put(row.id(), row));
+    store.all(Chunk.class).stream()
+        .filter(Chunk::isInline)
+        .forEach(row -> chunks.put(row.id(), row));
     List<InlineBytes> kept = store.all(InlineBytes.class);
     assertEquals(List.copyOf(chunks.keySet()), kept.stream().map(InlineBytes::chunk).toList());
     for (InlineBytes row : kept) {
@@ -207,7 +209,7 @@ final class StateCheck {
       assertEquals(chunk.checksum(), BlockLayout.checksum(row.encrypted()), row::toString);
     }
     long counted =
-        store.get(Counter.key(Counter.Kind.INLINE_BYTES, 0)).map(Counter::last).orElse(0L);
+        store.get(Counter.key(Counter.Kind.INLINE_BYTES, 0)).map(Counter::value).orElse(0L);
     assertEquals(chunks.values().stream().mapToLong(Chunk::length).sum(), counted);
   }
 
@@ -229,8 +231,8 @@ final class StateCheck {
     for (FileKey key : store.all(FileKey.class)) {
       rows.add(key.id());
       assertEquals(uses.getOrDefault(key.id(), 0L), key.chunks(), () -> "uses of " + key);
-      assertEquals(lives.contains(key.id()), key.fileLives(), () -> "life of " + key);
-      assertTrue(key.chunks() > 0 || key.fileLives(), () -> "key left behind: " + key);
+      assertEquals(lives.contains(key.id()), key.usedByFile(), () -> "life of " + key);
+      assertTrue(key.chunks() > 0 || key.usedByFile(), () -> "key left behind: " + key);
     }
     assertTrue(rows.containsAll(uses.keySet()) && rows.containsAll(lives), "keys are missing");
   }
@@ -251,7 +253,7 @@ final class StateCheck {
     }
     uses.remove(0L);
     Map<Long, Long> counted = new TreeMap<>();
-    store.all(Acl.class).forEach(acl -> counted.put(acl.id(), acl.uses()));
+    store.all(Acl.class).forEach(acl -> counted.put(acl.id(), acl.refCount()));
     assertEquals(uses, counted);
   }
 
@@ -277,7 +279,7 @@ final class StateCheck {
       assertTrue(row.inodes() > 0, row::toString);
     }
     long counted =
-        store.get(Counter.key(Counter.Kind.DIRECTORY_QUOTAS, 0)).map(Counter::last).orElse(0L);
+        store.get(Counter.key(Counter.Kind.DIRECTORY_QUOTAS, 0)).map(Counter::value).orElse(0L);
     assertEquals(rows.size(), counted);
     for (Dentry entry : store.all(Dentry.class)) {
       Inode child = inode(entry.child());

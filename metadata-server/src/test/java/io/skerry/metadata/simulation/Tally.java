@@ -41,7 +41,7 @@ final class Tally {
           ErrorCode.NAME_TOO_LONG,
           ErrorCode.NOT_ALLOCATED,
           ErrorCode.NOT_A_DIRECTORY,
-          ErrorCode.NOT_ENOUGH_COPIES,
+          ErrorCode.NOT_ENOUGH_REPLICAS,
           ErrorCode.NOT_INLINE,
           ErrorCode.NOT_FOUND,
           ErrorCode.NOT_PERMITTED,

@@ -116,11 +116,11 @@ class OverlayTest {
     batch.put(directory(newest.id().value(), 0700));
     long born = batch.next(Counter.Kind.INODE, Scene.NAMESPACE);
     batch.put(directory(born, 0755));
-    assertEquals(List.of(newest.key()), batch.changedWays());
+    assertEquals(List.of(newest.key()), batch.traversalChanges());
 
     Overlay later = new Overlay(batch);
     later.put(directory(born, 0700));
-    assertEquals(List.of(directory(born, 0700).key()), later.changedWays());
+    assertEquals(List.of(directory(born, 0700).key()), later.traversalChanges());
   }
 
   private static Inode directory(long id, int mode) {
@@ -146,7 +146,13 @@ class OverlayTest {
     Overlay command = new Overlay(batch);
     command.put(
         new Node(
-            1, "s1", Role.STORAGE, new Node.Place("a", "r1"), "h:1", true, new Node.Space(9, 9)));
+            1,
+            "s1",
+            Role.STORAGE,
+            new Node.Location("a", "r1"),
+            "h:1",
+            true,
+            new Node.Space(9, 9)));
 
     assertEquals(1, command.clusterMap().nodes().size());
     batch.merge(command);

@@ -41,11 +41,11 @@ final class MetadataStoreTest {
   void committedRowsAndTheirIndexAreReadBack() {
     try (MetadataStore store = open("a")) {
       store.commit(5, List.of(put(new UserGroup("staff", 10)), put(new MapVersion(3))));
-      store.commit(6, List.of(delete(MapVersion.only()), put(new UserGroup("wheel", 11))));
+      store.commit(6, List.of(delete(MapVersion.singletonKey()), put(new UserGroup("wheel", 11))));
       try (StoreView view = store.view()) {
         assertEquals(6, view.index());
         assertEquals(new UserGroup("staff", 10), view.get(UserGroup.key("staff")).orElseThrow());
-        assertTrue(view.get(MapVersion.only()).isEmpty());
+        assertTrue(view.get(MapVersion.singletonKey()).isEmpty());
         assertEquals(2, view.scan(UserGroup.all(), 10).size());
       }
     }
@@ -115,7 +115,7 @@ final class MetadataStoreTest {
       try (StoreView before = store.view()) {
         store.commit(2, List.of(put(new MapVersion(2))));
         assertEquals(1, before.index());
-        assertEquals(1, before.get(MapVersion.only()).orElseThrow().version());
+        assertEquals(1, before.get(MapVersion.singletonKey()).orElseThrow().version());
       }
       assertEquals(2, mapVersion(store));
     }
@@ -218,7 +218,7 @@ final class MetadataStoreTest {
       target.commit(3, List.of(put(new MapVersion(3)), put(new UserGroup("old", 1))));
       try (StoreView before = target.view()) {
         assertTrue(target.load(checkpoint));
-        assertEquals(3, before.get(MapVersion.only()).orElseThrow().version());
+        assertEquals(3, before.get(MapVersion.singletonKey()).orElseThrow().version());
       }
       assertEquals(40, mapVersion(target));
       assertEquals(40, target.appliedIndex());
@@ -332,7 +332,7 @@ final class MetadataStoreTest {
 
   private static long mapVersion(MetadataStore store) {
     try (StoreView view = store.view()) {
-      return view.get(MapVersion.only()).orElseThrow().version();
+      return view.get(MapVersion.singletonKey()).orElseThrow().version();
     }
   }
 

@@ -53,7 +53,7 @@ final class RowCacheTest {
   }
 
   private static byte[] stored(long index, Counter row) {
-    return RowCodec.stored(index, RowCodec.encode(row));
+    return RowCodec.encodeStored(index, RowCodec.encode(row));
   }
 
   /// The row as text, or what the cache knows instead of one.
@@ -64,7 +64,7 @@ final class RowCacheTest {
         .orElse(UNKNOWN);
   }
 
-  private RowCache.Kept readThrice(RowKey<?> key, byte @Nullable [] value, long view) {
+  private RowCache.CachedRow readThrice(RowKey<?> key, byte @Nullable [] value, long view) {
     cache.decode(key, value, view);
     cache.decode(key, value, view);
     return cache.decode(key, value, view);
@@ -81,7 +81,7 @@ final class RowCacheTest {
 
   @Test
   void aRowIsForViewsThatAreNotOlderThanItsLastChange() {
-    cache.begin(5);
+    cache.beginWrite(5);
     assertEquals(Optional.of(row(1, 50)), readThrice(key(1), stored(5, row(1, 50)), 7).row());
     assertEquals(row(1, 50).toString(), known(cache, 1, 5));
     assertEquals(row(1, 50).toString(), known(cache, 1, 9));
@@ -91,25 +91,25 @@ final class RowCacheTest {
 
   @Test
   void whatWasReadBeforeAChangeIsNotKeptAfterIt() {
-    cache.begin(6);
+    cache.beginWrite(6);
     cache.remove(key(1));
     readThrice(key(1), stored(5, row(1, 50)), 5);
     assertEquals(UNKNOWN, known(cache, 1, 5));
     readThrice(key(2), null, 5);
     assertEquals(UNKNOWN, known(cache, 2, 5));
     readThrice(key(1), stored(6, row(1, 60)), 6);
-    cache.begin(7);
+    cache.beginWrite(7);
     cache.remove(key(1));
     assertEquals(UNKNOWN, known(cache, 1, 7));
   }
 
   @Test
   void whoReadsARowAgainFindsItAsItWasChangedLast() {
-    cache.begin(5);
+    cache.beginWrite(5);
     readThrice(key(1), stored(4, row(1, 40)), 5);
     readThrice(key(2), null, 5);
     assertEquals(ABSENT, known(cache, 2, 6));
-    cache.begin(7);
+    cache.beginWrite(7);
     cache.put(key(1), stored(7, row(1, 70)));
     cache.put(key(2), stored(7, row(2, 70)));
     cache.put(key(3), stored(7, row(3, 70)));
@@ -136,7 +136,7 @@ final class RowCacheTest {
     int old = 0;
     for (int index = 1; index <= rows; index++) {
       byte[] value = stored(index, row(index, index));
-      cache.begin(index);
+      cache.beginWrite(index);
       cache.put(key(index), value);
       made.set(index);
       old += index > 8 && known(cache, index - 8, index).equals(ABSENT) ? 1 : 0;
@@ -201,7 +201,7 @@ final class RowCacheTest {
   }
 
   private static long value(StoreView view, int number) {
-    return view.get(key(number)).map(Counter::last).orElse(0L);
+    return view.get(key(number)).map(Counter::value).orElse(0L);
   }
 
   private static EncodedChange put(Counter row) {

@@ -24,7 +24,8 @@ final class TombstoneCompactorTest {
   @TempDir private Path directory;
 
   @ParameterizedTest
-  @ValueSource(ints = {5 * TombstoneCompactor.MIN_MARKS, TombstoneCompactor.MIN_MARKS - 1})
+  @ValueSource(
+      ints = {5 * TombstoneCompactor.MANY_TOMBSTONES, TombstoneCompactor.MANY_TOMBSTONES - 1})
   void listingsCleanUpBehindThemselves(int deleted) throws RocksDBException {
     Database database = Database.open(directory, true);
     try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true)) {
@@ -34,8 +35,8 @@ final class TombstoneCompactorTest {
       }
       RowRange<Dentry> names = Dentry.of(1, InodeId.ROOT);
       byte[] from = StoreView.Keys.of(Table.DENTRY, names.prefix());
-      byte[] end = StoreView.Keys.behind(from);
-      assertEquals(deleted, database.tombstones().walk(from, end, 0).marks());
+      byte[] end = StoreView.Keys.upperBound(from);
+      assertEquals(deleted, database.tombstones().countTombstones(from, end, 0).tombstones());
 
       await()
           .atMost(Duration.ofMinutes(1))
@@ -45,7 +46,7 @@ final class TombstoneCompactorTest {
                 try (StoreView view = new StoreView(new SharedSnapshot(database, 0))) {
                   assertEquals(List.of(), view.scan(names, 10));
                 }
-                return database.tombstones().walk(from, end, 0).marks() == 0;
+                return database.tombstones().countTombstones(from, end, 0).tombstones() == 0;
               });
     } finally {
       database.release();

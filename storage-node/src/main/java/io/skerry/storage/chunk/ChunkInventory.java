@@ -9,7 +9,7 @@ import java.util.Optional;
 /// ChunkStore#withInventory}. Not thread-safe.
 public interface ChunkInventory {
   /// Returns whether the initial scan of the store has finished. Totals are invalid until then.
-  boolean counted();
+  boolean hasTotals();
 
   /// Returns the digest of a metadata group's chunks in a placement group.
   ChunkDigest total(int pg, int group);

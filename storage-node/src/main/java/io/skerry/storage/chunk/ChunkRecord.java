@@ -20,7 +20,7 @@ public record ChunkRecord(
     long writtenAtMillis) {
 
   /// Returns whether the blocks were ingested as an SST file, bypassing the write-ahead log.
-  public boolean bulk() {
+  public boolean isBulk() {
     return family.isPresent();
   }
 
@@ -29,7 +29,7 @@ public record ChunkRecord(
     return ChunkDigest.of(key.chunk(), length, checksum);
   }
 
-  public boolean same(int otherLength, int otherChecksum) {
+  public boolean matches(int otherLength, int otherChecksum) {
     return length == otherLength && checksum == otherChecksum;
   }
 }

@@ -38,7 +38,7 @@ public interface ChunkStore extends AutoCloseable {
   CompletableFuture<Void> delete(ChunkKey key);
 
   /// Runs a query on a consistent snapshot of the stored chunks.
-  <T> T look(Function<ChunkInventory, T> question);
+  <T> T withInventory(Function<ChunkInventory, T> query);
 
   /// Returns the disk failure that prevents further writes, if any.
   Optional<String> failure();

@@ -21,19 +21,19 @@ public final class ChunkVerification {
   ///
   /// @param throttle called with the size in bytes of each read; may block
   /// @throws ChunkRefusedException `CHECKSUM_MISMATCH` if it is corrupt
-  public static void verify(ChunkStore store, ChunkRecord chunk, IntConsumer read) {
+  public static void verify(ChunkStore store, ChunkRecord chunk, IntConsumer throttle) {
     int total = BlockLayout.blocks(chunk.length(), chunk.blockBytes());
-    int atOnce = Math.max(1, RUN_BYTES / chunk.blockBytes());
-    IncomingChunkValidator assembly = new IncomingChunkValidator(chunk.blockBytes());
-    for (int block = 0; block < total; block += atOnce) {
-      int blocks = Math.min(atOnce, total - block);
+    int blocksPerRead = Math.max(1, RUN_BYTES / chunk.blockBytes());
+    IncomingChunkValidator validator = new IncomingChunkValidator(chunk.blockBytes());
+    for (int block = 0; block < total; block += blocksPerRead) {
+      int blocks = Math.min(blocksPerRead, total - block);
       EncryptedRun run = store.read(chunk, block, blocks);
-      var _ = assembly.accept(run);
-      read.accept(run.payload().remaining());
+      var _ = validator.accept(run);
+      throttle.accept(run.payload().remaining());
       store.release(run);
     }
     try {
-      assembly.finish(chunk.length(), chunk.checksum());
+      validator.finish(chunk.length(), chunk.checksum());
     } catch (ChunkRefusedException e) {
       throw new ChunkRefusedException(
           ErrorCode.CHECKSUM_MISMATCH, chunk.key() + " is corrupt: " + e.getMessage(), e);

@@ -9,7 +9,7 @@ public interface ChunkWrite extends AutoCloseable {
 
   /// Finishes the chunk; no more blocks can be appended. The future completes once the chunk is
   /// durable.
-  CompletableFuture<ChunkRecord> encrypt(int length, int checksum);
+  CompletableFuture<ChunkRecord> commit(int length, int checksum);
 
   /// Discards the written blocks unless [#commit] was called.
   @Override

@@ -15,7 +15,8 @@ public record DiskSpace(long capacityBytes, long freeBytes) {
   /// @param offeredBytes configured capacity, or 0 for the whole disk
   /// @param usedBytes space used by chunks
   /// @param reserveBytes space that must stay free
-  public static DiskSpace of(Disk disk, long offeredBytes, long usedBytes, long reserveBytes) {
+  public static DiskSpace of(
+      FileSystemStats disk, long offeredBytes, long usedBytes, long reserveBytes) {
     long capacity = offeredBytes == 0 ? disk.totalBytes() : offeredBytes;
     long free = Math.min(disk.usableBytes() - reserveBytes, capacity - usedBytes);
     return new DiskSpace(capacity, Math.max(0, free));
@@ -25,13 +26,13 @@ public record DiskSpace(long capacityBytes, long freeBytes) {
     return new DiskSpace(capacityBytes + other.capacityBytes, freeBytes + other.freeBytes);
   }
 
-  public boolean accepting() {
+  public boolean hasFreeSpace() {
     return freeBytes > 0;
   }
 
   /// @throws ChunkRefusedException `NO_SPACE` if there is no free space
-  public void require() {
-    if (!accepting()) {
+  public void requireFreeSpace() {
+    if (!hasFreeSpace()) {
       throw new ChunkRefusedException(
           ErrorCode.NO_SPACE,
           "this storage node is full: its %d MiB have no free space above the reserve"
@@ -40,5 +41,5 @@ public record DiskSpace(long capacityBytes, long freeBytes) {
   }
 
   /// File system size and available space as reported by the operating system.
-  public record Disk(long totalBytes, long usableBytes) {}
+  public record FileSystemStats(long totalBytes, long usableBytes) {}
 }

@@ -15,7 +15,7 @@ import java.util.zip.CRC32C;
 /// accepts any declared length that is consistent with the blocks.
 public final class IncomingChunkValidator {
   private final int blockBytes;
-  private final CRC32C whole = new CRC32C();
+  private final CRC32C chunkCrc = new CRC32C();
   private int blocks;
   private int plainBytes;
   private int lastPlainBytes;
@@ -44,7 +44,7 @@ public final class IncomingChunkValidator {
       throw invalid("received block " + run.firstBlock() + ", expected block " + blocks);
     }
     ByteBuffer payload = run.payload().duplicate();
-    List<Integer> lengths = run.lengths().isEmpty() ? uncompressed(run) : measured(run);
+    List<Integer> lengths = run.lengths().isEmpty() ? impliedLengths(run) : declaredLengths(run);
     List<EncryptedBlock> accepted = new ArrayList<>(lengths.size());
     for (int i = 0; i < lengths.size(); i++) {
       int bytes = lengths.get(i);
@@ -57,30 +57,32 @@ public final class IncomingChunkValidator {
   }
 
   /// Derives the encrypted block sizes of an uncompressed run.
-  private List<Integer> uncompressed(EncryptedRun run) {
+  private List<Integer> impliedLengths(EncryptedRun run) {
     int encryptedBytes = blockBytes + BlockLayout.TAG_BYTES;
     int count = run.checksums().size();
     int bytes = run.payload().remaining();
-    long atMost = (long) count * encryptedBytes;
-    if (count == 0 || bytes > atMost || bytes <= atMost - encryptedBytes) {
+    long maxBytes = (long) count * encryptedBytes;
+    if (count == 0 || bytes > maxBytes || bytes <= maxBytes - encryptedBytes) {
       throw invalid(bytes + " bytes is not a valid size for " + count + " encrypted blocks");
     }
     List<Integer> lengths = new ArrayList<>(Collections.nCopies(count, encryptedBytes));
-    lengths.set(count - 1, (int) (bytes - (atMost - encryptedBytes)));
+    lengths.set(count - 1, (int) (bytes - (maxBytes - encryptedBytes)));
     return lengths;
   }
 
   /// Validates and returns the declared block sizes of a compressed run.
-  private List<Integer> measured(EncryptedRun run) {
+  private List<Integer> declaredLengths(EncryptedRun run) {
     long sum = 0;
     for (int length : run.lengths()) {
-      if (!BlockLayout.possible(length, blockBytes)) {
-        throw invalid("invalid encrypted block size: " + Integer.toUnsignedString(length) + " bytes");
+      if (!BlockLayout.isValidEncryptedLength(length, blockBytes)) {
+        throw invalid(
+            "invalid encrypted block size: " + Integer.toUnsignedString(length) + " bytes");
       }
       sum += length;
     }
     if (run.lengths().size() != run.checksums().size() || sum != run.payload().remaining()) {
-      throw invalid(run.payload().remaining() + " payload bytes do not match the declared block sizes");
+      throw invalid(
+          run.payload().remaining() + " payload bytes do not match the declared block sizes");
     }
     compressed = true;
     return run.lengths();
@@ -101,7 +103,7 @@ public final class IncomingChunkValidator {
       throw new ChunkRefusedException(
           ErrorCode.CHECKSUM_MISMATCH, "block " + blocks + " does not match its checksum");
     }
-    whole.update(encrypted.duplicate());
+    chunkCrc.update(encrypted.duplicate());
     lastPlainBytes = plain;
     plainBytes += plain;
     return new EncryptedBlock(blocks++, checksum, encrypted);
@@ -111,17 +113,17 @@ public final class IncomingChunkValidator {
   ///
   /// @throws ChunkRefusedException if either differs
   public void finish(int length, int checksum) {
-    if (!possible(length)) {
+    if (!isPlausibleLength(length)) {
       throw invalid(
           "the chunk has " + plainBytes + " bytes, not " + Integer.toUnsignedString(length));
     }
-    if ((int) whole.getValue() != checksum) {
+    if ((int) chunkCrc.getValue() != checksum) {
       throw new ChunkRefusedException(
           ErrorCode.CHECKSUM_MISMATCH, "the chunk does not match its checksum");
     }
   }
 
-  private boolean possible(int length) {
+  private boolean isPlausibleLength(int length) {
     return compressed
         ? BlockLayout.blocks(length, blockBytes) == blocks
             && lastPlainBytes <= BlockLayout.plainBytes(length, blockBytes, blocks - 1)

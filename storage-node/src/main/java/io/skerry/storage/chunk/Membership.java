@@ -46,7 +46,7 @@ public record Membership(
 
   /// Returns whether the node may serve requests. It stops after half its lease, well before the
   /// leader marks it down.
-  public boolean serving(long nowNanos) {
+  public boolean isServing(long nowNanos) {
     return nowNanos - sentAtNanos < leaseMillis * NANOS_PER_MILLI / 2;
   }
 
@@ -58,47 +58,48 @@ public record Membership(
   /// Checks a capability. Returns the error to report, or empty if it permits the operation.
   ///
   /// @param principal the identity in the caller's certificate
-  public Optional<ChunkRefusedException> refusal(
+  public Optional<ChunkRefusedException> checkCapability(
       PresentedCapability presented, ChunkOperation operation, String principal, long nowNanos) {
     Capability capability = presented.capability();
     NodeKeys signer = keys.get(presented.keyVersion());
     if (signer == null) {
-      return refused("its key version " + presented.keyVersion() + " is unknown to this node");
+      return reject("its key version " + presented.keyVersion() + " is unknown to this node");
     }
-    if (!signer.signed(capability, presented.mac())) {
-      return refused("it was not issued for node " + node + " or was altered");
+    if (!signer.verify(capability, presented.mac())) {
+      return reject("it was not issued for node " + node + " or was altered");
     }
     if (capability.operation() != operation) {
-      return refused("it permits " + capability.operation() + ", not " + operation);
+      return reject("it permits " + capability.operation() + ", not " + operation);
     }
     if (!capability.principal().equals(principal)) {
-      return refused("it was issued to " + capability.principal() + ", not to " + principal);
+      return reject("it was issued to " + capability.principal() + ", not to " + principal);
     }
-    Optional<String> untimely = untimely(capability.expiresAtMillis(), leaderTime(nowNanos));
-    if (untimely.isPresent()) {
-      return refused(untimely.get());
+    Optional<String> expiryError = checkExpiry(capability.expiresAtMillis(), leaderTime(nowNanos));
+    if (expiryError.isPresent()) {
+      return reject(expiryError.get());
     }
     if (operation == ChunkOperation.WRITE && capability.chunk().incarnation() < incarnation) {
-      return refused("chunk " + capability.chunk() + " belongs to an older incarnation of the cluster");
+      return reject(
+          "chunk " + capability.chunk() + " belongs to an older incarnation of the cluster");
     }
     return Optional.empty();
   }
 
   /// Rejects expired capabilities and those that exceed the maximum TTL. The latter come from a
   /// server whose clock was ahead and could outlast a revocation.
-  private Optional<String> untimely(long expiresAtMillis, long nowMillis) {
+  private Optional<String> checkExpiry(long expiresAtMillis, long nowMillis) {
     if (nowMillis >= expiresAtMillis) {
-      return Optional.of("it expired at " + times(expiresAtMillis, nowMillis));
+      return Optional.of("it expired at " + formatTimes(expiresAtMillis, nowMillis));
     }
     boolean tooLong = expiresAtMillis - nowMillis > capabilityMillis + SKEW_MILLIS;
     return tooLong
         ? Optional.of(
             "the issuing metadata server's clock was ahead: it does not expire until "
-                + times(expiresAtMillis, nowMillis))
+                + formatTimes(expiresAtMillis, nowMillis))
         : Optional.empty();
   }
 
-  private static String times(long expiresAtMillis, long nowMillis) {
+  private static String formatTimes(long expiresAtMillis, long nowMillis) {
     return Instant.ofEpochMilli(expiresAtMillis)
         + "; the metadata leader's clock reads "
         + Instant.ofEpochMilli(nowMillis);
@@ -122,9 +123,8 @@ public record Membership(
             chunk.checksum()));
   }
 
-  private static Optional<ChunkRefusedException> refused(String reason) {
+  private static Optional<ChunkRefusedException> reject(String reason) {
     return Optional.of(
-        new ChunkRefusedException(
-            ErrorCode.CAPABILITY_REFUSED, "capability rejected: " + reason));
+        new ChunkRefusedException(ErrorCode.CAPABILITY_REFUSED, "capability rejected: " + reason));
   }
 }

@@ -17,8 +17,8 @@ public final class NodeKeys {
     this.receiptKey = receiptKey.clone();
   }
 
-  boolean signed(Capability capability, byte[] mac) {
-    return Macs.valid(capabilityKey, capability.canonicalBytes(), mac);
+  boolean verify(Capability capability, byte[] mac) {
+    return Macs.verify(capabilityKey, capability.canonicalBytes(), mac);
   }
 
   SignedReceipt sign(ChunkReceipt receipt) {

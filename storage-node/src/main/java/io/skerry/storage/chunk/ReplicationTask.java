@@ -36,21 +36,21 @@ public record ReplicationTask(
 
   /// The other shards of a stripe. Any `scheme.data()` of them suffice to reconstruct
   /// `targetShard`.
-  public record Rebuild(ErasureScheme coding, int wanted, List<Fragment> shards) {
+  public record Rebuild(ErasureScheme scheme, int targetShard, List<Shard> shards) {
     public Rebuild {
       shards = List.copyOf(shards);
     }
   }
 
   /// A source shard: its number in the stripe and where to read it.
-  public record Fragment(int number, ReplicationTask order) {
+  public record Shard(int number, ReplicationTask task) {
     /// Returns this shard without its first source, or empty if it has no other.
-    public Optional<Fragment> elsewhere() {
-      List<Source> others = order.sources.stream().skip(1).toList();
+    public Optional<Shard> withNextSource() {
+      List<Source> others = task.sources.stream().skip(1).toList();
       ReplicationTask next =
           new ReplicationTask(
-              order.key, order.epoch, order.length, order.checksum, order.replace, others);
-      return others.isEmpty() ? Optional.empty() : Optional.of(new Fragment(number, next));
+              task.key, task.epoch, task.length, task.checksum, task.replace, others);
+      return others.isEmpty() ? Optional.empty() : Optional.of(new Shard(number, next));
     }
   }
 

@@ -90,7 +90,7 @@ public final class ChunkMessages {
     List<Integer> lengths = new ArrayList<>();
     for (int i = 0; i < run.blocks(); i++) {
       checksums.add(run.checksum(i));
-      if (run.measured()) {
+      if (run.hasLengths()) {
         lengths.add(run.length(i));
       }
     }

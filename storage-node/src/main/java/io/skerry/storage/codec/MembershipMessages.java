@@ -2,12 +2,12 @@ package io.skerry.storage.codec;
 
 import io.skerry.proto.rpc.ChunkGrant;
 import io.skerry.proto.rpc.FetchTask;
-import io.skerry.proto.rpc.FragmentSource;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.MacKey;
 import io.skerry.proto.rpc.MemberMac;
 import io.skerry.proto.rpc.NodeAddress;
-import io.skerry.proto.rpc.Rebuild;
+import io.skerry.proto.rpc.ShardRebuildInfo;
+import io.skerry.proto.rpc.ShardSourceInfo;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErasureScheme;
@@ -33,7 +33,8 @@ public final class MembershipMessages {
   /// @throws IllegalArgumentException if the response has no valid lease or no keys
   public static Membership membership(HeartbeatReply reply, long sentAtNanos) {
     if (reply.getLeaseMillis() <= 0) {
-      throw new IllegalArgumentException("invalid lease duration: " + reply.getLeaseMillis() + " ms");
+      throw new IllegalArgumentException(
+          "invalid lease duration: " + reply.getLeaseMillis() + " ms");
     }
     Map<Integer, NodeKeys> keys = new HashMap<>();
     for (MacKey key : reply.getMacKeysList()) {
@@ -50,7 +51,7 @@ public final class MembershipMessages {
         sentAtNanos,
         reply.getTimeMillis(),
         reply.getLeaseMillis(),
-        reply.getCapabilityMillis(),
+        reply.getCapabilityTtlMillis(),
         keys,
         reply.getGroupsList(),
         revocations(reply),
@@ -58,15 +59,17 @@ public final class MembershipMessages {
   }
 
   private static Revocations revocations(HeartbeatReply reply) {
-    Map<String, Long> moments = new HashMap<>();
-    reply.getRevokedList().forEach(one -> moments.put(one.getName(), one.getAtMillis()));
-    return new Revocations(moments, Set.copyOf(reply.getRevokedTokensList()));
+    Map<String, Long> revokedAtMillis = new HashMap<>();
+    reply
+        .getRevocationsList()
+        .forEach(revoked -> revokedAtMillis.put(revoked.getName(), revoked.getAtMillis()));
+    return new Revocations(revokedAtMillis, Set.copyOf(reply.getRevokedTokensList()));
   }
 
   /// Decodes a fetch task, ordering the sources that are up first.
   ///
   /// @throws IllegalArgumentException if a grant has an unknown operation
-  public static ReplicationTask order(FetchTask task) {
+  public static ReplicationTask replicationTask(FetchTask task) {
     ChunkKey key = new ChunkKey(task.getPg(), ChunkMessages.chunk(task.getChunk()));
     Map<Integer, NodeAddress> addresses = new HashMap<>();
     task.getNodesList().forEach(node -> addresses.put(node.getNode(), node));
@@ -82,16 +85,16 @@ public final class MembershipMessages {
 
   private static ReplicationTask.Rebuild rebuild(
       FetchTask task, Map<Integer, NodeAddress> addresses) {
-    Rebuild rebuild = task.getRebuild();
-    List<ReplicationTask.Fragment> shards = new ArrayList<>();
-    for (FragmentSource source : rebuild.getSourcesList()) {
+    ShardRebuildInfo rebuild = task.getRebuild();
+    List<ReplicationTask.Shard> shards = new ArrayList<>();
+    for (ShardSourceInfo source : rebuild.getSourcesList()) {
       ChunkGrant grant = source.getGrant();
       List<ReplicationTask.Source> holders = sources(grant, addresses);
       if (!holders.isEmpty()) {
         ChunkKey key = new ChunkKey(grant.getPg(), ChunkMessages.chunk(grant.getChunk()));
         shards.add(
-            new ReplicationTask.Fragment(
-                source.getFragment(),
+            new ReplicationTask.Shard(
+                source.getShard(),
                 new ReplicationTask(
                     key,
                     grant.getEpoch(),
@@ -101,15 +104,15 @@ public final class MembershipMessages {
                     holders)));
       }
     }
-    ErasureScheme coding = new ErasureScheme(rebuild.getData(), rebuild.getParity());
-    return new ReplicationTask.Rebuild(coding, rebuild.getFragment(), shards);
+    ErasureScheme scheme = new ErasureScheme(rebuild.getDataShards(), rebuild.getParityShards());
+    return new ReplicationTask.Rebuild(scheme, rebuild.getShard(), shards);
   }
 
   private static List<ReplicationTask.Source> sources(
       ChunkGrant grant, Map<Integer, NodeAddress> addresses) {
     List<MemberMac> members = new ArrayList<>(grant.getMembersList());
     members.removeIf(member -> !addresses.containsKey(member.getNode()));
-    members.sort(Comparator.comparing(member -> !up(addresses, member)));
+    members.sort(Comparator.comparing(member -> !isUp(addresses, member)));
     List<ReplicationTask.Source> sources = new ArrayList<>();
     for (MemberMac member : members) {
       NodeAddress address = addresses.get(member.getNode());
@@ -122,7 +125,7 @@ public final class MembershipMessages {
     return sources;
   }
 
-  private static boolean up(Map<Integer, NodeAddress> addresses, MemberMac member) {
+  private static boolean isUp(Map<Integer, NodeAddress> addresses, MemberMac member) {
     NodeAddress address = addresses.get(member.getNode());
     return address != null && address.getUp();
   }

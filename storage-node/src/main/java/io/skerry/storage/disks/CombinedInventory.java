@@ -16,8 +16,8 @@ import java.util.TreeMap;
 /// @param distinct whether no chunk is on more than one disk; otherwise totals are invalid
 record CombinedInventory(List<ChunkInventory> parts, boolean distinct) implements ChunkInventory {
   @Override
-  public boolean counted() {
-    return distinct && parts.stream().allMatch(ChunkInventory::counted);
+  public boolean hasTotals() {
+    return distinct && parts.stream().allMatch(ChunkInventory::hasTotals);
   }
 
   @Override

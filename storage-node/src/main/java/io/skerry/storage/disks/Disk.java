@@ -17,42 +17,42 @@ record Disk(DataDirectory data, SpaceGauge space, long salt, long weight) {
     SpaceGauge space =
         new SpaceGauge(data, spec.capacityBytes(), spec.minFreeBytes(), System::nanoTime);
     long weight = Math.max(1, space.get().capacityBytes());
-    return new Disk(data, space, mixed(data.directory().toString().hashCode()), weight);
+    return new Disk(data, space, mix(data.directory().toString().hashCode()), weight);
   }
 
   RocksChunkStore store() {
     return data.store();
   }
 
-  boolean failed() {
+  boolean hasFailed() {
     return store().failure().isPresent();
   }
 
   /// Returns the chunk, or empty if it is absent or unreadable on this disk.
-  Optional<ChunkRecord> copy(ChunkKey key) {
+  Optional<ChunkRecord> tryFind(ChunkKey key) {
     try {
       return store().find(key);
     } catch (ChunkRefusedException e) {
       // the scrubber reports corruption, and the store reports disk failures
-      return Optional.empty(); 
+      return Optional.empty();
     }
   }
 
-  boolean holds(ChunkRecord chunk) {
-    return copy(chunk.key()).filter(chunk::equals).isPresent();
+  boolean contains(ChunkRecord chunk) {
+    return tryFind(chunk.key()).filter(chunk::equals).isPresent();
   }
 
   /// Returns this disk's score for a chunk. The lowest score wins, with a probability proportional
   /// to the disk's weight: weighted rendezvous hashing (Schindelhauer and Schomaker, "Weighted
   /// Distributed Hash Tables").
-  double draw(ChunkKey key) {
-    long bits = mixed(mixed(salt ^ key.chunk().high()) ^ key.chunk().low());
+  double score(ChunkKey key) {
+    long bits = mix(mix(salt ^ key.chunk().high()) ^ key.chunk().low());
     double uniform = ((bits >>> 11) + 1) * 0x1p-53;
     return -Math.log(uniform) / weight;
   }
 
   /// The output function of SplitMix64.
-  private static long mixed(long value) {
+  private static long mix(long value) {
     long z = (value ^ (value >>> 30)) * 0xbf58476d1ce4e5b9L;
     z = (z ^ (z >>> 27)) * 0x94d049bb133111ebL;
     return z ^ (z >>> 31);

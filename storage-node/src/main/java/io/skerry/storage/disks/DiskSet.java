@@ -20,14 +20,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// The disks of a node. A disk that fails, hangs or cannot be opened is offline until the next
-/// restart. Anti-entropy then detects the missing chunks and repair restores them (ADR 0070).
+/// restart. Anti-entropy then detects the missing chunks and repair restores them (ADR 0021).
 public final class DiskSet implements IncarnationStore, AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DiskSet.class);
 
   private final List<Disk> disks;
-  private final List<String> unopened;
+  private final List<String> openErrors;
   private final MultiDiskStore store;
-  private final HungDiskMonitor hangs;
+  private final HungDiskMonitor hungDiskMonitor;
 
   /// The node's identity and disk configuration.
   ///
@@ -46,13 +46,13 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
       long timeoutSeconds,
       boolean bufferedWrites) {}
 
-  private DiskSet(List<Disk> disks, List<String> unopened, long timeoutSeconds) {
+  private DiskSet(List<Disk> disks, List<String> openErrors, long timeoutSeconds) {
     this.disks = List.copyOf(disks);
-    this.unopened = List.copyOf(unopened);
-    this.hangs = new HungDiskMonitor(this.disks, timeoutSeconds);
+    this.openErrors = List.copyOf(openErrors);
+    this.hungDiskMonitor = new HungDiskMonitor(this.disks, timeoutSeconds);
     if (disks.size() > 1) {
       disks.forEach(disk -> disk.store().isolate(disks.size()));
-      hangs.start();
+      hungDiskMonitor.start();
     }
     this.store = new MultiDiskStore(this.disks);
   }
@@ -65,19 +65,20 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
       DataDirectory.requireCompatible(directory);
     }
     List<Disk> disks = new ArrayList<>();
-    List<String> unopened = new ArrayList<>();
+    List<String> openErrors = new ArrayList<>();
     for (Path directory : spec.directories()) {
       try {
         disks.add(Disk.of(open(directory, spec, clock), spec));
       } catch (StartRefusedException e) {
-        unopened.add(String.valueOf(e.getMessage()));
+        openErrors.add(String.valueOf(e.getMessage()));
       }
     }
     if (disks.isEmpty()) {
-      throw new StartRefusedException(String.join("; ", unopened));
+      throw new StartRefusedException(String.join("; ", openErrors));
     }
-    unopened.forEach(reason -> log.atError().addKeyValue("error", reason).log("disk taken offline"));
-    return new DiskSet(disks, unopened, spec.timeoutSeconds());
+    openErrors.forEach(
+        reason -> log.atError().addKeyValue("error", reason).log("disk taken offline"));
+    return new DiskSet(disks, openErrors, spec.timeoutSeconds());
   }
 
   /// With several disks, a missing directory is not created: if its disk is not mounted, chunks
@@ -86,7 +87,9 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
       throws StartRefusedException {
     if (spec.directories().size() > 1 && !Files.isDirectory(directory)) {
       throw new StartRefusedException(
-          "data directory " + directory + " does not exist; mount its disk, or create the directory on a replacement disk");
+          "data directory "
+              + directory
+              + " does not exist; mount its disk, or create the directory on a replacement disk");
     }
     DataDirectory data = DataDirectory.open(directory, spec.cluster(), spec.node(), clock);
     if (!spec.bufferedWrites()) {
@@ -106,8 +109,8 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
   }
 
   /// Sums a metric over the disks in use.
-  public long sum(ToLongFunction<RocksChunkStore> figure) {
-    return store.inUse().stream().map(Disk::store).mapToLong(figure).sum();
+  public long sum(ToLongFunction<RocksChunkStore> metric) {
+    return store.inUse().stream().map(Disk::store).mapToLong(metric).sum();
   }
 
   /// Returns the total capacity and free space of the disks in use.
@@ -119,28 +122,28 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
   }
 
   /// Describes each offline disk and its failure.
-  public List<String> lost() {
-    return Stream.concat(unopened.stream(), named(disks, RocksChunkStore::failure)).toList();
+  public List<String> failedDisks() {
+    return Stream.concat(openErrors.stream(), describe(disks, RocksChunkStore::failure)).toList();
   }
 
   /// Describes any corruption in the chunk indexes of the disks in use.
-  public Optional<String> damage() {
-    return named(store.inUse(), RocksChunkStore::listDamage)
+  public Optional<String> indexCorruption() {
+    return describe(store.inUse(), RocksChunkStore::indexCorruption)
         .reduce((one, next) -> one + "; " + next);
   }
 
   /// Describes a hung disk, if any. It can block threads shared by all disks until it is taken
   /// offline.
-  public Optional<String> silence() {
-    return named(store.inUse(), RocksChunkStore::silence).findFirst();
+  public Optional<String> hungDisk() {
+    return describe(store.inUse(), RocksChunkStore::stall).findFirst();
   }
 
-  private static Stream<String> named(
-      List<Disk> some, Function<RocksChunkStore, Optional<String>> trouble) {
-    return some.stream()
+  private static Stream<String> describe(
+      List<Disk> candidates, Function<RocksChunkStore, Optional<String>> problem) {
+    return candidates.stream()
         .flatMap(
             disk ->
-                trouble.apply(disk.store()).map(reason -> disk.data() + ": " + reason).stream());
+                problem.apply(disk.store()).map(reason -> disk.data() + ": " + reason).stream());
   }
 
   @Override
@@ -168,6 +171,6 @@ public final class DiskSet implements IncarnationStore, AutoCloseable {
   @Override
   public void close() {
     store.close();
-    hangs.close();
+    hungDiskMonitor.close();
   }
 }

@@ -22,31 +22,31 @@ import org.slf4j.LoggerFactory;
 /// own thread.
 final class DuplicateChunkRemover implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(DuplicateChunkRemover.class);
-  private static final int KEYS_AT_ONCE = 1_024;
-  private static final Duration AFTER_TROUBLE = Duration.ofSeconds(5);
+  private static final int BATCH_KEYS = 1_024;
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(5);
 
   private final MultiDiskStore store;
   private final Thread thread =
       Thread.ofPlatform().name("duplicate-remover").daemon().unstarted(this::run);
-  private volatile boolean none;
+  private volatile boolean finished;
   private long removed;
 
-  private record Copy(Disk disk, ChunkRecord chunk) {}
+  private record Replica(Disk disk, ChunkRecord chunk) {}
 
   DuplicateChunkRemover(MultiDiskStore store) {
     this.store = store;
   }
 
   void start() {
-    none = store.inUse().size() == 1;
-    if (!none) {
+    finished = store.inUse().size() == 1;
+    if (!finished) {
       thread.start();
     }
   }
 
   /// Returns whether every chunk is on exactly one disk. Once true, it stays true.
-  boolean none() {
-    return none;
+  boolean isFinished() {
+    return finished;
   }
 
   private void run() {
@@ -54,13 +54,13 @@ final class DuplicateChunkRemover implements AutoCloseable {
       Optional<ChunkKey> last = Optional.of(ChunkKey.BEFORE_ALL);
       while (last.isPresent()) {
         try {
-          last = step(last.get());
+          last = scanBatch(last.get());
         } catch (ChunkRefusedException | ExecutionException e) {
           log.atWarn().addKeyValue("error", e.getMessage()).log("duplicate scan failed");
-          Thread.sleep(AFTER_TROUBLE);
+          Thread.sleep(RETRY_DELAY);
         }
       }
-      none = true;
+      finished = true;
       log.atInfo().addKeyValue("duplicates", removed).log("duplicate scan finished");
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // the scan runs again after a restart
@@ -68,14 +68,15 @@ final class DuplicateChunkRemover implements AutoCloseable {
   }
 
   /// @return the key after which to continue, or empty when the scan is complete
-  private Optional<ChunkKey> step(ChunkKey last) throws InterruptedException, ExecutionException {
+  private Optional<ChunkKey> scanBatch(ChunkKey last)
+      throws InterruptedException, ExecutionException {
     NavigableMap<ChunkKey, Integer> replicas = new TreeMap<>();
-    List<ChunkKey> ends = new ArrayList<>();
+    List<ChunkKey> batchEnds = new ArrayList<>();
     for (Disk disk : store.inUse()) {
-      List<ChunkKey> keys = disk.store().behind(last, KEYS_AT_ONCE);
+      List<ChunkKey> keys = disk.store().keysAfter(last, BATCH_KEYS);
       keys.forEach(key -> replicas.merge(key, 1, Integer::sum));
-      if (keys.size() == KEYS_AT_ONCE) {
-        ends.add(keys.getLast());
+      if (keys.size() == BATCH_KEYS) {
+        batchEnds.add(keys.getLast());
       }
     }
     for (Map.Entry<ChunkKey, Integer> chunk : replicas.entrySet()) {
@@ -86,34 +87,34 @@ final class DuplicateChunkRemover implements AutoCloseable {
         keepOne(chunk.getKey());
       }
     }
-    return ends.stream().min(Comparator.naturalOrder());
+    return batchEnds.stream().min(Comparator.naturalOrder());
   }
 
   /// Keeps one replica, preferring one that passes verification now (P6). Among identical replicas
   /// the preferred disk wins; among differing ones, the newest.
   private void keepOne(ChunkKey key) throws InterruptedException, ExecutionException {
-    List<Copy> replicas = new ArrayList<>();
-    for (Disk disk : store.order(key)) {
-      disk.copy(key).ifPresent(chunk -> replicas.add(new Copy(disk, chunk)));
+    List<Replica> replicas = new ArrayList<>();
+    for (Disk disk : store.preferenceOrder(key)) {
+      disk.tryFind(key).ifPresent(chunk -> replicas.add(new Replica(disk, chunk)));
     }
     if (replicas.isEmpty()) {
       return;
     }
-    if (replicas.stream().map(copy -> copy.chunk().digest()).distinct().count() > 1) {
-      replicas.sort(Comparator.comparingLong(copy -> -copy.chunk().writtenAtMillis()));
+    if (replicas.stream().map(replica -> replica.chunk().digest()).distinct().count() > 1) {
+      replicas.sort(Comparator.comparingLong(replica -> -replica.chunk().writtenAtMillis()));
     }
-    Copy kept =
+    Replica survivor =
         replicas.stream()
-            .filter(DuplicateChunkRemover::good)
+            .filter(DuplicateChunkRemover::isIntact)
             .findFirst()
             .orElse(replicas.getFirst());
-    store.keepOnly(kept.disk(), kept.chunk()).get();
+    store.keepOnly(survivor.disk(), survivor.chunk()).get();
     removed++;
   }
 
-  private static boolean good(Copy copy) {
+  private static boolean isIntact(Replica replica) {
     try {
-      ChunkVerification.verify(copy.disk().store(), copy.chunk(), bytes -> {});
+      ChunkVerification.verify(replica.disk().store(), replica.chunk(), bytes -> {});
       return true;
     } catch (ChunkRefusedException e) {
       if (e.code() != ErrorCode.CHECKSUM_MISMATCH) {

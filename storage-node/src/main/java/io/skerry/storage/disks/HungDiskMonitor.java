@@ -11,24 +11,24 @@ import org.slf4j.LoggerFactory;
 
 /// Takes a hung disk offline if another disk is still responsive. If none is, the controller or
 /// host is at fault and all disks may recover together, so the node stays unresponsive until then
-/// (ADR 0076).
+/// (ADR 0021).
 final class HungDiskMonitor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(HungDiskMonitor.class);
-  private static final Duration ROUND = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
   private final List<Disk> disks;
-  private final long timeout;
+  private final long timeoutRounds;
   private final Thread thread =
       Thread.ofPlatform().name("hung-disk-monitor").daemon().unstarted(this::run);
   private final Map<Disk, CompletableFuture<?>> probes = new HashMap<>();
 
   /// Number of rounds in which each disk was unresponsive while another disk responded.
-  private final Map<Disk, Integer> behind = new HashMap<>();
+  private final Map<Disk, Integer> missedRounds = new HashMap<>();
 
   /// @param timeoutRounds timeout in calls of [#check], which runs once per second after [#start]
-  HungDiskMonitor(List<Disk> disks, long timeout) {
+  HungDiskMonitor(List<Disk> disks, long timeoutRounds) {
     this.disks = disks;
-    this.timeout = timeout;
+    this.timeoutRounds = timeoutRounds;
   }
 
   void start() {
@@ -39,54 +39,54 @@ final class HungDiskMonitor implements AutoCloseable {
   private void run() {
     try {
       while (true) {
-        Thread.sleep(ROUND);
-        round();
+        Thread.sleep(CHECK_INTERVAL);
+        check();
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // closing
     }
   }
 
-  void round() {
-    Map<Disk, Long> late = new HashMap<>();
+  void check() {
+    Map<Disk, Long> stalled = new HashMap<>();
     List<Disk> others = new ArrayList<>();
     for (Disk disk : disks) {
       long waited = disk.store().calls().nextRound();
-      if (2 * waited > timeout) {
-        late.put(disk, waited);
-      } else if (!disk.failed()) {
+      if (2 * waited > timeoutRounds) {
+        stalled.put(disk, waited);
+      } else if (!disk.hasFailed()) {
         others.add(disk);
       }
     }
-    behind.keySet().retainAll(late.keySet());
-    if (late.isEmpty()) {
+    missedRounds.keySet().retainAll(stalled.keySet());
+    if (stalled.isEmpty()) {
       probes.clear();
-    } else if (anyAnswers(others)) {
-      late.forEach(this::blame);
+    } else if (anyResponds(others)) {
+      stalled.forEach(this::recordMiss);
     }
   }
 
   /// Returns whether any of these disks completed its last probe successfully, and starts new
   /// probes.
-  private boolean anyAnswers(List<Disk> others) {
-    boolean answered = false;
+  private boolean anyResponds(List<Disk> others) {
+    boolean responded = false;
     for (Disk disk : others) {
       CompletableFuture<?> last = probes.get(disk);
       if (last == null || last.isDone()) {
-        answered |= last != null && !last.isCompletedExceptionally();
+        responded |= last != null && !last.isCompletedExceptionally();
         probes.put(disk, disk.store().probe());
       }
     }
-    return answered;
+    return responded;
   }
 
   /// Counts a round against the disk. The second half of the timeout elapses only while other disks
   /// respond, because disks that hung together recover one at a time.
-  private void blame(Disk disk, long waited) {
-    if (2L * behind.merge(disk, 1, Integer::sum) >= timeout) {
+  private void recordMiss(Disk disk, long waited) {
+    if (2L * missedRounds.merge(disk, 1, Integer::sum) >= timeoutRounds) {
       String reason = "unresponsive for " + waited + " s";
       log.atError().addKeyValue("error", disk.data() + ": " + reason).log("disk taken offline");
-      disk.store().calls().giveUp(reason);
+      disk.store().calls().abandon(reason);
     }
   }
 

@@ -20,14 +20,14 @@ import java.util.stream.Stream;
 /// order that has free space. The location is not recorded; lookups try the disks in the same
 /// order.
 final class MultiDiskStore implements ChunkStore {
-  private static final int LOCKS = 256;
+  private static final int LOCK_STRIPES = 256;
 
   private final List<Disk> disks;
   private final DuplicateChunkRemover duplicates;
 
   /// Striped locks, held while a write or delete starts so that two cannot start on different
   /// disks.
-  private final List<Object> locks = Stream.generate(Object::new).limit(LOCKS).toList();
+  private final List<Object> locks = Stream.generate(Object::new).limit(LOCK_STRIPES).toList();
 
   MultiDiskStore(List<Disk> disks) {
     this.disks = disks;
@@ -38,21 +38,21 @@ final class MultiDiskStore implements ChunkStore {
   /// Returns the disks that have not failed. If all have, returns all so that they report their own
   /// errors.
   List<Disk> inUse() {
-    List<Disk> sound = disks.stream().filter(disk -> !disk.failed()).toList();
-    return sound.isEmpty() ? disks : sound;
+    List<Disk> healthy = disks.stream().filter(disk -> !disk.hasFailed()).toList();
+    return healthy.isEmpty() ? disks : healthy;
   }
 
   /// Returns the disks in order of preference for this chunk.
-  List<Disk> order(ChunkKey key) {
+  List<Disk> preferenceOrder(ChunkKey key) {
     return disks.size() == 1
         ? disks
-        : inUse().stream().sorted(Comparator.comparingDouble(disk -> disk.draw(key))).toList();
+        : inUse().stream().sorted(Comparator.comparingDouble(disk -> disk.score(key))).toList();
   }
 
   @Override
   public Optional<ChunkRecord> find(ChunkKey key) {
     Optional<ChunkRefusedException> unreadable = Optional.empty();
-    for (Disk disk : order(key)) {
+    for (Disk disk : preferenceOrder(key)) {
       try {
         Optional<ChunkRecord> found = disk.store().find(key);
         if (found.isPresent()) {
@@ -70,9 +70,9 @@ final class MultiDiskStore implements ChunkStore {
 
   @Override
   public EncryptedRun read(ChunkRecord chunk, int firstBlock, int blocks) {
-    List<Disk> order = order(chunk.key());
+    List<Disk> order = preferenceOrder(chunk.key());
     for (Disk disk : order.subList(0, order.size() - 1)) {
-      if (disk.holds(chunk)) {
+      if (disk.contains(chunk)) {
         return disk.store().read(chunk, firstBlock, blocks);
       }
     }
@@ -101,19 +101,20 @@ final class MultiDiskStore implements ChunkStore {
   /// Selects the disk for a new chunk. A disk that already has the chunk is chosen so that it
   /// rejects the write.
   private ChunkStore target(ChunkKey key) {
-    List<Disk> order = order(key);
-    Disk roomy =
+    List<Disk> order = preferenceOrder(key);
+    Disk preferred =
         order.stream()
-            .filter(disk -> disk.space().get().accepting())
+            .filter(disk -> disk.space().get().hasFreeSpace())
             .findFirst()
             .orElse(order.getFirst());
     for (Disk other : order) {
       // Check in this order: a write stays in progress until its chunk is visible.
-      if (!other.equals(roomy) && (other.store().underWay(key) || other.copy(key).isPresent())) {
+      if (!other.equals(preferred)
+          && (other.store().isBeingModified(key) || other.tryFind(key).isPresent())) {
         return other.store();
       }
     }
-    return roomy.store();
+    return preferred.store();
   }
 
   /// Deletes on every disk: each must reject late writers, and a crash may have left blocks on any.
@@ -125,12 +126,16 @@ final class MultiDiskStore implements ChunkStore {
   }
 
   /// Deletes a chunk from all other disks, provided that `survivor` still has this replica.
-  CompletableFuture<Void> keepOnly(Disk keeper, ChunkRecord copy) {
-    synchronized (lock(copy.key())) {
-      if (keeper.failed() || keeper.store().underWay(copy.key()) || !keeper.holds(copy)) {
-        throw new ChunkRefusedException(ErrorCode.BUSY, copy.key() + " was modified concurrently");
+  CompletableFuture<Void> keepOnly(Disk survivor, ChunkRecord replica) {
+    synchronized (lock(replica.key())) {
+      if (survivor.hasFailed()
+          || survivor.store().isBeingModified(replica.key())
+          || !survivor.contains(replica)) {
+        throw new ChunkRefusedException(
+            ErrorCode.BUSY, replica.key() + " was modified concurrently");
       }
-      return delete(copy.key(), inUse().stream().filter(disk -> !disk.equals(keeper)).toList());
+      return delete(
+          replica.key(), inUse().stream().filter(disk -> !disk.equals(survivor)).toList());
     }
   }
 
@@ -140,36 +145,35 @@ final class MultiDiskStore implements ChunkStore {
   }
 
   private Object lock(ChunkKey key) {
-    return locks.get(Math.floorMod(key.hashCode(), LOCKS));
+    return locks.get(Math.floorMod(key.hashCode(), LOCK_STRIPES));
   }
 
   @Override
-  public <T> T look(Function<ChunkInventory, T> question) {
-    boolean distinct = duplicates.none();
-    return withInventories(inUse(),
-        new ArrayList<>(),
-        parts -> question.apply(new CombinedInventory(parts, distinct)));
+  public <T> T withInventory(Function<ChunkInventory, T> query) {
+    boolean distinct = duplicates.isFinished();
+    return withInventories(
+        inUse(), new ArrayList<>(), parts -> query.apply(new CombinedInventory(parts, distinct)));
   }
 
   /// Nests the calls recursively, because each disk's inventory is valid only within its callback.
   private static <T> T withInventories(
-      List<Disk> all, List<ChunkInventory> parts, Function<List<ChunkInventory>, T> question) {
+      List<Disk> all, List<ChunkInventory> parts, Function<List<ChunkInventory>, T> query) {
     if (parts.size() == all.size()) {
-      return question.apply(parts);
+      return query.apply(parts);
     }
     return all.get(parts.size())
         .store()
-        .look(
-            held -> {
-              parts.add(held);
-              return withInventories(all, parts, question);
+        .withInventory(
+            inventory -> {
+              parts.add(inventory);
+              return withInventories(all, parts, query);
             });
   }
 
   /// Reports a failure only when all disks have failed.
   @Override
   public Optional<String> failure() {
-    return disks.stream().allMatch(Disk::failed)
+    return disks.stream().allMatch(Disk::hasFailed)
         ? disks.getFirst().store().failure()
         : Optional.empty();
   }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 /// Measures the free space of one disk, caching the result for one second.
 final class SpaceGauge implements Supplier<DiskSpace> {
   private static final Logger log = LoggerFactory.getLogger(SpaceGauge.class);
-  private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long CACHE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final DataDirectory data;
   private final long capacityBytes;
@@ -32,7 +32,7 @@ final class SpaceGauge implements Supplier<DiskSpace> {
   @Override
   public synchronized DiskSpace get() {
     long now = nanoClock.getAsLong();
-    if (!measured || now - measuredAt > KEPT_NANOS) {
+    if (!measured || now - measuredAt > CACHE_NANOS) {
       last = measure();
       measuredAt = now;
       measured = true;
@@ -42,16 +42,16 @@ final class SpaceGauge implements Supplier<DiskSpace> {
 
   private DiskSpace measure() {
     try {
-      DiskSpace.Disk disk = data.disk(this::reserve);
+      DiskSpace.FileSystemStats disk = data.fileSystemStats(this::reserve);
       long used = data.store().bytes();
-      DiskSpace now = DiskSpace.of(disk, capacityBytes, used, reserve(disk.totalBytes()));
-      if (last.accepting() != now.accepting() && measured) {
-        log.atWarn().addKeyValue("freeBytes", now.freeBytes()).log("disk full state changed");
+      DiskSpace current = DiskSpace.of(disk, capacityBytes, used, reserve(disk.totalBytes()));
+      if (last.hasFreeSpace() != current.hasFreeSpace() && measured) {
+        log.atWarn().addKeyValue("freeBytes", current.freeBytes()).log("disk full state changed");
       }
-      if (!now.accepting()) {
-        data.store().makeRoom();
+      if (!current.hasFreeSpace()) {
+        data.store().reclaimSpace();
       }
-      return now;
+      return current;
     } catch (IOException e) {
       log.atError().setCause(e).log("cannot measure free space");
       return new DiskSpace(last.capacityBytes(), 0); // treat the disk as full

@@ -1,9 +1,9 @@
 package io.skerry.storage.heartbeat;
 
-import io.skerry.proto.rpc.DigestAnswer;
-import io.skerry.proto.rpc.DigestQuestion;
+import io.skerry.proto.rpc.ChunkDigestReply;
+import io.skerry.proto.rpc.ChunkDigestRequest;
 import io.skerry.proto.rpc.GroupHeartbeatRequest;
-import io.skerry.proto.rpc.HeldChunk;
+import io.skerry.proto.rpc.StoredChunkInfo;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkInventory;
@@ -26,9 +26,9 @@ final class DigestResponder {
 
   /// Maximum number of digest requests per heartbeat. The next limit applies to their excluded IDs
   /// in total.
-  private static final int MAX_QUESTIONS = 256;
+  private static final int MAX_REQUESTS = 256;
 
-  private static final int MAX_EXCEPT = 16_384;
+  private static final int MAX_EXCLUDED = 16_384;
 
   /// Maximum number of rows scanned per request.
   private static final int MAX_ROWS = 4_096;
@@ -40,7 +40,7 @@ final class DigestResponder {
 
   private final int group;
   private final ChunkStore store;
-  private List<DigestQuestion> asked = List.of();
+  private List<ChunkDigestRequest> pending = List.of();
 
   DigestResponder(int group, ChunkStore store) {
     this.group = group;
@@ -49,27 +49,27 @@ final class DigestResponder {
 
   /// Stores the requests to serve in the next heartbeat. Drops all of them if they exceed the
   /// limits.
-  void ask(List<DigestQuestion> questions) {
-    long except = questions.stream().mapToLong(DigestQuestion::getExceptCount).sum();
-    if (questions.size() > MAX_QUESTIONS || except > MAX_EXCEPT) {
+  void setRequests(List<ChunkDigestRequest> probes) {
+    long excluded = probes.stream().mapToLong(ChunkDigestRequest::getExcludedCount).sum();
+    if (probes.size() > MAX_REQUESTS || excluded > MAX_EXCLUDED) {
       log.atWarn()
           .addKeyValue("group", group)
-          .addKeyValue("requests", questions.size())
-          .addKeyValue("excluded", except)
+          .addKeyValue("requests", probes.size())
+          .addKeyValue("excluded", excluded)
           .log("dropped oversized digest requests");
-      asked = List.of();
+      pending = List.of();
     } else {
-      asked = List.copyOf(questions);
+      pending = List.copyOf(probes);
     }
   }
 
   /// Adds the requested digests to a heartbeat. Adds nothing until the store's totals are
   /// available.
-  void answer(GroupHeartbeatRequest.Builder request) {
-    List<DigestQuestion> questions = asked;
-    asked = List.of();
+  void addDigests(GroupHeartbeatRequest.Builder request) {
+    List<ChunkDigestRequest> probes = pending;
+    pending = List.of();
     try {
-      boolean _ = store.look(held -> answer(held, questions, request));
+      boolean _ = store.withInventory(inventory -> addDigests(inventory, probes, request));
     } catch (ChunkRefusedException e) {
       log.atWarn()
           .addKeyValue("group", group)
@@ -78,16 +78,20 @@ final class DigestResponder {
     }
   }
 
-  private boolean answer(
-      ChunkInventory held, List<DigestQuestion> questions, GroupHeartbeatRequest.Builder request) {
-    if (!held.counted()) {
+  private boolean addDigests(
+      ChunkInventory inventory,
+      List<ChunkDigestRequest> probes,
+      GroupHeartbeatRequest.Builder request) {
+    if (!inventory.hasTotals()) {
       return false;
     }
-    held.placementGroups(group).stream()
+    inventory.placementGroups(group).stream()
         .limit(MAX_PLACEMENT_GROUPS)
         .forEach(request::addPlacementGroups);
-    for (DigestQuestion question : questions) {
-      (question.getWhole() ? whole(held, question) : Optional.of(range(held, question)))
+    for (ChunkDigestRequest probe : probes) {
+      (probe.getFromStart()
+              ? fullDigest(inventory, probe)
+              : Optional.of(rangeDigest(inventory, probe)))
           .ifPresent(request::addDigests);
     }
     return true;
@@ -95,65 +99,66 @@ final class DigestResponder {
 
   /// Computes the digest of all chunks below the bound by subtracting those above it from the
   /// total. These are few: only the chunks written since the leader made the request.
-  private Optional<DigestAnswer> whole(ChunkInventory held, DigestQuestion question) {
-    int pg = question.getPg();
-    ChunkId bound = ChunkMessages.chunk(question.getTo());
+  private Optional<ChunkDigestReply> fullDigest(
+      ChunkInventory inventory, ChunkDigestRequest probe) {
+    int pg = probe.getPg();
+    ChunkId bound = ChunkMessages.chunk(probe.getTo());
     ChunkId last = new ChunkId(bound.high(), -1);
-    ChunkInventory.Page behind = held.range(pg, group, bound, last, MAX_ROWS);
-    if (behind.until().isPresent()) {
+    ChunkInventory.Page newer = inventory.range(pg, group, bound, last, MAX_ROWS);
+    if (newer.until().isPresent()) {
       // the bound is too old; the next request will have a newer one
-      return Optional.empty(); 
+      return Optional.empty();
     }
-    ChunkDigest digest = held.total(pg, group);
-    for (ChunkRecord chunk : behind.chunks()) {
+    ChunkDigest digest = inventory.total(pg, group);
+    for (ChunkRecord chunk : newer.chunks()) {
       digest = digest.minus(chunk.digest());
     }
-    for (ChunkId except : except(question)) {
-      Optional<ChunkRecord> chunk = held.find(new ChunkKey(pg, except));
-      if (chunk.isPresent() && except.group() == group && except.compareTo(bound) < 0) {
+    for (ChunkId excluded : excludedIds(probe)) {
+      Optional<ChunkRecord> chunk = inventory.find(new ChunkKey(pg, excluded));
+      if (chunk.isPresent() && excluded.group() == group && excluded.compareTo(bound) < 0) {
         digest = digest.minus(chunk.get().digest());
       }
     }
-    return Optional.of(message(question, digest).build());
+    return Optional.of(message(probe, digest).build());
   }
 
-  private DigestAnswer range(ChunkInventory held, DigestQuestion question) {
-    Set<ChunkId> except = except(question);
+  private ChunkDigestReply rangeDigest(ChunkInventory inventory, ChunkDigestRequest probe) {
+    Set<ChunkId> excluded = excludedIds(probe);
     ChunkInventory.Page page =
-        held.range(
-            question.getPg(),
+        inventory.range(
+            probe.getPg(),
             group,
-            ChunkMessages.chunk(question.getFrom()),
-            ChunkMessages.chunk(question.getTo()),
-            question.getList() ? MAX_LISTED : MAX_ROWS);
+            ChunkMessages.chunk(probe.getFrom()),
+            ChunkMessages.chunk(probe.getTo()),
+            probe.getIncludeChunks() ? MAX_LISTED : MAX_ROWS);
     List<ChunkRecord> chunks =
-        page.chunks().stream().filter(chunk -> !except.contains(chunk.key().chunk())).toList();
+        page.chunks().stream().filter(chunk -> !excluded.contains(chunk.key().chunk())).toList();
     ChunkDigest digest =
         chunks.stream().map(ChunkRecord::digest).reduce(ChunkDigest.EMPTY, ChunkDigest::plus);
-    DigestAnswer.Builder response = message(question, digest);
-    page.until().map(ChunkMessages::chunk).ifPresent(response::setUntil);
-    if (question.getList()) {
-      chunks.forEach(chunk -> response.addChunks(named(chunk)));
+    ChunkDigestReply.Builder response = message(probe, digest);
+    page.until().map(ChunkMessages::chunk).ifPresent(response::setTruncatedAt);
+    if (probe.getIncludeChunks()) {
+      chunks.forEach(chunk -> response.addChunks(toProto(chunk)));
     }
     return response.build();
   }
 
-  private static Set<ChunkId> except(DigestQuestion question) {
-    Set<ChunkId> except = new HashSet<>();
-    question.getExceptList().forEach(chunk -> except.add(ChunkMessages.chunk(chunk)));
-    return except;
+  private static Set<ChunkId> excludedIds(ChunkDigestRequest probe) {
+    Set<ChunkId> excluded = new HashSet<>();
+    probe.getExcludedList().forEach(chunk -> excluded.add(ChunkMessages.chunk(chunk)));
+    return excluded;
   }
 
-  private static DigestAnswer.Builder message(DigestQuestion question, ChunkDigest digest) {
-    return DigestAnswer.newBuilder()
-        .setNumber(question.getNumber())
+  private static ChunkDigestReply.Builder message(ChunkDigestRequest probe, ChunkDigest digest) {
+    return ChunkDigestReply.newBuilder()
+        .setQueryId(probe.getQueryId())
         .setCount(digest.count())
         .setHigh(digest.high())
         .setLow(digest.low());
   }
 
-  private static HeldChunk named(ChunkRecord chunk) {
-    return HeldChunk.newBuilder()
+  private static StoredChunkInfo toProto(ChunkRecord chunk) {
+    return StoredChunkInfo.newBuilder()
         .setChunk(ChunkMessages.chunk(chunk.key().chunk()))
         .setLength(chunk.length())
         .setChecksum(chunk.checksum())

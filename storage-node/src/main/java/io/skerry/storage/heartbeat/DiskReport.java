@@ -8,4 +8,4 @@ import java.util.List;
 /// @param space capacity and free space of the disks in use
 /// @param failedDisks a description of each offline disk
 /// @param indexCorruption a description of corruption in the chunk indexes, or empty
-public record DiskReport(DiskSpace space, List<String> lost, String damage) {}
+public record DiskReport(DiskSpace space, List<String> failedDisks, String indexCorruption) {}

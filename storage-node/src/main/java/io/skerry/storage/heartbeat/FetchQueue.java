@@ -11,7 +11,7 @@ final class FetchQueue {
   static final int MAX_WAITING = 256;
 
   private final Queue<Fetch> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
-  private final FetchConcurrency width;
+  private final FetchConcurrency concurrency;
 
   /// A cached pool: resizing a fixed pool would discard a thread and its buffers whenever the limit
   /// drops.
@@ -25,20 +25,20 @@ final class FetchQueue {
     long run();
   }
 
-  FetchQueue(String name, FetchConcurrency width) {
-    this.width = width;
+  FetchQueue(String name, FetchConcurrency concurrency) {
+    this.concurrency = concurrency;
     this.threads = Executors.newCachedThreadPool(Thread.ofPlatform().name(name + "-", 0).factory());
   }
 
   /// @return false if the queue is full or stopped
   synchronized boolean offer(Fetch fetch) {
-    boolean taken = !threads.isShutdown() && waiting.offer(fetch);
+    boolean accepted = !threads.isShutdown() && waiting.offer(fetch);
     dispatch();
-    return taken;
+    return accepted;
   }
 
   private synchronized void dispatch() {
-    while (running < width.now() && !waiting.isEmpty()) {
+    while (running < concurrency.limit() && !waiting.isEmpty()) {
       Fetch next = waiting.remove();
       threads.execute(() -> run(next));
       running++;
@@ -46,21 +46,21 @@ final class FetchQueue {
   }
 
   private void run(Fetch fetch) {
-    long began = System.nanoTime();
-    long lineNanos = 0;
+    long startNanos = System.nanoTime();
+    long networkNanos = 0;
     try {
-      lineNanos = fetch.run();
+      networkNanos = fetch.run();
     } finally {
-      ended(System.nanoTime() - began, lineNanos);
+      onCompleted(System.nanoTime() - startNanos, networkNanos);
     }
   }
 
-  private synchronized void ended(long nanos, long lineNanos) {
+  private synchronized void onCompleted(long nanos, long networkNanos) {
     running--;
-    width.ended(nanos, lineNanos);
+    concurrency.onCompleted(nanos, networkNanos);
     dispatch();
     if (running == 0) {
-      width.rest();
+      concurrency.reset();
     }
   }
 
@@ -74,7 +74,7 @@ final class FetchQueue {
     threads.shutdownNow();
   }
 
-  boolean awaitEnd(long seconds) throws InterruptedException {
+  boolean awaitTermination(long seconds) throws InterruptedException {
     return threads.awaitTermination(seconds, TimeUnit.SECONDS);
   }
 }

@@ -7,7 +7,7 @@ final class FetchRateLimiter {
   private final long bytesPerSecond;
 
   /// The time at which the bytes fetched so far are within the rate limit.
-  private long paidNanos = System.nanoTime();
+  private long nextFreeNanos = System.nanoTime();
 
   /// @param bytesPerSecond 0 for unlimited
   FetchRateLimiter(long bytesPerSecond) {
@@ -15,22 +15,22 @@ final class FetchRateLimiter {
   }
 
   /// Sleeps for the time that these bytes take at the configured rate.
-  void pay(long bytes) {
+  void throttle(long bytes) {
     if (bytesPerSecond == 0 || bytes == 0) {
       return;
     }
     try {
-      TimeUnit.NANOSECONDS.sleep(pauseNanos(bytes, System.nanoTime()));
+      TimeUnit.NANOSECONDS.sleep(reserveNanos(bytes, System.nanoTime()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // stopping
     }
   }
 
   /// Accounts for the bytes and returns the required delay. Idle time earns no burst credit.
-  synchronized long pauseNanos(long bytes, long nowNanos) {
-    long pause =
-        Math.max(0, paidNanos - nowNanos) + TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
-    paidNanos = nowNanos + pause;
-    return pause;
+  synchronized long reserveNanos(long bytes, long nowNanos) {
+    long delay =
+        Math.max(0, nextFreeNanos - nowNanos) + TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond;
+    nextFreeNanos = nowNanos + delay;
+    return delay;
   }
 }

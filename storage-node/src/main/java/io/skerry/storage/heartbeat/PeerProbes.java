@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/// Probes connectivity to other storage nodes at the leader's request (ADR 0133). Never blocks:
+/// Probes connectivity to other storage nodes at the leader's request (ADR 0027). Never blocks:
 /// each heartbeat polls the connection states. A heartbeat starts at most one probe and collects
 /// one result, which bounds their number.
 final class PeerProbes {
@@ -22,32 +22,35 @@ final class PeerProbes {
   private final LongSupplier nanoClock;
   private final List<Probe> running = new ArrayList<>();
 
-  private record Probe(NodeAddress target, long begunNanos) {}
+  private record Probe(NodeAddress target, long startNanos) {}
 
   PeerProbes(PeerChannels channels, LongSupplier nanoClock) {
     this.channels = channels;
     this.nanoClock = nanoClock;
   }
 
-  synchronized void begin(NodeAddress target) {
+  synchronized void start(NodeAddress target) {
     running.add(new Probe(target, nanoClock.getAsLong()));
-    var _ = connected(target);
+    var _ = tryConnect(target);
   }
 
   /// Removes and returns the result of one finished probe, if any.
-  synchronized Optional<ProbeResult> result() {
+  synchronized Optional<ProbeResult> pollResult() {
     for (Probe probe : List.copyOf(running)) {
-      boolean reached = connected(probe.target());
-      if (reached || nanoClock.getAsLong() - probe.begunNanos() > TIMEOUT_NANOS) {
+      boolean reached = tryConnect(probe.target());
+      if (reached || nanoClock.getAsLong() - probe.startNanos() > TIMEOUT_NANOS) {
         running.remove(probe);
         return Optional.of(
-            ProbeResult.newBuilder().setNode(probe.target().getNode()).setReached(reached).build());
+            ProbeResult.newBuilder()
+                .setNode(probe.target().getNode())
+                .setReachable(reached)
+                .build());
       }
     }
     return Optional.empty();
   }
 
-  private boolean connected(NodeAddress target) {
+  private boolean tryConnect(NodeAddress target) {
     try {
       return channels
               .channel(target.getAddress(), ServerNames.ofNode(Role.STORAGE, target.getName()))

@@ -12,16 +12,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Stores a metadata group's progress token, which the node sends back so that the group can detect
-/// a rollback (ADR 0133). A corrupt token is ignored and an older one remains valid, so the file is
+/// a rollback (ADR 0027). A corrupt token is ignored and an older one remains valid, so the file is
 /// written rarely and not synced. Not thread-safe.
 final class ProgressTokenFile {
   private static final Logger log = LoggerFactory.getLogger(ProgressTokenFile.class);
-  private static final long WRITE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long WRITE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final int MAX_BYTES = 256;
 
   private final DataDirectory disk;
   private final Path file;
-  private ByteString mark = ByteString.EMPTY;
+  private ByteString token = ByteString.EMPTY;
   private volatile ByteString written = ByteString.EMPTY;
   private long dueNanos = System.nanoTime();
 
@@ -32,7 +32,7 @@ final class ProgressTokenFile {
 
   /// Loads the token saved before the last restart.
   void load() {
-    disk.note(
+    disk.runBestEffort(
         () -> {
           try (InputStream in = Files.newInputStream(file)) {
             written = ByteString.copyFrom(in.readNBytes(MAX_BYTES));
@@ -40,22 +40,22 @@ final class ProgressTokenFile {
             log.atDebug().addKeyValue("error", e.toString()).log("no saved progress token");
           }
         });
-    mark = written;
+    token = written;
   }
 
   ByteString get() {
-    return mark;
+    return token;
   }
 
   /// @param next the new token; ignored if empty
-  void keep(ByteString next) {
+  void update(ByteString next) {
     if (next.isEmpty()) {
       return;
     }
-    mark = next;
+    token = next;
     if (!next.equals(written) && System.nanoTime() - dueNanos >= 0) {
-      dueNanos = System.nanoTime() + WRITE_NANOS;
-      disk.note(() -> write(next));
+      dueNanos = System.nanoTime() + WRITE_INTERVAL_NANOS;
+      disk.runBestEffort(() -> write(next));
     }
   }
 

@@ -48,7 +48,7 @@ public final class StorageMembership
 
   @Override
   public Optional<Membership> serving() {
-    return membership.filter(member -> member.serving(System.nanoTime()));
+    return membership.filter(member -> member.isServing(System.nanoTime()));
   }
 
   @Override
@@ -59,9 +59,9 @@ public final class StorageMembership
             .setIncarnation(incarnations.newest())
             .setCapacityBytes(report.space().capacityBytes())
             .setFreeBytes(report.space().freeBytes())
-            .addAllLostDisks(report.lost())
-            .setDamage(report.damage());
-    probes.result().ifPresent(request::setProbed);
+            .addAllFailedDisks(report.failedDisks())
+            .setCorruption(report.indexCorruption());
+    probes.pollResult().ifPresent(request::setProbeResult);
     return request.build();
   }
 
@@ -76,7 +76,7 @@ public final class StorageMembership
   @Override
   public void accept(HeartbeatReply response, long sentAtNanos) {
     if (response.hasProbe()) {
-      probes.begin(response.getProbe());
+      probes.start(response.getProbe());
     }
     Membership member = MembershipMessages.membership(response, sentAtNanos);
     membership = Optional.of(member);

@@ -32,13 +32,14 @@ public final class TaskExecutor implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(TaskExecutor.class);
 
   /// Target number of active fetches. Nodes with more disks use one per disk.
-  private static final int FETCHES = 2;
+  private static final int TARGET_FETCHES = 2;
 
   /// Each fetch may use 6 MiB of direct memory, whose limit equals the heap size.
-  private static final int MAX_FETCHES = Math.clamp(HeapBudget.bytes() / (30 << 20), FETCHES, 32);
+  private static final int MAX_FETCHES =
+      Math.clamp(HeapBudget.bytes() / (30 << 20), TARGET_FETCHES, 32);
 
   /// Small fetches are latency-bound and share fsyncs, so more of them run concurrently.
-  private static final int SMALL_FETCHES = 8;
+  private static final int TARGET_SMALL_FETCHES = 8;
 
   private static final int MAX_SMALL_FETCHES = 64;
   private static final int SMALL_BYTES = 128 << 10;
@@ -46,7 +47,7 @@ public final class TaskExecutor implements AutoCloseable {
 
   /// Enough concurrent deletes to share an fsync, but few enough to leave the commit queue
   /// available to writers.
-  private static final int MAX_DELETES_AT_DISK = 256;
+  private static final int MAX_DELETES_IN_FLIGHT = 256;
 
   private static final long STOP_SECONDS = 5;
 
@@ -55,18 +56,18 @@ public final class TaskExecutor implements AutoCloseable {
   private final MembershipView membership;
   private final Supplier<DiskSpace> space;
   private final TrafficCounters counters;
-  private final CorruptReplicas damaged;
-  private final FetchRateLimiter rate;
+  private final CorruptReplicas corruptReplicas;
+  private final FetchRateLimiter rateLimiter;
   private final FetchQueue fetches;
   private final FetchQueue smallFetches =
-      new FetchQueue("fetch-small", new FetchConcurrency(SMALL_FETCHES, MAX_SMALL_FETCHES));
-  private final ThreadPoolExecutor deletes = deleter();
-  private final Semaphore atDisk = new Semaphore(MAX_DELETES_AT_DISK);
-  private final Set<ChunkId> underWay = ConcurrentHashMap.newKeySet();
+      new FetchQueue("fetch-small", new FetchConcurrency(TARGET_SMALL_FETCHES, MAX_SMALL_FETCHES));
+  private final ThreadPoolExecutor deletes = newDeletePool();
+  private final Semaphore deletePermits = new Semaphore(MAX_DELETES_IN_FLIGHT);
+  private final Set<ChunkId> inProgress = ConcurrentHashMap.newKeySet();
 
   /// The latest version of each queued fetch, since sources fail and capabilities expire while it
   /// waits.
-  private final Map<ChunkId, ReplicationTask> waiting = new ConcurrentHashMap<>();
+  private final Map<ChunkId, ReplicationTask> queuedFetches = new ConcurrentHashMap<>();
 
   /// @param bytesPerSecond 0 for unlimited
   /// @param disks number of disks in the node
@@ -78,21 +79,21 @@ public final class TaskExecutor implements AutoCloseable {
       MembershipView membership,
       Supplier<DiskSpace> space,
       TrafficCounters counters,
-      CorruptReplicas damaged,
+      CorruptReplicas corruptReplicas,
       FetchLimits limits) {
-    this.rate = new FetchRateLimiter(limits.bytesPerSecond());
+    this.rateLimiter = new FetchRateLimiter(limits.bytesPerSecond());
     this.fetches =
         new FetchQueue(
-            "fetch", new FetchConcurrency(Math.max(FETCHES, limits.disks()), MAX_FETCHES));
+            "fetch", new FetchConcurrency(Math.max(TARGET_FETCHES, limits.disks()), MAX_FETCHES));
     this.store = store;
     this.fetcher = fetcher;
     this.membership = membership;
     this.space = space;
     this.counters = counters;
-    this.damaged = damaged;
+    this.corruptReplicas = corruptReplicas;
   }
 
-  private static ThreadPoolExecutor deleter() {
+  private static ThreadPoolExecutor newDeletePool() {
     ThreadPoolExecutor pool =
         new ThreadPoolExecutor(
             1,
@@ -107,93 +108,98 @@ public final class TaskExecutor implements AutoCloseable {
 
   /// Deletes a chunk asynchronously and adds the outcome to `results`.
   void delete(ChunkKey key, TaskResults results) {
-    if (!underWay.add(key.chunk())) {
+    if (!inProgress.add(key.chunk())) {
       return;
     }
     try {
       deletes.execute(() -> runDelete(key, results));
     } catch (RejectedExecutionException e) {
-      underWay.remove(key.chunk()); // full or stopping; the leader resends the task
+      inProgress.remove(key.chunk()); // full or stopping; the leader resends the task
     }
   }
 
   /// Fetches a chunk asynchronously and adds its receipt to `results`. Skips a replica known to be
   /// corrupt if there is no source to repair it from.
-  void fetch(ReplicationTask order, TaskResults results) {
-    boolean nowhere = order.sources().isEmpty() && order.rebuild().isEmpty();
-    if (order.replace() && nowhere && damaged.known(order.key())) {
+  void fetch(ReplicationTask task, TaskResults results) {
+    boolean noSource = task.sources().isEmpty() && task.rebuild().isEmpty();
+    if (task.replace() && noSource && corruptReplicas.isKnownCorrupt(task.key())) {
       return;
     }
-    ChunkId chunk = order.key().chunk();
-    if (waiting.replace(chunk, order) != null || !underWay.add(chunk)) {
+    ChunkId chunk = task.key().chunk();
+    if (queuedFetches.replace(chunk, task) != null || !inProgress.add(chunk)) {
       return;
     }
-    waiting.put(chunk, order);
-    FetchQueue lane = order.length() <= SMALL_BYTES ? smallFetches : fetches;
-    if (!lane.offer(() -> runFetch(requireNonNullElse(waiting.remove(chunk), order), results))) {
-      waiting.remove(chunk);
-      underWay.remove(chunk);
+    queuedFetches.put(chunk, task);
+    FetchQueue queue = task.length() <= SMALL_BYTES ? smallFetches : fetches;
+    if (!queue.offer(
+        () -> runFetch(requireNonNullElse(queuedFetches.remove(chunk), task), results))) {
+      queuedFetches.remove(chunk);
+      inProgress.remove(chunk);
     }
   }
 
   private void runDelete(ChunkKey key, TaskResults results) {
     try {
-      atDisk.acquire();
+      deletePermits.acquire();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // stopping; the leader resends the task
-      underWay.remove(key.chunk());
+      inProgress.remove(key.chunk());
       return;
     }
     try {
-      var _ = store.delete(key).whenComplete((done, failure) -> deleted(key, results, failure));
+      var _ =
+          store
+              .delete(key)
+              .whenComplete((done, failure) -> onDeleteCompleted(key, results, failure));
     } catch (RuntimeException e) {
-      deleted(key, results, e);
+      onDeleteCompleted(key, results, e);
     }
   }
 
-  private void deleted(ChunkKey key, TaskResults results, @Nullable Throwable failure) {
-    atDisk.release();
+  private void onDeleteCompleted(ChunkKey key, TaskResults results, @Nullable Throwable failure) {
+    deletePermits.release();
     if (failure == null) {
       counters.chunksDeleted().increment();
-      damaged.gone(key);
+      corruptReplicas.remove(key);
       results.add(key.chunk(), new TaskResults.Deleted());
     } else {
-      failed(key, results, "delete", failure);
+      recordFailure(key, results, "delete", failure);
     }
-    underWay.remove(key.chunk());
+    inProgress.remove(key.chunk());
   }
 
-  private long runFetch(ReplicationTask order, TaskResults results) {
-    long lineNanos = 0;
+  private long runFetch(ReplicationTask task, TaskResults results) {
+    long networkNanos = 0;
     long bytes = 0;
     try {
-      boolean here = fetcher.occupied(order);
-      if (!here && !space.get().accepting()) {
+      boolean present = fetcher.hasLocalReplica(task);
+      if (!present && !space.get().hasFreeSpace()) {
         // Heartbeats report the full disk. Existing chunks are still confirmed or replaced.
-        return 0; 
+        return 0;
       }
-      ChunkFetcher.Fetched fetched = fetcher.fetch(order);
+      ChunkFetcher.Fetched fetched = fetcher.fetch(task);
       ChunkRecord chunk = fetched.chunk();
-      lineNanos = fetched.lineNanos();
-      bytes = here && !order.replace() ? 0 : order.length();
-      damaged.gone(order.key());
+      networkNanos = fetched.networkNanos();
+      bytes = present && !task.replace() ? 0 : task.length();
+      corruptReplicas.remove(task.key());
       membership
           .serving()
           .ifPresent(
               member ->
                   results.add(
-                      order.key().chunk(),
-                      new TaskResults.Fetched(member.receipt(chunk, order.epoch()))));
+                      task.key().chunk(),
+                      new TaskResults.Fetched(member.receipt(chunk, task.epoch()))));
     } catch (RuntimeException e) {
-      failed(order.key(), results, "fetch", e);
+      recordFailure(task.key(), results, "fetch", e);
     } finally {
-      underWay.remove(order.key().chunk());
+      inProgress.remove(task.key().chunk());
     }
-    rate.pay(bytes);
-    return lineNanos;
+    rateLimiter.throttle(bytes);
+    return networkNanos;
   }
 
-  private static void failed(ChunkKey key, TaskResults results, String task, Throwable failure) {
+  private static void recordFailure(
+      ChunkKey key, TaskResults results, String task, Throwable failure) {
     String reason = String.valueOf(failure.getMessage());
     log.atWarn()
         .addKeyValue("task", task)
@@ -207,16 +213,16 @@ public final class TaskExecutor implements AutoCloseable {
     return store;
   }
 
-  CorruptReplicas damaged() {
-    return damaged;
+  CorruptReplicas corruptReplicas() {
+    return corruptReplicas;
   }
 
   /// Returns the number of queued and running tasks.
   public int queued() {
-    return underWay.size();
+    return inProgress.size();
   }
 
-  public int fetching() {
+  public int activeFetches() {
     return fetches.running() + smallFetches.running();
   }
 
@@ -226,10 +232,10 @@ public final class TaskExecutor implements AutoCloseable {
     smallFetches.stop();
     deletes.shutdownNow();
     try {
-      boolean ended = fetches.awaitEnd(STOP_SECONDS);
-      ended &= smallFetches.awaitEnd(STOP_SECONDS);
-      ended &= deletes.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
-      if (!ended) {
+      boolean terminated = fetches.awaitTermination(STOP_SECONDS);
+      terminated &= smallFetches.awaitTermination(STOP_SECONDS);
+      terminated &= deletes.awaitTermination(STOP_SECONDS, TimeUnit.SECONDS);
+      if (!terminated) {
         log.warn("tasks still running at shutdown");
       }
     } catch (InterruptedException e) {

@@ -17,7 +17,7 @@ final class TaskResults {
   }
 
   /// Returns the oldest results without removing them.
-  synchronized Map<ChunkId, Result> next() {
+  synchronized Map<ChunkId, Result> nextBatch() {
     Map<ChunkId, Result> oldest = new LinkedHashMap<>();
     for (Map.Entry<ChunkId, Result> entry : results.entrySet()) {
       if (oldest.size() == MAX_REPORTED) {
@@ -29,8 +29,8 @@ final class TaskResults {
   }
 
   /// Removes results that the leader has received.
-  synchronized void reported(Map<ChunkId, Result> arrived) {
-    arrived.forEach(results::remove);
+  synchronized void acknowledge(Map<ChunkId, Result> batch) {
+    batch.forEach(results::remove);
   }
 
   synchronized int size() {

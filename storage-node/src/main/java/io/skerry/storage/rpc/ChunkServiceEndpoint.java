@@ -6,11 +6,11 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.ServerCalls;
 import io.grpc.stub.StreamObserver;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
-import io.skerry.proto.rpc.MemberAnswer;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.Receipt;
+import io.skerry.proto.rpc.RelayReply;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.transport.marshal.BulkMessage;
 import io.skerry.transport.marshal.BulkMethods;
@@ -19,12 +19,12 @@ import io.skerry.transport.security.PeerIdentity;
 /// Binds the chunk service with marshallers that avoid copying block data.
 public final class ChunkServiceEndpoint implements BindableService {
 
-  private final ChunkCalls calls;
-  private final ForwardingContext onward;
+  private final ChunkCallContext context;
+  private final ForwardingContext forwarding;
 
-  public ChunkServiceEndpoint(ChunkCalls calls, ForwardingContext onward) {
-    this.calls = calls;
-    this.onward = onward;
+  public ChunkServiceEndpoint(ChunkCallContext context, ForwardingContext forwarding) {
+    this.context = context;
+    this.forwarding = forwarding;
   }
 
   @Override
@@ -40,32 +40,32 @@ public final class ChunkServiceEndpoint implements BindableService {
   private StreamObserver<BulkMessage<WriteFrame>> write(StreamObserver<Receipt> responses) {
     WriteCall call =
         new WriteCall(
-            calls,
+            context,
             PeerIdentity.CALLER.get(),
             WriteResponder.of((ServerCallStreamObserver<Receipt>) responses));
     call.begin();
     return call;
   }
 
-  private StreamObserver<BulkMessage<WriteFrame>> relay(StreamObserver<MemberAnswer> responses) {
+  private StreamObserver<BulkMessage<WriteFrame>> relay(StreamObserver<RelayReply> responses) {
     RelayCall call =
         new RelayCall(
-            calls,
+            context,
             PeerIdentity.CALLER.get(),
-            onward,
-            (ServerCallStreamObserver<MemberAnswer>) responses);
+            forwarding,
+            (ServerCallStreamObserver<RelayReply>) responses);
     call.begin();
     return call;
   }
 
   private void put(BulkMessage<PutRequest> request, StreamObserver<Receipt> responses) {
-    new PutCall(calls, PeerIdentity.CALLER.get(), (ServerCallStreamObserver<Receipt>) responses)
+    new PutCall(context, PeerIdentity.CALLER.get(), (ServerCallStreamObserver<Receipt>) responses)
         .begin(request);
   }
 
   private void read(ReadRequest request, StreamObserver<BulkMessage<ReadFrame>> frames) {
     new ReadCall(
-            calls,
+            context,
             PeerIdentity.CALLER.get(),
             (ServerCallStreamObserver<BulkMessage<ReadFrame>>) frames)
         .begin(request);

@@ -18,12 +18,13 @@ final class ErrorMapper {
   private ErrorMapper() {}
 
   /// @param chunk the chunk of the failed call, for logging
-  static StatusRuntimeException answer(Throwable failure, Object chunk, TrafficCounters counters) {
+  static StatusRuntimeException toStatusException(
+      Throwable failure, Object chunk, TrafficCounters counters) {
     Throwable cause =
         failure instanceof CompletionException && failure.getCause() != null
             ? failure.getCause()
             : failure;
-    counters.refusals().increment();
+    counters.rejections().increment();
     if (cause instanceof ChunkRefusedException refusal) {
       if (refusal.code() == ErrorCode.INTERNAL || refusal.code() == ErrorCode.NO_SPACE) {
         log.atError().addKeyValue("chunk", chunk).log(refusal.getMessage());
@@ -31,7 +32,8 @@ final class ErrorMapper {
       return ErrorTrailer.exception(refusal.code(), text(refusal));
     }
     log.atError().addKeyValue("chunk", chunk).setCause(cause).log("call failed");
-    return ErrorTrailer.exception(ErrorCode.INTERNAL, "internal error on the storage node; see its log");
+    return ErrorTrailer.exception(
+        ErrorCode.INTERNAL, "internal error on the storage node; see its log");
   }
 
   private static String text(ChunkRefusedException refusal) {

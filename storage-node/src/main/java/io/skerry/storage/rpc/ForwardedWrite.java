@@ -4,8 +4,8 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ClientResponseObserver;
 import io.skerry.proto.rpc.ErrorDetail;
-import io.skerry.proto.rpc.MemberAnswer;
 import io.skerry.proto.rpc.Receipt;
+import io.skerry.proto.rpc.RelayReply;
 import io.skerry.proto.rpc.RelayTarget;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.types.ErrorCode;
@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 final class ForwardedWrite
     implements ClientResponseObserver<BulkMessage<WriteFrame>, Receipt>,
         StalledStreamMonitor.Stream {
-  private static final int CROWDED_BYTES = 1 << 20;
+  private static final int MAX_QUEUED_BYTES = 1 << 20;
   private static final int DECODED_FACTOR = 32;
 
   /// Extra time allowed after the last frame, because the target syncs the chunk before it
@@ -32,13 +32,13 @@ final class ForwardedWrite
 
   private final RelayTarget target;
   private final StalledStreamMonitor stalls;
-  private final Runnable moved;
-  private final Consumer<MemberAnswer> answered;
+  private final Runnable onDrained;
+  private final Consumer<RelayReply> onResult;
   private final Deque<BulkMessage<WriteFrame>> queue = new ArrayDeque<>();
   private Optional<ClientCallStreamObserver<BulkMessage<WriteFrame>>> stream = Optional.empty();
   private int queuedBytes;
-  private boolean complete;
-  private boolean over;
+  private boolean lastFrameSent;
+  private boolean finished;
   private volatile long waitingSince = NOT_WAITING;
 
   /// @param onDrained runs when the queue is no longer full
@@ -46,29 +46,29 @@ final class ForwardedWrite
   ForwardedWrite(
       RelayTarget target,
       StalledStreamMonitor stalls,
-      Runnable moved,
-      Consumer<MemberAnswer> answered) {
+      Runnable onDrained,
+      Consumer<RelayReply> onResult) {
     this.target = target;
     this.stalls = stalls;
-    this.moved = moved;
-    this.answered = answered;
+    this.onDrained = onDrained;
+    this.onResult = onResult;
   }
 
   /// Starts the call without blocking. A connection failure is reported through `onResult`.
-  void open(ForwardingContext onward, BulkMessage<WriteFrame> header) {
+  void open(ForwardingContext forwarding, BulkMessage<WriteFrame> header) {
     synchronized (this) {
-      if (over) {
+      if (finished) {
         return; // already cancelled; registering now would leak the entry
       }
       stalls.add(this);
     }
     try {
-      ClientCalls.asyncClientStreamingCall(onward.call(target), this);
+      ClientCalls.asyncClientStreamingCall(forwarding.newCall(target), this);
     } catch (IllegalArgumentException e) {
       fail(ErrorCode.INVALID_ARGUMENT, "node unreachable: " + e.getMessage());
       return;
     }
-    pass(header);
+    forward(header);
   }
 
   @Override
@@ -80,13 +80,13 @@ final class ForwardedWrite
   }
 
   /// Returns whether the relay should stop requesting frames.
-  synchronized boolean crowded() {
-    return queuedBytes > CROWDED_BYTES;
+  synchronized boolean isQueueFull() {
+    return queuedBytes > MAX_QUEUED_BYTES;
   }
 
-  void pass(BulkMessage<WriteFrame> frame) {
+  void forward(BulkMessage<WriteFrame> frame) {
     synchronized (this) {
-      if (over) {
+      if (finished) {
         return;
       }
       queue.add(frame);
@@ -104,34 +104,34 @@ final class ForwardedWrite
   }
 
   private void drain() {
-    boolean roomAgain;
+    boolean drained;
     synchronized (this) {
-      boolean wasCrowded = crowded();
+      boolean wasFull = isQueueFull();
       stream.ifPresent(this::drain);
-      roomAgain = wasCrowded && !crowded();
+      drained = wasFull && !isQueueFull();
     }
-    if (roomAgain) {
-      moved.run();
+    if (drained) {
+      onDrained.run();
     }
   }
 
   private void drain(ClientCallStreamObserver<BulkMessage<WriteFrame>> requests) {
-    while (!over && !queue.isEmpty() && requests.isReady()) {
+    while (!finished && !queue.isEmpty() && requests.isReady()) {
       BulkMessage<WriteFrame> frame = queue.remove();
       queuedBytes -= weight(frame);
       requests.onNext(frame);
-      complete = frame.envelope().hasEnd();
-      if (complete) {
+      lastFrameSent = frame.envelope().hasEnd();
+      if (lastFrameSent) {
         requests.onCompleted();
       }
       long now = System.nanoTime();
-      waitingSince = complete ? now + SYNC_NANOS : queue.isEmpty() ? NOT_WAITING : now;
+      waitingSince = lastFrameSent ? now + SYNC_NANOS : queue.isEmpty() ? NOT_WAITING : now;
     }
   }
 
   @Override
   public void onNext(Receipt receipt) {
-    end(MemberAnswer.newBuilder().setReceipt(receipt));
+    finish(RelayReply.newBuilder().setReceipt(receipt));
   }
 
   /// Hides the details of connection failures: the writer chose the address and could use them to
@@ -141,7 +141,7 @@ final class ForwardedWrite
     ErrorDetail detail =
         ErrorTrailer.detail(failure)
             .orElseGet(() -> detail(ErrorCode.UNAVAILABLE, "node unreachable"));
-    end(MemberAnswer.newBuilder().setFailure(detail));
+    finish(RelayReply.newBuilder().setFailure(detail));
   }
 
   @Override
@@ -150,25 +150,25 @@ final class ForwardedWrite
   }
 
   private void fail(ErrorCode code, String reason) {
-    end(MemberAnswer.newBuilder().setFailure(detail(code, reason)));
+    finish(RelayReply.newBuilder().setFailure(detail(code, reason)));
   }
 
   private static ErrorDetail detail(ErrorCode code, String reason) {
     return ErrorDetail.newBuilder().setCode(code.number()).setMessage(reason).build();
   }
 
-  private void end(MemberAnswer.Builder response) {
+  private void finish(RelayReply.Builder response) {
     synchronized (this) {
-      if (over) {
+      if (finished) {
         return;
       }
-      over = true;
+      finished = true;
       queue.clear();
       queuedBytes = 0;
       waitingSince = NOT_WAITING;
     }
     stalls.remove(this);
-    answered.accept(response.setNode(target.getNode()).build());
+    onResult.accept(response.setNode(target.getNode()).build());
   }
 
   /// Aborts the write and reports it as failed.
@@ -182,12 +182,12 @@ final class ForwardedWrite
   }
 
   @Override
-  public long silentSinceNanos() {
+  public long waitingSinceNanos() {
     return waitingSince;
   }
 
   @Override
-  public void cut() {
+  public void abort() {
     cancel("the node has stalled");
   }
 }

@@ -19,7 +19,7 @@ public record ForwardingContext(PeerChannels channels, StalledStreamMonitor stal
   private static final int ON_READY_BYTES = 512 * 1024;
 
   /// @throws IllegalArgumentException if the target's address is malformed
-  ClientCall<BulkMessage<WriteFrame>, Receipt> call(RelayTarget target) {
+  ClientCall<BulkMessage<WriteFrame>, Receipt> newCall(RelayTarget target) {
     return channels
         .channel(target.getAddress(), ServerNames.ofNode(Role.STORAGE, target.getName()))
         .newCall(BulkMethods.write(), CallOptions.DEFAULT.withOnReadyThreshold(ON_READY_BYTES));

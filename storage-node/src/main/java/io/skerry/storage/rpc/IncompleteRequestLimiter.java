@@ -31,58 +31,58 @@ public final class IncompleteRequestLimiter implements ServerInterceptor {
     if (caller.role() != Role.USER) {
       return next.startCall(call, headers);
     }
-    Semaphore places = users.computeIfAbsent(caller.name(), name -> new Semaphore(maxCalls));
-    if (!places.tryAcquire()) {
+    Semaphore permits = users.computeIfAbsent(caller.name(), name -> new Semaphore(maxCalls));
+    if (!permits.tryAcquire()) {
       return ErrorTrailer.refuse(
           call, ErrorCode.BUSY, "this user has too many incomplete requests");
     }
-    boolean single = call.getMethodDescriptor().getType().clientSendsOneMessage();
-    return new Arriving<>(next.startCall(call, headers), places, single);
+    boolean unary = call.getMethodDescriptor().getType().clientSendsOneMessage();
+    return new ReleasingListener<>(next.startCall(call, headers), permits, unary);
   }
 
   /// Releases the permit once the request reaches the service. gRPC serializes listener callbacks.
-  private static final class Arriving<A> extends SimpleForwardingServerCallListener<A> {
-    private final Semaphore places;
-    private final boolean single;
-    private boolean arrived;
+  private static final class ReleasingListener<A> extends SimpleForwardingServerCallListener<A> {
+    private final Semaphore permits;
+    private final boolean unary;
+    private boolean released;
 
     /// @param unary whether the service receives the message only after the client half-closes
-    Arriving(ServerCall.Listener<A> listener, Semaphore places, boolean single) {
+    ReleasingListener(ServerCall.Listener<A> listener, Semaphore permits, boolean unary) {
       super(listener);
-      this.places = places;
-      this.single = single;
+      this.permits = permits;
+      this.unary = unary;
     }
 
-    private void arrived() {
-      if (!arrived) {
-        arrived = true;
-        places.release();
+    private void release() {
+      if (!released) {
+        released = true;
+        permits.release();
       }
     }
 
     @Override
     public void onMessage(A message) {
-      if (!single) {
-        arrived();
+      if (!unary) {
+        release();
       }
       super.onMessage(message);
     }
 
     @Override
     public void onHalfClose() {
-      arrived();
+      release();
       super.onHalfClose();
     }
 
     @Override
     public void onCancel() {
-      arrived();
+      release();
       super.onCancel();
     }
 
     @Override
     public void onComplete() {
-      arrived();
+      release();
       super.onComplete();
     }
   }

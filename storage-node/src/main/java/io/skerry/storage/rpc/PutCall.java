@@ -23,15 +23,16 @@ import org.jspecify.annotations.Nullable;
 
 /// Writes a chunk that arrives in a single message, with the same validation as [WriteCall].
 final class PutCall {
-  private final ChunkCalls calls;
+  private final ChunkCallContext context;
   private final PeerIdentity caller;
   private final ServerCallStreamObserver<Receipt> responses;
-  private Optional<StreamLimiter.Entry> place = Optional.empty();
+  private Optional<StreamLimiter.Permit> permit = Optional.empty();
   private Object chunk = "unknown";
   private boolean closed;
 
-  PutCall(ChunkCalls calls, PeerIdentity caller, ServerCallStreamObserver<Receipt> responses) {
-    this.calls = calls;
+  PutCall(
+      ChunkCallContext context, PeerIdentity caller, ServerCallStreamObserver<Receipt> responses) {
+    this.context = context;
     this.caller = caller;
     this.responses = responses;
   }
@@ -40,44 +41,44 @@ final class PutCall {
   synchronized void begin(BulkMessage<PutRequest> request) {
     responses.setOnCancelHandler(this::close);
     try {
-      var member = calls.serving();
-      var permitted =
-          calls.permitted(
+      var member = context.requireServing();
+      var authorized =
+          context.authorize(
               member, request.envelope().getHeader().getCapability(), ChunkOperation.WRITE, caller);
-      chunk = permitted.key();
-      calls.space().get().require();
+      chunk = authorized.key();
+      context.space().get().requireFreeSpace();
       Thread worker = Thread.currentThread();
-      place =
+      permit =
           Optional.of(
-              calls
+              context
                   .puts()
-                  .enter(
-                      permitted.capability().principal(),
+                  .acquire(
+                      authorized.capability().principal(),
                       () -> {
                         if (Thread.currentThread() == worker) {
-                          store(permitted, request);
+                          store(authorized, request);
                         } else {
-                          calls.workers().execute(() -> store(permitted, request));
+                          context.workers().execute(() -> store(authorized, request));
                         }
                       },
-                      this::busy));
+                      this::rejectBusy));
       if (closed) {
-        place.get().leave();
+        permit.get().release();
       }
     } catch (RuntimeException e) {
       fail(e);
     }
   }
 
-  private synchronized void busy() {
+  private synchronized void rejectBusy() {
     fail(new ChunkRefusedException(ErrorCode.BUSY, "too many concurrent writes on this node"));
   }
 
-  private synchronized void store(PresentedCapability permitted, BulkMessage<PutRequest> request) {
+  private synchronized void store(PresentedCapability authorized, BulkMessage<PutRequest> request) {
     if (closed) {
       return;
     }
-    int epoch = permitted.capability().epoch();
+    int epoch = authorized.capability().epoch();
     WriteEnd end = request.envelope().getEnd();
     try {
       int blockBytes = request.envelope().getHeader().getBlockBytes();
@@ -88,34 +89,34 @@ final class PutCall {
                   () ->
                       new ChunkRefusedException(
                           ErrorCode.INVALID_ARGUMENT, "malformed put: it has no blocks"));
-      IncomingChunkValidator assembly = new IncomingChunkValidator(blockBytes);
-      List<EncryptedBlock> blocks = assembly.accept(ChunkMessages.run(run));
-      assembly.finish(end.getLength(), end.getChecksum());
-      Optional<ChunkRecord> existing = calls.store().find(permitted.key());
+      IncomingChunkValidator validator = new IncomingChunkValidator(blockBytes);
+      List<EncryptedBlock> blocks = validator.accept(ChunkMessages.run(run));
+      validator.finish(end.getLength(), end.getChecksum());
+      Optional<ChunkRecord> existing = context.store().find(authorized.key());
       if (existing.isPresent()) {
-        answer(same(existing.get(), end), epoch);
+        sendReceipt(requireMatch(existing.get(), end), epoch);
         return;
       }
-      try (ChunkWrite write = calls.store().write(permitted.key(), blockBytes, epoch)) {
+      try (ChunkWrite write = context.store().write(authorized.key(), blockBytes, epoch)) {
         blocks.forEach(write::append);
-        var encrypted = write.encrypt(end.getLength(), end.getChecksum());
-        var _ = encrypted.whenCompleteAsync(this::encrypted, calls.workers());
+        var committed = write.commit(end.getLength(), end.getChecksum());
+        var _ = committed.whenCompleteAsync(this::onCommitted, context.workers());
       }
-      calls.counters().bytesWritten().add(run.length());
+      context.counters().bytesWritten().add(run.length());
     } catch (RuntimeException e) {
       fail(e);
     }
   }
 
-  private static ChunkRecord same(ChunkRecord existing, WriteEnd end) {
-    if (!existing.same(end.getLength(), end.getChecksum())) {
+  private static ChunkRecord requireMatch(ChunkRecord existing, WriteEnd end) {
+    if (!existing.matches(end.getLength(), end.getChecksum())) {
       throw new ChunkRefusedException(
           ErrorCode.CHUNK_CONFLICT, existing.key() + " already exists with different data");
     }
     return existing;
   }
 
-  private synchronized void encrypted(@Nullable ChunkRecord stored, @Nullable Throwable failure) {
+  private synchronized void onCommitted(@Nullable ChunkRecord stored, @Nullable Throwable failure) {
     if (closed) {
       return;
     }
@@ -123,8 +124,8 @@ final class PutCall {
       if (failure != null) {
         fail(failure);
       } else if (stored != null) {
-        calls.counters().chunksWritten().increment();
-        answer(stored, stored.epoch());
+        context.counters().chunksWritten().increment();
+        sendReceipt(stored, stored.epoch());
       }
     } catch (RuntimeException e) {
       fail(e);
@@ -132,8 +133,8 @@ final class PutCall {
   }
 
   /// Sends the receipt. Signing one requires a valid lease.
-  private void answer(ChunkRecord stored, int epoch) {
-    Receipt receipt = ChunkMessages.receipt(calls.serving().receipt(stored, epoch));
+  private void sendReceipt(ChunkRecord stored, int epoch) {
+    Receipt receipt = ChunkMessages.receipt(context.requireServing().receipt(stored, epoch));
     close();
     responses.onNext(receipt);
     responses.onCompleted();
@@ -144,13 +145,13 @@ final class PutCall {
       return;
     }
     close();
-    responses.onError(ErrorMapper.answer(failure, chunk, calls.counters()));
+    responses.onError(ErrorMapper.toStatusException(failure, chunk, context.counters()));
   }
 
   private synchronized void close() {
     if (!closed) {
       closed = true;
-      place.ifPresent(StreamLimiter.Entry::leave);
+      permit.ifPresent(StreamLimiter.Permit::release);
     }
   }
 }

@@ -28,25 +28,25 @@ final class ReadCall implements StalledStreamMonitor.Stream {
   private static final int FRAME_BYTES = 256 * 1024;
 
   /// Large enough to hand a normal client read to the transport at once, so that its capability
-  /// cannot expire midway on a slow link. Only fast sequential readers request more per call
-  /// (ADR 0115).
+  /// cannot expire midway on a slow link. Only fast sequential readers request more per call (ADR
+  /// 0022).
   private static final int ON_READY_BYTES = 1 << 20;
 
-  private final ChunkCalls calls;
+  private final ChunkCallContext context;
   private final PeerIdentity caller;
-  private final PeerCertificate shown = PeerCertificate.SHOWN.get();
+  private final PeerCertificate certificate = PeerCertificate.CURRENT.get();
   private final ServerCallStreamObserver<BulkMessage<ReadFrame>> frames;
-  private Optional<StreamLimiter.Entry> place = Optional.empty();
+  private Optional<StreamLimiter.Permit> permit = Optional.empty();
   private Optional<Range> range = Optional.empty();
   private long expiresAtMillis;
   private boolean closed;
   private volatile long waitingSince = NOT_WAITING;
 
   ReadCall(
-      ChunkCalls calls,
+      ChunkCallContext context,
       PeerIdentity caller,
       ServerCallStreamObserver<BulkMessage<ReadFrame>> frames) {
-    this.calls = calls;
+    this.context = context;
     this.caller = caller;
     this.frames = frames;
   }
@@ -55,58 +55,59 @@ final class ReadCall implements StalledStreamMonitor.Stream {
     frames.setOnCancelHandler(this::close);
     frames.setOnReadyThreshold(ON_READY_BYTES);
     frames.setOnReadyHandler(this::pump);
-    calls.stalls().add(this);
-    enter(request);
+    context.stalls().add(this);
+    requestPermit(request);
   }
 
-  private synchronized void enter(ReadRequest request) {
+  private synchronized void requestPermit(ReadRequest request) {
     try {
-      var member = calls.serving();
-      var permitted = calls.permitted(member, request.getCapability(), ChunkOperation.READ, caller);
-      expiresAtMillis = permitted.capability().expiresAtMillis();
+      var member = context.requireServing();
+      var authorized =
+          context.authorize(member, request.getCapability(), ChunkOperation.READ, caller);
+      expiresAtMillis = authorized.capability().expiresAtMillis();
       Thread worker = Thread.currentThread();
-      Runnable proceed = () -> admitted(permitted.key(), request);
-      StreamLimiter.Entry entry =
-          calls
+      Runnable proceed = () -> onAdmitted(authorized.key(), request);
+      StreamLimiter.Permit entry =
+          context
               .reads()
-              .enter(
-                  permitted.capability().principal(),
+              .acquire(
+                  authorized.capability().principal(),
                   () -> {
                     if (Thread.currentThread() == worker) {
                       proceed.run();
                     } else {
-                      calls.workers().execute(proceed);
+                      context.workers().execute(proceed);
                     }
                   },
-                  this::busy);
-      place = Optional.of(entry);
+                  this::rejectBusy);
+      permit = Optional.of(entry);
       if (closed) {
-        entry.leave();
+        entry.release();
       }
     } catch (RuntimeException e) {
       fail(e, "unknown");
     }
   }
 
-  private synchronized void busy() {
+  private synchronized void rejectBusy() {
     fail(
         new ChunkRefusedException(ErrorCode.BUSY, "too many concurrent reads on this node"),
         "unknown");
   }
 
-  private synchronized void admitted(ChunkKey key, ReadRequest request) {
+  private synchronized void onAdmitted(ChunkKey key, ReadRequest request) {
     if (closed) {
       return;
     }
-    if (request.getDoubted()) {
-      calls.doubts().heard(key);
+    if (request.getSuspect()) {
+      context.suspects().addClientReport(key);
       close();
       frames.onCompleted();
       return;
     }
     try {
       ChunkRecord chunk =
-          calls
+          context
               .store()
               .find(key)
               .orElseThrow(
@@ -124,35 +125,36 @@ final class ReadCall implements StalledStreamMonitor.Stream {
     if (closed || range.isEmpty()) {
       return;
     }
-    Range left = range.get();
+    Range remaining = range.get();
     try {
       while (frames.isReady() && !closed) {
         waitingSince = NOT_WAITING;
-        Membership member = calls.serving(); // abort a long read if the lease has expired
-        RevocationInterceptor.require(calls.membership(), shown);
+        Membership member = context.requireServing(); // abort a long read if the lease has expired
+        RevocationInterceptor.requireNotRevoked(context.membership(), certificate);
         requireUnexpired(member);
-        EncryptedRun run = calls.store().read(left.chunk, left.next, left.frameBlocks());
+        EncryptedRun run =
+            context.store().read(remaining.chunk, remaining.next, remaining.frameBlocks());
         int bytes = run.payload().remaining();
-        frames.onNext(left.frame(run));
-        calls.store().release(run); // gRPC has copied it into its own buffers
-        calls.counters().bytesRead().add(bytes);
-        if (left.advance(run.checksums().size())) {
+        frames.onNext(remaining.frame(run));
+        context.store().release(run); // gRPC has copied it into its own buffers
+        context.counters().bytesRead().add(bytes);
+        if (remaining.advance(run.checksums().size())) {
           close();
           frames.onCompleted();
           return;
         }
       }
-      waitingSince = calls.nanoClock().getAsLong();
+      waitingSince = context.nanoClock().getAsLong();
     } catch (RuntimeException e) {
-      fail(e, left.chunk.key());
+      fail(e, remaining.chunk.key());
     }
   }
 
   /// Aborts a user's read when its capability expires (P5). Servers are exempt because they copy
   /// whole chunks at a limited rate.
   private void requireUnexpired(Membership member) {
-    if (!caller.role().server()
-        && member.leaderTime(calls.nanoClock().getAsLong()) >= expiresAtMillis) {
+    if (!caller.role().isServer()
+        && member.leaderTime(context.nanoClock().getAsLong()) >= expiresAtMillis) {
       throw new ChunkRefusedException(
           ErrorCode.CAPABILITY_REFUSED, "the capability expired during the read");
     }
@@ -164,9 +166,9 @@ final class ReadCall implements StalledStreamMonitor.Stream {
     }
     if (failure instanceof ChunkRefusedException refusal
         && refusal.code() == ErrorCode.CHECKSUM_MISMATCH) {
-      calls.counters().checksumMismatches().increment();
+      context.counters().checksumMismatches().increment();
       if (chunk instanceof ChunkKey key) {
-        calls.doubts().noticed(key);
+        context.suspects().add(key);
       }
       log.atError()
           .addKeyValue("chunk", chunk)
@@ -174,7 +176,7 @@ final class ReadCall implements StalledStreamMonitor.Stream {
           .log("checksum mismatch");
     }
     close();
-    frames.onError(ErrorMapper.answer(failure, chunk, calls.counters()));
+    frames.onError(ErrorMapper.toStatusException(failure, chunk, context.counters()));
   }
 
   private synchronized void close() {
@@ -183,25 +185,25 @@ final class ReadCall implements StalledStreamMonitor.Stream {
     }
     closed = true;
     waitingSince = NOT_WAITING;
-    calls.stalls().remove(this);
-    place.ifPresent(StreamLimiter.Entry::leave);
+    context.stalls().remove(this);
+    permit.ifPresent(StreamLimiter.Permit::release);
   }
 
   @Override
-  public long silentSinceNanos() {
+  public long waitingSinceNanos() {
     return waitingSince;
   }
 
   @Override
-  public void cut() {
-    calls.workers().execute(this::stalled);
+  public void abort() {
+    context.workers().execute(this::failIfStalled);
   }
 
-  private synchronized void stalled() {
+  private synchronized void failIfStalled() {
     if (waitingSince != NOT_WAITING) {
       fail(
           new ChunkRefusedException(ErrorCode.UNAVAILABLE, "the reader has stalled"),
-          range.<Object>map(left -> left.chunk.key()).orElse("unknown"));
+          range.<Object>map(remaining -> remaining.chunk.key()).orElse("unknown"));
     }
   }
 
@@ -225,14 +227,18 @@ final class ReadCall implements StalledStreamMonitor.Stream {
       if (from < 0 || count < 0 || from > total || count > total - from) {
         throw new ChunkRefusedException(
             ErrorCode.INVALID_ARGUMENT,
-            "invalid range starting at block " + Integer.toUnsignedString(from) + ": the chunk has " + total + " blocks");
+            "invalid range starting at block "
+                + Integer.toUnsignedString(from)
+                + ": the chunk has "
+                + total
+                + " blocks");
       }
       return new Range(chunk, from, from + count);
     }
 
     int frameBlocks() {
-      int fitting = FRAME_BYTES / chunk.blockBytes();
-      return Math.min(end - next, Math.max(1, fitting));
+      int blocksPerFrame = FRAME_BYTES / chunk.blockBytes();
+      return Math.min(end - next, Math.max(1, blocksPerFrame));
     }
 
     BulkMessage<ReadFrame> frame(EncryptedRun run) {

@@ -3,8 +3,8 @@ package io.skerry.storage.rpc;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
-import io.skerry.proto.rpc.MemberAnswer;
 import io.skerry.proto.rpc.Receipt;
+import io.skerry.proto.rpc.RelayReply;
 import io.skerry.proto.rpc.RelayTarget;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
@@ -22,33 +22,33 @@ import java.util.List;
 final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteResponder {
   private static final int MAX_TARGETS = 8;
 
-  private final ChunkCalls calls;
-  private final ForwardingContext onward;
-  private final ServerCallStreamObserver<MemberAnswer> responses;
-  private final WriteCall own;
+  private final ChunkCallContext context;
+  private final ForwardingContext forwarding;
+  private final ServerCallStreamObserver<RelayReply> responses;
+  private final WriteCall localWrite;
   private final List<ForwardedWrite> replicas = new ArrayList<>();
 
   /// Frames that the local write has requested but that have not yet been requested from the
   /// client.
-  private int wanted;
+  private int pendingDemand;
 
-  private int unanswered = 1;
-  private boolean over;
+  private int pendingResults = 1;
+  private boolean finished;
 
   RelayCall(
-      ChunkCalls calls,
+      ChunkCallContext context,
       PeerIdentity caller,
-      ForwardingContext onward,
-      ServerCallStreamObserver<MemberAnswer> responses) {
-    this.calls = calls;
-    this.onward = onward;
+      ForwardingContext forwarding,
+      ServerCallStreamObserver<RelayReply> responses) {
+    this.context = context;
+    this.forwarding = forwarding;
     this.responses = responses;
-    this.own = new WriteCall(calls, caller, this);
+    this.localWrite = new WriteCall(context, caller, this);
   }
 
   void begin() {
     responses.disableAutoRequest();
-    own.begin();
+    localWrite.begin();
   }
 
   @Override
@@ -58,42 +58,45 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
       return;
     }
     List<ForwardedWrite> others = replicas();
-    others.forEach(copy -> copy.pass(message));
-    calls.counters().bytesPassedOn().add((long) others.size() * message.payloadBytes());
-    own.onNext(message);
+    others.forEach(replica -> replica.forward(message));
+    context.counters().bytesForwarded().add((long) others.size() * message.payloadBytes());
+    localWrite.onNext(message);
   }
 
   /// Starts forwarding only after the local write has authorized the caller.
   private void begin(BulkMessage<WriteFrame> message) {
     WriteHeader header = message.envelope().getHeader();
-    if (!sound(header)) {
-      own.onError(new IllegalArgumentException("malformed"));
-      refuse(
+    if (!isValid(header)) {
+      localWrite.onError(new IllegalArgumentException("malformed"));
+      sendError(
           ErrorTrailer.exception(
               ErrorCode.INVALID_ARGUMENT,
-              "malformed relay: expected at most " + MAX_TARGETS + " targets, all for the same chunk"));
+              "malformed relay: expected at most "
+                  + MAX_TARGETS
+                  + " targets, all for the same chunk"));
       return;
     }
-    own.onNext(message);
+    localWrite.onNext(message);
     List<ForwardedWrite> opened = new ArrayList<>();
     synchronized (this) {
-      if (over || !replicas.isEmpty()) {
+      if (finished || !replicas.isEmpty()) {
         return;
       }
-      for (RelayTarget target : header.getOnwardList()) {
-        opened.add(new ForwardedWrite(target, onward.stalls(), this::grant, this::answer));
+      for (RelayTarget target : header.getForwardToList()) {
+        opened.add(
+            new ForwardedWrite(target, forwarding.stalls(), this::requestFrames, this::sendResult));
       }
       replicas.addAll(opened);
-      unanswered += opened.size();
+      pendingResults += opened.size();
     }
     for (int i = 0; i < opened.size(); i++) {
-      opened.get(i).open(onward, BulkMessage.of(frame(header, header.getOnward(i))));
+      opened.get(i).open(forwarding, BulkMessage.of(frame(header, header.getForwardTo(i))));
     }
   }
 
-  private static boolean sound(WriteHeader header) {
-    return header.getOnwardCount() <= MAX_TARGETS
-        && header.getOnwardList().stream()
+  private static boolean isValid(WriteHeader header) {
+    return header.getForwardToCount() <= MAX_TARGETS
+        && header.getForwardToList().stream()
             .map(RelayTarget::getCapability)
             .allMatch(
                 proof ->
@@ -103,7 +106,7 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
 
   private static WriteFrame frame(WriteHeader header, RelayTarget target) {
     return WriteFrame.newBuilder()
-        .setHeader(header.toBuilder().clearOnward().setCapability(target.getCapability()))
+        .setHeader(header.toBuilder().clearForwardTo().setCapability(target.getCapability()))
         .build();
   }
 
@@ -114,61 +117,63 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
   @Override
   public void request() {
     synchronized (this) {
-      wanted++;
+      pendingDemand++;
     }
-    grant();
+    requestFrames();
   }
 
-  private void grant() {
-    int now;
+  private void requestFrames() {
+    int count;
     synchronized (this) {
-      if (wanted == 0 || over || replicas.stream().anyMatch(ForwardedWrite::crowded)) {
+      if (pendingDemand == 0
+          || finished
+          || replicas.stream().anyMatch(ForwardedWrite::isQueueFull)) {
         return;
       }
-      now = wanted;
-      wanted = 0;
+      count = pendingDemand;
+      pendingDemand = 0;
     }
-    responses.request(now);
+    responses.request(count);
   }
 
   /// Does not recycle the buffer, which may still be queued for forwarding.
   @Override
-  public void stored(BlockRun blocks) {}
+  public void onStored(BlockRun blocks) {}
 
   @Override
-  public void receipt(Receipt receipt) {
-    answer(MemberAnswer.newBuilder().setNode(receipt.getNode()).setReceipt(receipt).build());
+  public void sendReceipt(Receipt receipt) {
+    sendResult(RelayReply.newBuilder().setNode(receipt.getNode()).setReceipt(receipt).build());
   }
 
-  private void answer(MemberAnswer response) {
+  private void sendResult(RelayReply response) {
     synchronized (this) {
-      if (over) {
+      if (finished) {
         return;
       }
       responses.onNext(response);
-      unanswered--;
-      if (unanswered == 0) {
-        over = true;
+      pendingResults--;
+      if (pendingResults == 0) {
+        finished = true;
         responses.onCompleted();
       }
     }
-    grant(); // a failed target no longer applies backpressure
+    requestFrames(); // a failed target no longer applies backpressure
   }
 
   @Override
-  public void refuse(StatusRuntimeException reason) {
+  public void sendError(StatusRuntimeException reason) {
     synchronized (this) {
-      if (over) {
+      if (finished) {
         return;
       }
-      over = true;
+      finished = true;
       responses.onError(reason);
     }
-    replicas().forEach(copy -> copy.cancel("the relay node rejected the write"));
+    replicas().forEach(replica -> replica.cancel("the relay node rejected the write"));
   }
 
   @Override
-  public void whenGone(Runnable action) {
+  public void setCancelHandler(Runnable action) {
     responses.setOnCancelHandler(
         () -> {
           action.run();
@@ -178,19 +183,19 @@ final class RelayCall implements StreamObserver<BulkMessage<WriteFrame>>, WriteR
 
   private void abandon() {
     synchronized (this) {
-      over = true;
+      finished = true;
     }
-    replicas().forEach(copy -> copy.cancel("the writer disconnected"));
+    replicas().forEach(replica -> replica.cancel("the writer disconnected"));
   }
 
   @Override
   public void onError(Throwable failure) {
-    own.onError(failure);
+    localWrite.onError(failure);
     abandon();
   }
 
   @Override
   public void onCompleted() {
-    own.onCompleted();
+    localWrite.onCompleted();
   }
 }

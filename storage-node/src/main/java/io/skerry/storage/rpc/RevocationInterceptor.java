@@ -25,7 +25,7 @@ public final class RevocationInterceptor implements ServerInterceptor {
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
     try {
-      require(membership, PeerCertificate.SHOWN.get());
+      requireNotRevoked(membership, PeerCertificate.CURRENT.get());
     } catch (ChunkRefusedException e) {
       return ErrorTrailer.refuse(call, e.code(), String.valueOf(e.getMessage()));
     }
@@ -35,9 +35,12 @@ public final class RevocationInterceptor implements ServerInterceptor {
   /// Checks a certificate. Also called during streams, which a client can keep open indefinitely.
   ///
   /// @throws ChunkRefusedException `UNAUTHENTICATED` if it was revoked
-  static void require(MembershipView membership, PeerCertificate shown) {
-    if (membership.serving().filter(member -> member.revocations().refuse(shown)).isPresent()) {
-      String name = shown.identity().map(PeerIdentity::name).orElse("the caller");
+  static void requireNotRevoked(MembershipView membership, PeerCertificate certificate) {
+    if (membership
+        .serving()
+        .filter(member -> member.revocations().isRevoked(certificate))
+        .isPresent()) {
+      String name = certificate.identity().map(PeerIdentity::name).orElse("the caller");
       throw new ChunkRefusedException(
           ErrorCode.UNAUTHENTICATED, "the certificate of " + name + " was revoked");
     }

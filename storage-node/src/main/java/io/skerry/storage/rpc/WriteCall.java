@@ -35,35 +35,35 @@ final class WriteCall
   /// Bounded because the chunk cannot be repaired or deleted on this node until the write ends.
   private static final long GRACE_MILLIS = TimeUnit.HOURS.toMillis(1);
 
-  private final ChunkCalls calls;
+  private final ChunkCallContext context;
   private final PeerIdentity caller;
-  private final PeerCertificate shown = PeerCertificate.SHOWN.get();
-  private final Congestion congestion = CallerCongestion.OF_CALL.get();
-  private final WriteResponder sender;
-  private Optional<StreamLimiter.Entry> place = Optional.empty();
+  private final PeerCertificate certificate = PeerCertificate.CURRENT.get();
+  private final Congestion congestion = CongestionInterceptor.CONGESTION.get();
+  private final WriteResponder responder;
+  private Optional<StreamLimiter.Permit> permit = Optional.empty();
   private Optional<Target> target = Optional.empty();
-  private long endsAtMillis;
+  private long deadlineMillis;
   private boolean ended;
   private boolean closed;
   private volatile long waitingSince = NOT_WAITING;
-  private volatile long lostBefore;
+  private volatile long congestionBaselineNanos;
 
-  WriteCall(ChunkCalls calls, PeerIdentity caller, WriteResponder sender) {
-    this.calls = calls;
+  WriteCall(ChunkCallContext context, PeerIdentity caller, WriteResponder responder) {
+    this.context = context;
     this.caller = caller;
-    this.sender = sender;
+    this.responder = responder;
   }
 
   void begin() {
-    sender.whenGone(this::close);
-    calls.stalls().add(this);
+    responder.setCancelHandler(this::close);
+    context.stalls().add(this);
     requestNext();
   }
 
   private void requestNext() {
-    waitingSince = calls.nanoClock().getAsLong();
-    lostBefore = congestion.lostNanos();
-    sender.request();
+    waitingSince = context.nanoClock().getAsLong();
+    congestionBaselineNanos = congestion.delayNanos();
+    responder.request();
   }
 
   @Override
@@ -72,57 +72,58 @@ final class WriteCall
     if (closed) {
       return;
     }
-    place.ifPresent(StreamLimiter.Entry::resume);
+    permit.ifPresent(StreamLimiter.Permit::resume);
     try {
       WriteFrame frame = message.envelope();
       switch (frame.getFrameCase()) {
-        case HEADER -> header(frame.getHeader());
-        case END -> end(frame.getEnd());
+        case HEADER -> onHeader(frame.getHeader());
+        case END -> onEnd(frame.getEnd());
         case BLOCKS, FRAME_NOT_SET ->
-            blocks(message.run().orElseThrow(() -> invalid("empty frame")));
+            onBlocks(message.run().orElseThrow(() -> invalid("empty frame")));
       }
     } catch (RuntimeException e) {
       fail(e);
     }
   }
 
-  private void header(WriteHeader header) {
+  private void onHeader(WriteHeader header) {
     if (target.isPresent()) {
       throw invalid("duplicate header");
     }
-    var member = calls.serving();
-    var permitted = calls.permitted(member, header.getCapability(), ChunkOperation.WRITE, caller);
-    calls.space().get().require();
+    var member = context.requireServing();
+    var authorized =
+        context.authorize(member, header.getCapability(), ChunkOperation.WRITE, caller);
+    context.space().get().requireFreeSpace();
     Target opened =
         new Target(
-            permitted.key(),
-            permitted.capability().epoch(),
+            authorized.key(),
+            authorized.capability().epoch(),
             header.getBlockBytes(),
             new IncomingChunkValidator(header.getBlockBytes()));
     target = Optional.of(opened);
-    endsAtMillis = permitted.capability().expiresAtMillis() + GRACE_MILLIS;
-    StreamLimiter.Entry entry =
-        calls
+    deadlineMillis = authorized.capability().expiresAtMillis() + GRACE_MILLIS;
+    StreamLimiter.Permit entry =
+        context
             .writes()
-            .enter(
-                permitted.capability().principal(),
-                () -> calls.workers().execute(() -> admitted(opened)),
-                this::busy);
-    place = Optional.of(entry);
+            .acquire(
+                authorized.capability().principal(),
+                () -> context.workers().execute(() -> onAdmitted(opened)),
+                this::rejectBusy);
+    permit = Optional.of(entry);
     if (closed) {
-      entry.leave();
+      entry.release();
     }
   }
 
-  private synchronized void admitted(Target opened) {
+  private synchronized void onAdmitted(Target opened) {
     if (closed) {
       return;
     }
     try {
-      opened.existing = calls.store().find(opened.key);
+      opened.existing = context.store().find(opened.key);
       if (opened.existing.isEmpty()) {
         opened.write =
-            Optional.of(calls.store().write(opened.key, opened.blockBytes, opened.epoch));
+            Optional.of(context.store().write(opened.key, opened.blockBytes, opened.epoch));
       }
       requestNext();
       requestNext();
@@ -131,58 +132,59 @@ final class WriteCall
     }
   }
 
-  private synchronized void busy() {
+  private synchronized void rejectBusy() {
     fail(new ChunkRefusedException(ErrorCode.BUSY, "too many concurrent writes on this node"));
   }
 
-  private void blocks(BlockRun message) {
-    Target open = opened();
+  private void onBlocks(BlockRun message) {
+    Target open = requireTarget();
     requireAllowed();
     // Check on every frame: many writes may have started while there was space for only one.
-    calls.space().get().require();
+    context.space().get().requireFreeSpace();
     EncryptedRun run = ChunkMessages.run(message);
-    for (EncryptedBlock block : open.assembly.accept(run)) {
+    for (EncryptedBlock block : open.validator.accept(run)) {
       open.write.ifPresent(write -> write.append(block));
     }
-    calls.counters().bytesWritten().add(run.payload().remaining());
-    sender.stored(message);
+    context.counters().bytesWritten().add(run.payload().remaining());
+    responder.onStored(message);
     requestNext();
   }
 
   private void requireAllowed() {
-    RevocationInterceptor.require(calls.membership(), shown);
-    long nanos = calls.nanoClock().getAsLong();
-    if (calls
+    RevocationInterceptor.requireNotRevoked(context.membership(), certificate);
+    long nanos = context.nanoClock().getAsLong();
+    if (context
         .membership()
         .serving()
-        .filter(it -> it.leaderTime(nanos) > endsAtMillis)
+        .filter(it -> it.leaderTime(nanos) > deadlineMillis)
         .isPresent()) {
       // A client that still has write permission sends the chunk again.
-      throw new ChunkRefusedException(ErrorCode.CAPABILITY_REFUSED, "the write exceeded its time limit");
+      throw new ChunkRefusedException(
+          ErrorCode.CAPABILITY_REFUSED, "the write exceeded its time limit");
     }
   }
 
-  private void end(WriteEnd end) {
-    Target open = opened();
+  private void onEnd(WriteEnd end) {
+    Target open = requireTarget();
     requireAllowed();
     ended = true;
-    open.assembly.finish(end.getLength(), end.getChecksum());
+    open.validator.finish(end.getLength(), end.getChecksum());
     if (open.write.isPresent()) {
-      var encrypted = open.write.get().encrypt(end.getLength(), end.getChecksum());
+      var committed = open.write.get().commit(end.getLength(), end.getChecksum());
       var _ =
-          encrypted.whenCompleteAsync(
-              (chunk, failure) -> encrypted(chunk, failure), calls.workers());
+          committed.whenCompleteAsync(
+              (chunk, failure) -> onCommitted(chunk, failure), context.workers());
       return;
     }
     ChunkRecord existing = open.existing.orElseThrow();
-    if (!existing.same(end.getLength(), end.getChecksum())) {
+    if (!existing.matches(end.getLength(), end.getChecksum())) {
       throw new ChunkRefusedException(
           ErrorCode.CHUNK_CONFLICT, open.key + " already exists with different data");
     }
-    answer(existing, open.epoch);
+    sendReceipt(existing, open.epoch);
   }
 
-  private synchronized void encrypted(@Nullable ChunkRecord chunk, @Nullable Throwable failure) {
+  private synchronized void onCommitted(@Nullable ChunkRecord chunk, @Nullable Throwable failure) {
     if (closed) {
       return;
     }
@@ -190,8 +192,8 @@ final class WriteCall
       if (failure != null) {
         fail(failure);
       } else if (chunk != null) {
-        calls.counters().chunksWritten().increment();
-        answer(chunk, chunk.epoch());
+        context.counters().chunksWritten().increment();
+        sendReceipt(chunk, chunk.epoch());
       }
     } catch (RuntimeException e) {
       fail(e);
@@ -199,13 +201,13 @@ final class WriteCall
   }
 
   /// Sends the receipt. Signing one requires a valid lease.
-  private void answer(ChunkRecord chunk, int epoch) {
-    Receipt receipt = ChunkMessages.receipt(calls.serving().receipt(chunk, epoch));
+  private void sendReceipt(ChunkRecord chunk, int epoch) {
+    Receipt receipt = ChunkMessages.receipt(context.requireServing().receipt(chunk, epoch));
     close();
-    sender.receipt(receipt);
+    responder.sendReceipt(receipt);
   }
 
-  private Target opened() {
+  private Target requireTarget() {
     if (ended) {
       throw invalid("frame after the end frame");
     }
@@ -230,7 +232,7 @@ final class WriteCall
     }
     Object chunk = target.<Object>map(open -> open.key).orElse("unknown");
     close();
-    sender.refuse(ErrorMapper.answer(failure, chunk, calls.counters()));
+    responder.sendError(ErrorMapper.toStatusException(failure, chunk, context.counters()));
   }
 
   private synchronized void close() {
@@ -239,45 +241,45 @@ final class WriteCall
     }
     closed = true;
     waitingSince = NOT_WAITING;
-    calls.stalls().remove(this);
+    context.stalls().remove(this);
     target.flatMap(open -> open.write).ifPresent(ChunkWrite::close);
-    place.ifPresent(StreamLimiter.Entry::leave);
+    permit.ifPresent(StreamLimiter.Permit::release);
   }
 
   @Override
-  public long silentSinceNanos() {
+  public long waitingSinceNanos() {
     return waitingSince;
   }
 
   @Override
-  public void rest() {
-    calls.workers().execute(this::restNow);
+  public void onIdle() {
+    context.workers().execute(this::suspendIfIdle);
   }
 
-  private synchronized void restNow() {
+  private synchronized void suspendIfIdle() {
     if (waitingSince != NOT_WAITING) {
-      place.ifPresent(StreamLimiter.Entry::rest);
+      permit.ifPresent(StreamLimiter.Permit::suspend);
     }
   }
 
   @Override
   public long congestedNanos() {
-    return congestion.lostNanos() - lostBefore;
+    return congestion.delayNanos() - congestionBaselineNanos;
   }
 
   @Override
-  public void cut() {
-    calls.workers().execute(this::stalled);
+  public void abort() {
+    context.workers().execute(this::failIfStalled);
   }
 
-  private synchronized void stalled() {
+  private synchronized void failIfStalled() {
     if (waitingSince != NOT_WAITING) {
       fail(new ChunkRefusedException(ErrorCode.UNAVAILABLE, "the sender has stalled"));
     }
   }
 
-  private static ChunkRefusedException invalid(String what) {
-    return new ChunkRefusedException(ErrorCode.INVALID_ARGUMENT, "malformed write: " + what);
+  private static ChunkRefusedException invalid(String problem) {
+    return new ChunkRefusedException(ErrorCode.INVALID_ARGUMENT, "malformed write: " + problem);
   }
 
   /// The chunk being written, as described by the header.
@@ -285,15 +287,15 @@ final class WriteCall
     private final ChunkKey key;
     private final int epoch;
     private final int blockBytes;
-    private final IncomingChunkValidator assembly;
+    private final IncomingChunkValidator validator;
     private Optional<ChunkRecord> existing = Optional.empty();
     private Optional<ChunkWrite> write = Optional.empty();
 
-    private Target(ChunkKey key, int epoch, int blockBytes, IncomingChunkValidator assembly) {
+    private Target(ChunkKey key, int epoch, int blockBytes, IncomingChunkValidator validator) {
       this.key = key;
       this.epoch = epoch;
       this.blockBytes = blockBytes;
-      this.assembly = assembly;
+      this.validator = validator;
     }
   }
 }

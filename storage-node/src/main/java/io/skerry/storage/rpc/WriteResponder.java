@@ -9,24 +9,24 @@ import io.skerry.transport.marshal.BulkMethods;
 /// The response side of a [WriteCall]. No method is called after the receipt or an error.
 interface WriteResponder {
   /// Registers an action to run if the sender cancels. Must be called while the call is starting.
-  void whenGone(Runnable action);
+  void setCancelHandler(Runnable action);
 
   /// Requests one more frame.
   void request();
 
   /// Signals that the store no longer needs the blocks' buffer.
-  void stored(BlockRun blocks);
+  void onStored(BlockRun blocks);
 
-  void receipt(Receipt receipt);
+  void sendReceipt(Receipt receipt);
 
-  void refuse(StatusRuntimeException reason);
+  void sendError(StatusRuntimeException reason);
 
   /// Returns the responder for a direct (not relayed) write.
   static WriteResponder of(ServerCallStreamObserver<Receipt> responses) {
     responses.disableAutoRequest();
     return new WriteResponder() {
       @Override
-      public void whenGone(Runnable action) {
+      public void setCancelHandler(Runnable action) {
         responses.setOnCancelHandler(action);
       }
 
@@ -36,18 +36,18 @@ interface WriteResponder {
       }
 
       @Override
-      public void stored(BlockRun blocks) {
+      public void onStored(BlockRun blocks) {
         BulkMethods.release(blocks);
       }
 
       @Override
-      public void receipt(Receipt receipt) {
+      public void sendReceipt(Receipt receipt) {
         responses.onNext(receipt);
         responses.onCompleted();
       }
 
       @Override
-      public void refuse(StatusRuntimeException reason) {
+      public void sendError(StatusRuntimeException reason) {
         responses.onError(reason);
       }
     };

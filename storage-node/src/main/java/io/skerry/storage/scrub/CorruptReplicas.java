@@ -15,17 +15,17 @@ import java.util.function.Predicate;
 /// of its metadata group until it is replaced, deleted or verified successfully. Not persisted: the
 /// leader stores what was reported, and scrubbing finds the rest again. Thread-safe.
 public final class CorruptReplicas {
-  private static final int MAX_KEPT = 4_096;
-  private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int MAX_ENTRIES = 4_096;
+  private static final long REPORT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /// Delay before a corrupt replica is verified again, in case the read error was transient.
-  private static final long BELIEVED_NANOS = TimeUnit.HOURS.toNanos(1);
+  private static final long RECHECK_INTERVAL_NANOS = TimeUnit.HOURS.toNanos(1);
 
   private final LongSupplier nanoClock;
-  private final Map<ChunkKey, Copy> replicas = new LinkedHashMap<>();
+  private final Map<ChunkKey, ReplicaState> replicas = new LinkedHashMap<>();
 
   /// @param reported whether a leader has acknowledged the report
-  private record Copy(long readAtNanos, boolean told, long toldAtNanos) {}
+  private record ReplicaState(long readAtNanos, boolean reported, long reportedAtNanos) {}
 
   /// @param nanoClock a monotonic clock
   public CorruptReplicas(LongSupplier nanoClock) {
@@ -37,26 +37,26 @@ public final class CorruptReplicas {
   /// @return whether the replica was newly added
   public synchronized boolean add(ChunkKey key) {
     long now = nanoClock.getAsLong();
-    Copy known = replicas.get(key);
-    if (known == null && !room()) {
+    ReplicaState existing = replicas.get(key);
+    if (existing == null && !ensureCapacity()) {
       return false;
     }
     replicas.put(
         key,
-        known == null
-            ? new Copy(now, false, now)
-            : new Copy(now, known.told(), known.toldAtNanos()));
-    return known == null;
+        existing == null
+            ? new ReplicaState(now, false, now)
+            : new ReplicaState(now, existing.reported(), existing.reportedAtNanos()));
+    return existing == null;
   }
 
   /// Returns whether another entry fits, evicting a reported one if necessary.
-  synchronized boolean room() {
-    if (replicas.size() < MAX_KEPT) {
+  synchronized boolean ensureCapacity() {
+    if (replicas.size() < MAX_ENTRIES) {
       return true;
     }
-    Iterator<Copy> oldest = replicas.values().iterator();
+    Iterator<ReplicaState> oldest = replicas.values().iterator();
     while (oldest.hasNext()) {
-      if (oldest.next().told()) {
+      if (oldest.next().reported()) {
         oldest.remove();
         return true;
       }
@@ -65,33 +65,34 @@ public final class CorruptReplicas {
   }
 
   /// Removes a replica that was verified successfully, replaced or deleted.
-  public synchronized void gone(ChunkKey key) {
+  public synchronized void remove(ChunkKey key) {
     replicas.remove(key);
   }
 
   /// Returns whether the replica failed verification so recently that reading it again is
   /// pointless.
-  public synchronized boolean known(ChunkKey key) {
-    Copy copy = replicas.get(key);
-    return copy != null && believed(copy);
+  public synchronized boolean isKnownCorrupt(ChunkKey key) {
+    ReplicaState state = replicas.get(key);
+    return state != null && isRecent(state);
   }
 
-  private boolean believed(Copy copy) {
-    return nanoClock.getAsLong() - copy.readAtNanos() < BELIEVED_NANOS;
+  private boolean isRecent(ReplicaState state) {
+    return nanoClock.getAsLong() - state.readAtNanos() < RECHECK_INTERVAL_NANOS;
   }
 
   /// Returns a replica that is due to be verified again.
-  synchronized Optional<ChunkKey> unsure() {
+  synchronized Optional<ChunkKey> nextToRecheck() {
     return replicas.entrySet().stream()
-        .filter(entry -> !believed(entry.getValue()))
+        .filter(entry -> !isRecent(entry.getValue()))
         .map(Map.Entry::getKey)
         .findFirst();
   }
 
   /// Returns up to `max` replicas of a metadata group that are due to be reported.
-  public synchronized List<ChunkKey> news(int group, int max) {
+  public synchronized List<ChunkKey> dueReports(int group, int max) {
     long now = nanoClock.getAsLong();
-    Predicate<Copy> due = copy -> !copy.told() || now - copy.toldAtNanos() >= REPEAT_NANOS;
+    Predicate<ReplicaState> due =
+        state -> !state.reported() || now - state.reportedAtNanos() >= REPORT_INTERVAL_NANOS;
     return replicas.entrySet().stream()
         .filter(entry -> entry.getKey().chunk().group() == group && due.test(entry.getValue()))
         .limit(max)
@@ -100,15 +101,16 @@ public final class CorruptReplicas {
   }
 
   /// Records that the leader has acknowledged these reports.
-  public synchronized void told(List<ChunkKey> reported) {
+  public synchronized void markReported(List<ChunkKey> keys) {
     long now = nanoClock.getAsLong();
-    reported.forEach(
+    keys.forEach(
         key ->
-            replicas.computeIfPresent(key, (k, copy) -> new Copy(copy.readAtNanos(), true, now)));
+            replicas.computeIfPresent(
+                key, (k, state) -> new ReplicaState(state.readAtNanos(), true, now)));
   }
 
-  synchronized boolean allTold() {
-    return replicas.values().stream().allMatch(Copy::told);
+  synchronized boolean allReported() {
+    return replicas.values().stream().allMatch(ReplicaState::reported);
   }
 
   synchronized List<ChunkKey> all() {
@@ -120,7 +122,7 @@ public final class CorruptReplicas {
   }
 
   /// Describes up to `max` corrupt replicas for the health endpoint.
-  public synchronized List<String> named(int max) {
+  public synchronized List<String> describe(int max) {
     List<String> names = new ArrayList<>();
     replicas.keySet().stream().limit(max).map(ChunkKey::toString).forEach(names::add);
     return names;

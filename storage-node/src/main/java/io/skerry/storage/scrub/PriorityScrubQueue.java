@@ -17,11 +17,11 @@ public final class PriorityScrubQueue {
 
   /// Client reports of the same chunk are accepted once per interval, so that repeating them cannot
   /// overload the disk.
-  private static final long HEARD_NANOS = TimeUnit.MINUTES.toNanos(10);
+  private static final long CLIENT_REPORT_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(10);
 
   private final LongSupplier nanoClock;
   private final BlockingQueue<ChunkKey> waiting = new ArrayBlockingQueue<>(MAX_WAITING);
-  private final Map<ChunkKey, Long> heard = new LinkedHashMap<>();
+  private final Map<ChunkKey, Long> clientReports = new LinkedHashMap<>();
 
   /// @param nanoClock a monotonic clock
   public PriorityScrubQueue(LongSupplier nanoClock) {
@@ -29,30 +29,30 @@ public final class PriorityScrubQueue {
   }
 
   /// Queues a chunk for which this node detected a checksum mismatch.
-  public void noticed(ChunkKey key) {
+  public void add(ChunkKey key) {
     if (!waiting.contains(key)) {
       boolean _ = waiting.offer(key);
     }
   }
 
   /// Queues a chunk that a client reported as corrupt, subject to rate limiting.
-  public synchronized void heard(ChunkKey key) {
+  public synchronized void addClientReport(ChunkKey key) {
     long now = nanoClock.getAsLong();
-    Iterator<Long> oldest = heard.values().iterator();
-    while (oldest.hasNext() && now - oldest.next() >= HEARD_NANOS) {
+    Iterator<Long> oldest = clientReports.values().iterator();
+    while (oldest.hasNext() && now - oldest.next() >= CLIENT_REPORT_INTERVAL_NANOS) {
       oldest.remove();
     }
-    if (heard.size() < MAX_WAITING && heard.putIfAbsent(key, now) == null) {
-      noticed(key);
+    if (clientReports.size() < MAX_WAITING && clientReports.putIfAbsent(key, now) == null) {
+      add(key);
     }
   }
 
-  boolean any() {
+  boolean hasPending() {
     return !waiting.isEmpty();
   }
 
   /// Returns the next chunk, waiting up to `millis` for one.
-  Optional<ChunkKey> next(long millis) throws InterruptedException {
+  Optional<ChunkKey> poll(long millis) throws InterruptedException {
     return Optional.ofNullable(waiting.poll(millis, TimeUnit.MILLISECONDS));
   }
 }

@@ -16,27 +16,27 @@ import java.util.List;
 /// @param clean whether a pass has completed and no known corruption remains
 /// @param last the last chunk verified in the current pass
 record ScrubProgress(
-    long beganMillis, long endedMillis, boolean under, boolean sound, ChunkKey last) {
+    long startedMillis, long completedMillis, boolean inProgress, boolean clean, ChunkKey last) {
   static final ScrubProgress NONE = new ScrubProgress(0, 0, false, false, ChunkKey.BEFORE_ALL);
 
   private static final String HEADING = "skerry-storage-scrub-v1";
   private static final int FIELDS = 7;
   private static final int HEX = 16;
 
-  ScrubProgress begun(long nowMillis) {
-    return new ScrubProgress(nowMillis, endedMillis, true, sound, ChunkKey.BEFORE_ALL);
+  ScrubProgress startPass(long nowMillis) {
+    return new ScrubProgress(nowMillis, completedMillis, true, clean, ChunkKey.BEFORE_ALL);
   }
 
-  ScrubProgress at(ChunkKey chunk) {
-    return new ScrubProgress(beganMillis, endedMillis, under, sound, chunk);
+  ScrubProgress advanceTo(ChunkKey chunk) {
+    return new ScrubProgress(startedMillis, completedMillis, inProgress, clean, chunk);
   }
 
-  ScrubProgress ended(long nowMillis) {
-    return new ScrubProgress(beganMillis, nowMillis, false, sound, ChunkKey.BEFORE_ALL);
+  ScrubProgress completePass(long nowMillis) {
+    return new ScrubProgress(startedMillis, nowMillis, false, clean, ChunkKey.BEFORE_ALL);
   }
 
-  ScrubProgress withClean(boolean now) {
-    return new ScrubProgress(beganMillis, endedMillis, under, now, last);
+  ScrubProgress withClean(boolean isClean) {
+    return new ScrubProgress(startedMillis, completedMillis, inProgress, isClean, last);
   }
 
   /// Loads the progress. A missing or corrupt file only causes an early pass.
@@ -69,10 +69,10 @@ record ScrubProgress(
     String line =
         "%d %d %s %s %d %x %x"
             .formatted(
-                beganMillis,
-                endedMillis,
-                under,
-                sound,
+                startedMillis,
+                completedMillis,
+                inProgress,
+                clean,
                 last.pg(),
                 last.chunk().high(),
                 last.chunk().low());

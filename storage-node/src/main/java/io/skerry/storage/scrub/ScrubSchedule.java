@@ -14,12 +14,12 @@ public record ScrubSchedule(Duration period, long maxBytesPerSecond) {
   private static final long MIN_BYTES_PER_SECOND = 1 << 20;
 
   /// Rate multiplier while no client is being served.
-  private static final int TIMES_WHEN_IDLE = 4;
+  private static final int IDLE_SPEEDUP = 4;
 
   /// Returns the time until the next pass. A clock that was set back does not postpone it.
-  long millisToPass(long lastBeganMillis, long nowMillis) {
-    long pause = period.toMillis() / PARTS * (PARTS - 1);
-    return nowMillis < lastBeganMillis ? 0 : Math.max(0, lastBeganMillis + pause - nowMillis);
+  long millisUntilNextPass(long lastStartMillis, long nowMillis) {
+    long interval = period.toMillis() / PARTS * (PARTS - 1);
+    return nowMillis < lastStartMillis ? 0 : Math.max(0, lastStartMillis + interval - nowMillis);
   }
 
   /// Returns the read rate for a pass over `storedBytes`.
@@ -28,6 +28,6 @@ public record ScrubSchedule(Duration period, long maxBytesPerSecond) {
   long bytesPerSecond(long storedBytes, boolean busy) {
     long steady =
         Math.max(MIN_BYTES_PER_SECOND, storedBytes / Math.max(1, period.toSeconds() / PARTS));
-    return Math.min(maxBytesPerSecond, busy ? steady : TIMES_WHEN_IDLE * steady);
+    return Math.min(maxBytesPerSecond, busy ? steady : IDLE_SPEEDUP * steady);
   }
 }

@@ -28,38 +28,38 @@ public final class Scrubber implements AutoCloseable {
   /// Bounds the wait for the final progress write, which blocks if the disk is hung.
   private static final long STOP_MILLIS = 5_000;
 
-  private static final int KEYS_AT_ONCE = 256;
-  private static final long MAX_LOOK_MILLIS = 60_000;
+  private static final int BATCH_KEYS = 256;
+  private static final long MAX_WAIT_MILLIS = 60_000;
 
   /// Delay while scrubbing is paused, reports are backed up, or the disk returns errors.
-  private static final long TROUBLE_MILLIS = 5_000;
+  private static final long RETRY_MILLIS = 5_000;
 
-  private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long SAVE_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /// A replica that is being replaced or deleted also fails verification, but only once.
-  private static final int READS = 2;
+  private static final int READ_ATTEMPTS = 2;
 
   private final DiskStore store;
-  private final CorruptReplicas damaged;
-  private final PriorityScrubQueue doubts;
-  private final ScrubSchedule pace;
-  private final Around around;
+  private final CorruptReplicas corruptReplicas;
+  private final PriorityScrubQueue suspects;
+  private final ScrubSchedule schedule;
+  private final NodeState nodeState;
   private final Path file;
   private final Clock clock;
   private final LongAdder bytesRead = new LongAdder();
-  private final LongAdder found = new LongAdder();
+  private final LongAdder corruptFound = new LongAdder();
   private final Thread thread;
   private volatile ScrubProgress progress;
-  private long keptAtNanos = System.nanoTime();
+  private long savedAtNanos = System.nanoTime();
   private long storedBytes;
 
   /// The last chunk of the current run (see [#endOfRun]) at the time the pass entered it.
   private Optional<ChunkKey> lastOfRun = Optional.empty();
 
   /// Whether a full pass has completed since the disk's state was last unknown.
-  private boolean surveyed;
+  private boolean fullyScrubbed;
 
-  private boolean gathering;
+  private boolean blobGcEnabled;
 
   /// The node-wide state that a scrubber depends on.
   ///
@@ -67,115 +67,119 @@ public final class Scrubber implements AutoCloseable {
   ///   scrubber
   /// @param busy whether clients are being served
   /// @param paused whether only suspect chunks should be verified
-  public record Around(ChunkStore node, BooleanSupplier busy, BooleanSupplier paused) {}
+  public record NodeState(ChunkStore allDisks, BooleanSupplier busy, BooleanSupplier paused) {}
 
   /// @param file where progress is persisted
   public Scrubber(
       DiskStore store,
-      CorruptReplicas damaged,
-      PriorityScrubQueue doubts,
-      ScrubSchedule pace,
-      Around around,
+      CorruptReplicas corruptReplicas,
+      PriorityScrubQueue suspects,
+      ScrubSchedule schedule,
+      NodeState nodeState,
       Path file,
       Clock clock) {
     this.store = store;
-    this.damaged = damaged;
-    this.doubts = doubts;
-    this.pace = pace;
-    this.around = around;
+    this.corruptReplicas = corruptReplicas;
+    this.suspects = suspects;
+    this.schedule = schedule;
+    this.nodeState = nodeState;
     this.file = file;
     this.clock = clock;
     this.progress = ScrubProgress.read(file);
-    this.surveyed = progress.sound();
+    this.fullyScrubbed = progress.clean();
     this.thread = Thread.ofPlatform().name("scrub").daemon().unstarted(this::run);
   }
 
   public void start() {
-    store.tellDoubts(doubts::noticed);
+    store.setSuspectListener(suspects::add);
     thread.start();
   }
 
   private void run() {
     try {
       while (true) {
-        long wait = store.failure().isPresent() ? rest() : step();
-        Optional<ChunkKey> suspect = doubts.next(wait).filter(key -> !damaged.known(key));
-        Optional<ChunkKey> next = suspect.or(damaged::unsure);
+        long wait = store.failure().isPresent() ? resetProgress() : scrubBatch();
+        Optional<ChunkKey> suspect =
+            suspects.poll(wait).filter(key -> !corruptReplicas.isKnownCorrupt(key));
+        Optional<ChunkKey> next = suspect.or(corruptReplicas::nextToRecheck);
         if (next.isPresent()) {
-          check(next.get(), pace::maxBytesPerSecond);
+          check(next.get(), schedule::maxBytesPerSecond);
         }
       }
     } catch (InterruptedException e) {
       if (store.failure().isPresent()) {
-        var _ = rest();
+        var _ = resetProgress();
       } else {
-        keep();
+        checkpoint();
       }
     }
   }
 
   /// Forces a full pass after a restart, because undetected corruption may have caused the store's
   /// failure. Returns the time to wait.
-  private long rest() {
-    if (progress.beganMillis() != 0) {
+  private long resetProgress() {
+    if (progress.startedMillis() != 0) {
       progress = ScrubProgress.NONE;
-      surveyed = false;
-      write();
+      fullyScrubbed = false;
+      saveProgress();
     }
-    return MAX_LOOK_MILLIS;
+    return MAX_WAIT_MILLIS;
   }
 
   /// Verifies the next batch of chunks.
   ///
   /// @return milliseconds to wait before the next batch
-  private long step() throws InterruptedException {
-    gather();
-    if (around.paused().getAsBoolean()) {
-      return TROUBLE_MILLIS;
+  private long scrubBatch() throws InterruptedException {
+    updateBlobGc();
+    if (nodeState.paused().getAsBoolean()) {
+      return RETRY_MILLIS;
     }
-    ScrubProgress now = progress;
-    if (!now.under()) {
-      long wait = pace.millisToPass(now.beganMillis(), clock.millis());
+    ScrubProgress current = progress;
+    if (!current.inProgress()) {
+      long wait = schedule.millisUntilNextPass(current.startedMillis(), clock.millis());
       if (wait > 0) {
-        return Math.min(wait, MAX_LOOK_MILLIS);
+        return Math.min(wait, MAX_WAIT_MILLIS);
       }
-      progress = now.begun(clock.millis());
+      progress = current.startPass(clock.millis());
       lastOfRun = Optional.empty();
     }
-    if (!damaged.room()) {
-      return TROUBLE_MILLIS; // further corruption could not be reported
+    if (!corruptReplicas.ensureCapacity()) {
+      return RETRY_MILLIS; // further corruption could not be reported
     }
     try {
       storedBytes = store.bytes();
-      List<ChunkKey> next = store.behind(progress.last(), KEYS_AT_ONCE);
+      List<ChunkKey> next = store.keysAfter(progress.last(), BATCH_KEYS);
       for (ChunkKey key : next) {
-        if (cameLater(key)) {
-          progress = progress.at(endOfRun(key));
+        if (isNewerThanPass(key)) {
+          progress = progress.advanceTo(endOfRun(key));
           return 0;
         }
-        if (!check(key, () -> pace.bytesPerSecond(storedBytes, around.busy().getAsBoolean()))) {
-          return TROUBLE_MILLIS;
+        if (!check(
+            key, () -> schedule.bytesPerSecond(storedBytes, nodeState.busy().getAsBoolean()))) {
+          return RETRY_MILLIS;
         }
-        progress = progress.at(key);
-        if (doubts.any() || !damaged.room() || around.paused().getAsBoolean()) {
+        progress = progress.advanceTo(key);
+        if (suspects.hasPending()
+            || !corruptReplicas.ensureCapacity()
+            || nodeState.paused().getAsBoolean()) {
           return 0;
         }
       }
-      if (next.size() < KEYS_AT_ONCE) {
-        end();
+      if (next.size() < BATCH_KEYS) {
+        completePass();
       }
       return 0;
     } catch (RuntimeException e) {
       log.atWarn().addKeyValue("error", e.getMessage()).log("scrub cannot list chunks");
-      return TROUBLE_MILLIS;
+      return RETRY_MILLIS;
     }
   }
 
   /// Returns whether the chunk was written after the pass entered its run. Such chunks wait for the
   /// next pass, since they may arrive faster than they are scrubbed.
-  private boolean cameLater(ChunkKey key) {
+  private boolean isNewerThanPass(ChunkKey key) {
     if (lastOfRun.filter(last -> endOfRun(last).equals(endOfRun(key))).isEmpty()) {
-      lastOfRun = store.upTo(endOfRun(key));
+      lastOfRun = store.floorKey(endOfRun(key));
       return false;
     }
     return key.chunk().low() > lastOfRun.get().chunk().low();
@@ -187,35 +191,38 @@ public final class Scrubber implements AutoCloseable {
   }
 
   /// Enables blob garbage collection only while the disk has no known corruption.
-  private void gather() {
-    boolean allowed = sound();
-    if (allowed != gathering) {
+  private void updateBlobGc() {
+    boolean allowed = isClean();
+    if (allowed != blobGcEnabled) {
       try {
-        store.gather(allowed);
-        gathering = allowed;
+        store.setBlobGcEnabled(allowed);
+        blobGcEnabled = allowed;
       } catch (ChunkRefusedException e) {
-        log.atWarn().addKeyValue("error", e.getMessage()).log("cannot configure blob garbage collection");
+        log.atWarn()
+            .addKeyValue("error", e.getMessage())
+            .log("cannot configure blob garbage collection");
       }
     }
   }
 
   /// Ignores corruption on other disks, which may never be repaired.
-  private boolean sound() {
+  private boolean isClean() {
     try {
-      return surveyed && damaged.all().stream().noneMatch(key -> store.find(key).isPresent());
+      return fullyScrubbed
+          && corruptReplicas.all().stream().noneMatch(key -> store.find(key).isPresent());
     } catch (RuntimeException e) {
       log.atWarn().addKeyValue("error", e.getMessage()).log("cannot locate corrupt replicas");
       return false; // they may be on this disk
     }
   }
 
-  private void end() {
-    progress = progress.ended(clock.millis());
-    surveyed = true;
-    keep();
+  private void completePass() {
+    progress = progress.completePass(clock.millis());
+    fullyScrubbed = true;
+    checkpoint();
     log.atInfo()
-        .addKeyValue("millis", progress.endedMillis() - progress.beganMillis())
-        .addKeyValue("corruptReplicas", damaged.size())
+        .addKeyValue("millis", progress.completedMillis() - progress.startedMillis())
+        .addKeyValue("corruptReplicas", corruptReplicas.size())
         .log("scrub pass completed");
   }
 
@@ -223,12 +230,12 @@ public final class Scrubber implements AutoCloseable {
   ///
   /// @return false if a temporary resource shortage prevented it
   private boolean check(ChunkKey key, LongSupplier bytesPerSecond) throws InterruptedException {
-    Optional<String> fault = Optional.empty();
+    Optional<String> corruption = Optional.empty();
     try {
-      for (int read = 0; read < READS; read++) {
-        fault = fault(key, bytesPerSecond);
-        if (fault.isEmpty()) {
-          damaged.gone(key);
+      for (int attempt = 0; attempt < READ_ATTEMPTS; attempt++) {
+        corruption = findCorruption(key, bytesPerSecond);
+        if (corruption.isEmpty()) {
+          corruptReplicas.remove(key);
           break;
         }
       }
@@ -245,28 +252,30 @@ public final class Scrubber implements AutoCloseable {
           .addKeyValue("error", e.getMessage())
           .log("scrub cannot read chunk");
     }
-    if (fault.isPresent() && damaged.add(key)) {
-      found.increment();
-      gather();
+    if (corruption.isPresent() && corruptReplicas.add(key)) {
+      corruptFound.increment();
+      updateBlobGc();
       log.atError()
           .addKeyValue("chunk", key)
-          .addKeyValue("error", fault.get())
+          .addKeyValue("error", corruption.get())
           .log("corrupt replica found");
     }
-    if (System.nanoTime() - keptAtNanos >= KEEP_NANOS) {
-      keep();
+    if (System.nanoTime() - savedAtNanos >= SAVE_INTERVAL_NANOS) {
+      checkpoint();
     }
     return true;
   }
 
   /// Returns a description of the replica's corruption, or empty if it is intact or absent.
-  private Optional<String> fault(ChunkKey key, LongSupplier bytesPerSecond) {
+  private Optional<String> findCorruption(ChunkKey key, LongSupplier bytesPerSecond) {
     try {
-      Optional<ChunkRecord> chunk = around.node().find(key);
+      Optional<ChunkRecord> chunk = nodeState.allDisks().find(key);
       chunk.ifPresent(
-          copy ->
+          replica ->
               ChunkVerification.verify(
-                  around.node(), copy, bytes -> read(bytes, bytesPerSecond.getAsLong())));
+                  nodeState.allDisks(),
+                  replica,
+                  bytes -> throttle(bytes, bytesPerSecond.getAsLong())));
       return Optional.empty();
     } catch (ChunkRefusedException e) {
       if (e.code() != ErrorCode.CHECKSUM_MISMATCH) {
@@ -277,7 +286,7 @@ public final class Scrubber implements AutoCloseable {
   }
 
   /// Counts the bytes and sleeps to enforce the rate.
-  private void read(int bytes, long bytesPerSecond) {
+  private void throttle(int bytes, long bytesPerSecond) {
     bytesRead.add(bytes);
     try {
       TimeUnit.NANOSECONDS.sleep(TimeUnit.SECONDS.toNanos(bytes) / bytesPerSecond);
@@ -289,24 +298,27 @@ public final class Scrubber implements AutoCloseable {
 
   /// Persists progress only if all corruption found so far has been reported, so that a restart
   /// does not skip it.
-  private void keep() {
-    if (damaged.allTold()) {
-      progress = progress.withClean(sound());
-      write();
+  private void checkpoint() {
+    if (corruptReplicas.allReported()) {
+      progress = progress.withClean(isClean());
+      saveProgress();
     }
   }
 
-  private void write() {
-    keptAtNanos = System.nanoTime();
+  private void saveProgress() {
+    savedAtNanos = System.nanoTime();
     try {
       progress.write(file);
     } catch (IOException e) {
-      log.atWarn().addKeyValue("file", file).addKeyValue("error", e).log("cannot save scrub progress");
+      log.atWarn()
+          .addKeyValue("file", file)
+          .addKeyValue("error", e)
+          .log("cannot save scrub progress");
     }
   }
 
   /// Returns false once the disk has failed.
-  public boolean atWork() {
+  public boolean isActive() {
     return store.failure().isEmpty();
   }
 
@@ -316,13 +328,13 @@ public final class Scrubber implements AutoCloseable {
   }
 
   /// Corrupt replicas found since the node started.
-  public LongAdder found() {
-    return found;
+  public LongAdder corruptFound() {
+    return corruptFound;
   }
 
   /// Returns the end of the last complete pass in epoch milliseconds, or 0 if there was none.
-  public long endedMillis() {
-    return progress.endedMillis();
+  public long lastCompletedMillis() {
+    return progress.completedMillis();
   }
 
   /// Stops the thread. Must be called before the store is closed.

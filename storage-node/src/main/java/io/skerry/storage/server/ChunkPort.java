@@ -11,8 +11,8 @@ import io.skerry.daemon.config.StorageConfig;
 import io.skerry.daemon.runtime.StartRefusedException;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.storage.chunk.MembershipView;
-import io.skerry.storage.rpc.CallerCongestion;
 import io.skerry.storage.rpc.ChunkServiceEndpoint;
+import io.skerry.storage.rpc.CongestionInterceptor;
 import io.skerry.storage.rpc.IncompleteRequestLimiter;
 import io.skerry.storage.rpc.RevocationInterceptor;
 import io.skerry.transport.net.HeapBudget;
@@ -37,15 +37,15 @@ final class ChunkPort implements AutoCloseable {
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
   /// Budget for enlarged windows. They use direct memory, whose limit equals the heap size.
-  private static final long MAX_WIDE_BYTES = HeapBudget.bytes() / 8;
+  private static final long WINDOW_BUDGET_BYTES = HeapBudget.bytes() / 8;
 
   private static final int MAX_CALLS_PER_CONNECTION = 128;
-  private static final int MAX_ARRIVING = 8 * MAX_CALLS_PER_CONNECTION;
+  private static final int MAX_INCOMPLETE_REQUESTS = 8 * MAX_CALLS_PER_CONNECTION;
   private static final long HANDSHAKE_SECONDS = 10;
   private static final long KEEP_ALIVE_SECONDS = 30;
 
   /// On a slow link, a ping can be queued behind megabytes of blocks.
-  private static final long PING_SECONDS = 90;
+  private static final long PING_TIMEOUT_SECONDS = 90;
 
   private static final long IDLE_MINUTES = 10;
   private static final long STOP_SECONDS = 5;
@@ -70,37 +70,38 @@ final class ChunkPort implements AutoCloseable {
       throws StartRefusedException {
     HostPort listen = config.listen();
     int window = (int) config.writeWindow().bytes();
-    FlowControlWindows wide = new FlowControlWindows(window, MAX_WIDE_BYTES, System::nanoTime);
-    Consumer<Sockets.Opened> watch = opened -> wide.watch(opened.frames());
-    CallerCongestion congestion = new CallerCongestion();
+    FlowControlWindows windows =
+        new FlowControlWindows(window, WINDOW_BUDGET_BYTES, System::nanoTime);
+    Consumer<Sockets.Opened> onConnect = opened -> windows.register(opened.http2());
+    CongestionInterceptor congestion = new CongestionInterceptor();
     EventLoopGroup loops =
         new MultiThreadIoEventLoopGroup(
             Math.min(MAX_LOOPS, NettyRuntime.availableProcessors()),
             new DefaultThreadFactory("chunk-io", true),
-            Sockets.loops());
+            Sockets.ioHandlerFactory());
     try {
       Server server =
           NettyServerBuilder.forAddress(listen.socketAddress())
               .sslContext(Sockets.tls(tls.serverContext()))
               .bossEventLoopGroup(loops)
               .workerEventLoopGroup(loops)
-              .channelFactory(() -> Sockets.server(watch.andThen(congestion::watch)))
-              .withChildOption(ChannelOption.ALLOCATOR, Sockets.memory())
+              .channelFactory(() -> Sockets.server(onConnect.andThen(congestion::register)))
+              .withChildOption(ChannelOption.ALLOCATOR, Sockets.allocator())
               .executor(workers)
               .intercept(congestion)
               .intercept(
                   // interceptors run last to first
-                  new IncompleteRequestLimiter(maxArriving())) 
+                  new IncompleteRequestLimiter(maxIncompleteRequests()))
               .intercept(new RevocationInterceptor(membership))
               .intercept(new AuthorizationInterceptor(config.cluster()))
-              .addService(MalformedRequests.refused(service.bindService()))
+              .addService(MalformedRequests.guard(service.bindService()))
               .maxInboundMessageSize(MAX_MESSAGE_BYTES)
               .maxInboundMetadataSize(MAX_HEADER_BYTES)
               .flowControlWindow(window)
               .maxConcurrentCallsPerConnection(MAX_CALLS_PER_CONNECTION)
               .handshakeTimeout(HANDSHAKE_SECONDS, TimeUnit.SECONDS)
               .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS)
-              .keepAliveTimeout(PING_SECONDS, TimeUnit.SECONDS)
+              .keepAliveTimeout(PING_TIMEOUT_SECONDS, TimeUnit.SECONDS)
               .permitKeepAliveTime(KEEP_ALIVE_SECONDS / 2, TimeUnit.SECONDS)
               .permitKeepAliveWithoutCalls(true)
               .maxConnectionIdle(IDLE_MINUTES, TimeUnit.MINUTES)
@@ -116,15 +117,15 @@ final class ChunkPort implements AutoCloseable {
   }
 
   /// Limits one user's incomplete requests to half of the heap, unless the heap is very small.
-  private static int maxArriving() {
+  private static int maxIncompleteRequests() {
     long fitting = HeapBudget.bytes() / 2 / MAX_MESSAGE_BYTES;
-    return Math.clamp(fitting, MAX_CALLS_PER_CONNECTION, MAX_ARRIVING);
+    return Math.clamp(fitting, MAX_CALLS_PER_CONNECTION, MAX_INCOMPLETE_REQUESTS);
   }
 
   /// Binds a port briefly, to detect a conflict before any data is opened.
   ///
   /// @throws StartRefusedException if the port cannot be bound
-  static void tryOut(HostPort listen) throws StartRefusedException {
+  static void checkAvailable(HostPort listen) throws StartRefusedException {
     try (ServerSocket socket = new ServerSocket()) {
       socket.setReuseAddress(true);
       socket.bind(listen.socketAddress());

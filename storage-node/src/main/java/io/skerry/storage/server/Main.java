@@ -14,9 +14,9 @@ public final class Main {
   /// After a disk failure, the node exits for a restart only if it has run this long. An earlier
   /// failure means that restarting did not help, so it stays out of service and its data is
   /// repaired elsewhere.
-  private static final Duration MIN_SERVED = Duration.ofHours(1);
+  private static final Duration MIN_UPTIME_FOR_RESTART = Duration.ofHours(1);
 
-  private static final Duration MAX_NOTES = Duration.ofSeconds(5);
+  private static final Duration SAVE_STATE_TIMEOUT = Duration.ofSeconds(5);
 
   private Main() {}
 
@@ -25,14 +25,15 @@ public final class Main {
   }
 
   private static void run(Path file) throws StartRefusedException, InterruptedException {
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     StorageServer server = StorageServer.start(StorageConfig.read(file));
     Daemon.serve(server);
     String failure = server.awaitFailure();
-    if (System.nanoTime() - began >= MIN_SERVED.toNanos()
-        || ResourceExhaustion.ofDescriptors(failure)) {
+    if (System.nanoTime() - startNanos >= MIN_UPTIME_FOR_RESTART.toNanos()
+        || ResourceExhaustion.isOutOfFileDescriptors(failure)) {
       // Exit so that the service manager restarts the node.
-      boolean _ = Thread.ofPlatform().daemon().start(server::prepareNextStart).join(MAX_NOTES);
+      boolean _ =
+          Thread.ofPlatform().daemon().start(server::prepareNextStart).join(SAVE_STATE_TIMEOUT);
       Daemon.fail(Role.STORAGE, failure + "; a restart may help");
     }
   }

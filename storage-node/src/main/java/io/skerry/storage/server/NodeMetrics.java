@@ -2,9 +2,9 @@ package io.skerry.storage.server;
 
 import io.skerry.daemon.runtime.ServerMetrics;
 import io.skerry.storage.disks.DiskSet;
-import io.skerry.storage.heartbeat.GroupLoops;
+import io.skerry.storage.heartbeat.GroupHeartbeatLoops;
 import io.skerry.storage.heartbeat.TaskExecutor;
-import io.skerry.storage.rpc.ChunkCalls;
+import io.skerry.storage.rpc.ChunkCallContext;
 import io.skerry.storage.scrub.CorruptReplicas;
 import io.skerry.storage.scrub.Scrubber;
 import io.skerry.storage.store.RocksChunkStore;
@@ -28,7 +28,7 @@ final class NodeMetrics {
     metrics.counter(
         "skerry_storage_forwarded_bytes_total",
         "Encrypted bytes forwarded to other replicas on behalf of writers.",
-        counters.bytesPassedOn()::sum);
+        counters.bytesForwarded()::sum);
     metrics.counter(
         "skerry_storage_chunks_written_total",
         "Chunks stored for writers.",
@@ -44,7 +44,7 @@ final class NodeMetrics {
         "Local disk reads that failed checksum verification.",
         counters.checksumMismatches()::sum);
     metrics.counter(
-        "skerry_storage_requests_rejected_total", "Requests rejected.", counters.refusals()::sum);
+        "skerry_storage_requests_rejected_total", "Requests rejected.", counters.rejections()::sum);
   }
 
   static void bindDisks(ServerMetrics metrics, DiskSet disks) {
@@ -59,7 +59,7 @@ final class NodeMetrics {
     metrics.gauge(
         "skerry_storage_logical_bytes",
         "User data in the stored chunks, before compression.",
-        () -> disks.sum(RocksChunkStore::contentBytes));
+        () -> disks.sum(RocksChunkStore::logicalBytes));
     metrics.gauge(
         "skerry_storage_disk_free_bytes",
         "Free space on all disks.",
@@ -71,15 +71,18 @@ final class NodeMetrics {
     metrics.gauge(
         "skerry_storage_disks_failed",
         "Disks taken out of service after a failure.",
-        () -> disks.lost().size());
+        () -> disks.failedDisks().size());
     metrics.gauge(
         "skerry_storage_commits_queued",
         "Writes waiting to be committed to disk.",
-        () -> disks.sum(RocksChunkStore::waitingCommits));
+        () -> disks.sum(RocksChunkStore::queuedCommits));
   }
 
   static void bindQueues(
-      ServerMetrics metrics, ChunkCalls calls, TaskExecutor tasks, GroupLoops groups) {
+      ServerMetrics metrics,
+      ChunkCallContext calls,
+      TaskExecutor tasks,
+      GroupHeartbeatLoops groups) {
     metrics.gauge(
         "skerry_storage_writes_active",
         "Writes in progress.",
@@ -93,7 +96,8 @@ final class NodeMetrics {
         "skerry_storage_reads_queued", "Reads waiting for admission.", calls.reads()::waiting);
     metrics.gauge(
         "skerry_storage_tasks_queued", "Queued tasks from metadata leaders.", tasks::queued);
-    metrics.gauge("skerry_storage_fetches_active", "Chunk fetches in progress.", tasks::fetching);
+    metrics.gauge(
+        "skerry_storage_fetches_active", "Chunk fetches in progress.", tasks::activeFetches);
     metrics.gauge(
         "skerry_storage_tasks_unreported",
         "Task results not yet reported to a metadata leader.",
@@ -102,17 +106,17 @@ final class NodeMetrics {
 
   static void bindScrub(
       ServerMetrics metrics,
-      List<Scrubber> scrubs,
+      List<Scrubber> scrubbers,
       CorruptReplicas corrupt,
       LongSupplier completedMillis) {
     metrics.counter(
         "skerry_storage_scrub_read_bytes_total",
         "Encrypted bytes read by the scrubber.",
-        () -> scrubs.stream().mapToLong(scrub -> scrub.bytesRead().sum()).sum());
+        () -> scrubbers.stream().mapToLong(scrubber -> scrubber.bytesRead().sum()).sum());
     metrics.counter(
         "skerry_storage_scrub_corrupt_replicas_total",
         "Corrupt replicas found by the scrubber.",
-        () -> scrubs.stream().mapToLong(scrub -> scrub.found().sum()).sum());
+        () -> scrubbers.stream().mapToLong(scrubber -> scrubber.corruptFound().sum()).sum());
     metrics.gauge(
         "skerry_storage_corrupt_replicas", "Corrupt replicas that await repair.", corrupt::size);
     metrics.gauge(

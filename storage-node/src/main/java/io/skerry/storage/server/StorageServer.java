@@ -18,11 +18,11 @@ import io.skerry.storage.chunk.ChunkRefusedException;
 import io.skerry.storage.chunk.Membership;
 import io.skerry.storage.disks.DiskSet;
 import io.skerry.storage.heartbeat.DiskReport;
-import io.skerry.storage.heartbeat.GroupLoops;
+import io.skerry.storage.heartbeat.GroupHeartbeatLoops;
 import io.skerry.storage.heartbeat.StorageMembership;
 import io.skerry.storage.heartbeat.TaskExecutor;
 import io.skerry.storage.heartbeat.TaskExecutor.FetchLimits;
-import io.skerry.storage.rpc.ChunkCalls;
+import io.skerry.storage.rpc.ChunkCallContext;
 import io.skerry.storage.rpc.ChunkServiceEndpoint;
 import io.skerry.storage.rpc.ForwardingContext;
 import io.skerry.storage.scrub.CorruptReplicas;
@@ -70,23 +70,23 @@ public final class StorageServer implements Daemon.Server {
 
   /// Stall timeout for forwarded writes. Must be below the five seconds after which a writer
   /// abandons this node.
-  private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(3);
 
   /// Maximum heap and direct memory per stream, counting both encoded and decoded frames in flight.
   private static final long STREAM_BYTES = 8L << 20;
 
   private static final int MIN_STREAMS = 8;
   private static final int MAX_STREAMS = 128;
-  private static final int MAX_DAMAGED_NAMED = 16;
+  private static final int MAX_LISTED_CORRUPT = 16;
 
   private final StorageConfig config;
-  private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+  private final Deque<AutoCloseable> components = new ArrayDeque<>();
   private final TrafficCounters counters = new TrafficCounters();
-  private final CorruptReplicas damaged = new CorruptReplicas(System::nanoTime);
-  private final PriorityScrubQueue doubts = new PriorityScrubQueue(System::nanoTime);
+  private final CorruptReplicas corruptReplicas = new CorruptReplicas(System::nanoTime);
+  private final PriorityScrubQueue suspects = new PriorityScrubQueue(System::nanoTime);
   private final DiskSet disks;
   private final StorageMembership membership;
-  private final List<Scrubber> scrubs;
+  private final List<Scrubber> scrubbers;
   private final ChunkPort port;
   private final StatusPort status;
   private final HeartbeatClient heartbeats;
@@ -95,49 +95,53 @@ public final class StorageServer implements Daemon.Server {
     this.config = config;
     var identity = new PeerIdentity(config.cluster(), Role.STORAGE, config.node());
     MutualTls tls = ServerCredentials.load(config.tls(), identity, Clock.systemUTC().instant());
-    ChunkPort.tryOut(config.listen());
-    ChunkPort.tryOut(config.statusListen());
+    ChunkPort.checkAvailable(config.listen());
+    ChunkPort.checkAvailable(config.statusListen());
     boolean started = false;
     try {
-      disks = kept(DiskSet.open(diskSpec(config), Clock.systemUTC()));
+      disks = register(DiskSet.open(diskSpec(config), Clock.systemUTC()));
       ExecutorService workers = workers();
       ScheduledExecutorService timer = timer();
       DataDirectory first = disks.directories().getFirst();
       PersistedServerList metadata =
-          new PersistedServerList(config.metadataAddresses(), first.directory(), first::note);
-      PeerChannels leaders = kept(new PeerChannels(tls, "leaders-io"));
-      PeerChannels peers = kept(new PeerChannels(tls, "peers-io"));
-      membership = kept(new StorageMembership(leaders, disks, this::reported, this::failed));
-      heartbeats = kept(heartbeats(tls, leaders, metadata));
-      TaskExecutor desk = kept(desk(fetcher(peers, timer)));
-      GroupLoops groups = kept(new GroupLoops(leaders, metadata, membership, desk, first));
-      ChunkCalls calls = calls(workers, timer);
-      scrubs = disks.directories().stream().map(disk -> kept(scrub(disk, calls))).toList();
+          new PersistedServerList(
+              config.metadataAddresses(), first.directory(), first::runBestEffort);
+      PeerChannels leaders = register(new PeerChannels(tls, "leaders-io"));
+      PeerChannels peers = register(new PeerChannels(tls, "peers-io"));
+      membership =
+          register(new StorageMembership(leaders, disks, this::diskReport, this::hasFailed));
+      heartbeats = register(heartbeats(tls, leaders, metadata));
+      TaskExecutor tasks = register(taskExecutor(fetcher(peers, timer)));
+      GroupHeartbeatLoops groups =
+          register(new GroupHeartbeatLoops(leaders, metadata, membership, tasks, first));
+      ChunkCallContext calls = callContext(workers, timer);
+      scrubbers =
+          disks.directories().stream().map(disk -> register(scrubber(disk, calls))).toList();
       port =
-          kept(
+          register(
               ChunkPort.open(
                   config,
                   tls,
                   membership,
-                  new ChunkServiceEndpoint(calls, onward(peers, timer)),
+                  new ChunkServiceEndpoint(calls, forwarding(peers, timer)),
                   workers));
-      ServerMetrics metrics = metrics(calls, desk, groups);
-      membership.addListener(groups::follow);
+      ServerMetrics metrics = metrics(calls, tasks, groups);
+      membership.addListener(groups::update);
       heartbeats.start();
-      scrubs.forEach(Scrubber::start);
-      status = kept(new StatusPort(config.statusListen(), this::health, metrics::scrape));
+      scrubbers.forEach(Scrubber::start);
+      status = register(new StatusPort(config.statusListen(), this::health, metrics::scrape));
       started = true;
     } finally {
       if (!started) {
-        closeParts();
+        closeComponents();
       }
     }
   }
 
-  private TaskExecutor desk(ChunkFetcher fetcher) {
+  private TaskExecutor taskExecutor(ChunkFetcher fetcher) {
     var limits = new FetchLimits(config.repair().maxRate().bytes(), disks.directories().size());
     return new TaskExecutor(
-        disks.store(), fetcher, membership, disks::space, counters, damaged, limits);
+        disks.store(), fetcher, membership, disks::space, counters, corruptReplicas, limits);
   }
 
   private HeartbeatClient heartbeats(
@@ -148,23 +152,23 @@ public final class StorageServer implements Daemon.Server {
     return new HeartbeatClient(source, metadata, leaders::metadataChannel, membership);
   }
 
-  private boolean failed() {
+  private boolean hasFailed() {
     return disks.store().failure().isPresent();
   }
 
   /// Throws while a disk is hung. That suppresses heartbeats, so that the cluster uses other nodes.
-  private DiskReport reported() {
+  private DiskReport diskReport() {
     disks
-        .silence()
+        .hungDisk()
         .ifPresent(
             reason -> {
               throw new ChunkRefusedException(ErrorCode.NOT_SERVING, reason);
             });
-    return new DiskReport(disks.space(), disks.lost(), disks.damage().orElse(""));
+    return new DiskReport(disks.space(), disks.failedDisks(), disks.indexCorruption().orElse(""));
   }
 
-  private static ForwardingContext onward(PeerChannels peers, ScheduledExecutorService timer) {
-    StalledStreamMonitor members = new StalledStreamMonitor(MEMBER_TIMEOUT, System::nanoTime);
+  private static ForwardingContext forwarding(PeerChannels peers, ScheduledExecutorService timer) {
+    StalledStreamMonitor members = new StalledStreamMonitor(FORWARD_TIMEOUT, System::nanoTime);
     members.start(timer);
     return new ForwardingContext(peers, members);
   }
@@ -172,7 +176,7 @@ public final class StorageServer implements Daemon.Server {
   private ChunkFetcher fetcher(PeerChannels peers, ScheduledExecutorService timer) {
     StalledStreamMonitor sources = new StalledStreamMonitor(SOURCE_TIMEOUT, System::nanoTime);
     sources.start(timer);
-    return new ChunkFetcher(disks.store(), peers, counters, damaged, sources);
+    return new ChunkFetcher(disks.store(), peers, counters, corruptReplicas, sources);
   }
 
   /// Starts a node. It serves requests once it has registered with the cluster.
@@ -209,7 +213,7 @@ public final class StorageServer implements Daemon.Server {
   /// After a failure, resets the scrub progress so that a restart verifies all chunks. May block on
   /// a hung disk.
   void prepareNextStart() {
-    scrubs.forEach(Scrubber::close);
+    scrubbers.forEach(Scrubber::close);
   }
 
   /// Returns the port of the health and metrics endpoints.
@@ -217,9 +221,9 @@ public final class StorageServer implements Daemon.Server {
     return status.port();
   }
 
-  private <P extends AutoCloseable> P kept(P part) {
-    parts.push(part);
-    return part;
+  private <P extends AutoCloseable> P register(P component) {
+    components.push(component);
+    return component;
   }
 
   private NodeProfile profile() {
@@ -237,14 +241,14 @@ public final class StorageServer implements Daemon.Server {
   private ExecutorService workers() {
     ExecutorService workers =
         WorkQueue.pool(WORKERS, Thread.ofPlatform().name("chunk-", 0).factory());
-    kept(() -> stop(workers));
+    register(() -> stop(workers));
     return workers;
   }
 
   private ScheduledExecutorService timer() {
     ScheduledExecutorService timer =
         Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().name("timer").factory());
-    kept(timer::shutdownNow);
+    register(timer::shutdownNow);
     return timer;
   }
 
@@ -255,13 +259,13 @@ public final class StorageServer implements Daemon.Server {
     }
   }
 
-  private ChunkCalls calls(ExecutorService workers, ScheduledExecutorService timer) {
+  private ChunkCallContext callContext(ExecutorService workers, ScheduledExecutorService timer) {
     int streams =
         (int) Math.clamp(HeapBudget.bytes() / STREAM_BYTES, (long) MIN_STREAMS, MAX_STREAMS);
     int writes = (int) Math.max(1, ((long) streams << 20) / config.writeWindow().bytes());
     StalledStreamMonitor stalls = new StalledStreamMonitor(STALL_TIMEOUT, System::nanoTime);
     stalls.start(timer);
-    return new ChunkCalls(
+    return new ChunkCallContext(
         disks.store(),
         membership,
         disks::space,
@@ -270,18 +274,18 @@ public final class StorageServer implements Daemon.Server {
         new StreamLimiter(streams, streams, ADMISSION_TIMEOUT, timer),
         stalls,
         counters,
-        doubts,
+        suspects,
         workers,
         System::nanoTime);
   }
 
-  private Scrubber scrub(DataDirectory disk, ChunkCalls calls) {
+  private Scrubber scrubber(DataDirectory disk, ChunkCallContext calls) {
     return new Scrubber(
         disk.store(),
-        damaged,
-        doubts,
+        corruptReplicas,
+        suspects,
         new ScrubSchedule(config.scrub().interval(), config.scrub().maxRate().bytes()),
-        new Scrubber.Around(
+        new Scrubber.NodeState(
             disks.store(),
             () ->
                 calls.reads().admitted() + calls.writes().admitted() + calls.puts().admitted() > 0,
@@ -290,38 +294,40 @@ public final class StorageServer implements Daemon.Server {
         Clock.systemUTC());
   }
 
-  private ServerMetrics metrics(ChunkCalls calls, TaskExecutor desk, GroupLoops groups) {
-    ServerMetrics metrics = kept(new ServerMetrics());
+  private ServerMetrics metrics(
+      ChunkCallContext calls, TaskExecutor tasks, GroupHeartbeatLoops groups) {
+    ServerMetrics metrics = register(new ServerMetrics());
     metrics.gauge(
         "skerry_storage_serving",
         "1 if the node has a valid lease and a working disk, otherwise 0.",
-        () -> serving() ? 1 : 0);
+        () -> isServing() ? 1 : 0);
     heartbeats.registerMetrics(metrics);
     NodeMetrics.bindTraffic(metrics, counters);
     NodeMetrics.bindDisks(metrics, disks);
-    NodeMetrics.bindQueues(metrics, calls, desk, groups);
-    NodeMetrics.bindScrub(metrics, scrubs, damaged, this::allReadMillis);
+    NodeMetrics.bindQueues(metrics, calls, tasks, groups);
+    NodeMetrics.bindScrub(metrics, scrubbers, corruptReplicas, this::lastScrubMillis);
     return metrics;
   }
 
-  private boolean serving() {
+  private boolean isServing() {
     return membership.serving().isPresent() && disks.store().failure().isEmpty();
   }
 
   private Map<String, Object> health() {
     Optional<String> failure = disks.store().failure();
-    Optional<String> trouble = disks.silence().or(() -> disks.damage().filter(_ -> serving()));
+    Optional<String> problem =
+        disks.hungDisk().or(() -> disks.indexCorruption().filter(_ -> isServing()));
     Map<String, Object> health = new LinkedHashMap<>();
     if (failure.isPresent()) {
       health.put("status", "failed");
       health.put("problem", failure.get());
-    } else if (trouble.isPresent()) {
+    } else if (problem.isPresent()) {
       health.put("status", "degraded");
-      health.put("problem", trouble.get());
-    } else if (serving()) {
+      health.put("problem", problem.get());
+    } else if (isServing()) {
       health.put("status", "ok");
     } else {
-      health.put("status", heartbeats.starting() ? "starting" : "degraded");
+      health.put("status", heartbeats.isStarting() ? "starting" : "degraded");
       health.put("problem", "no metadata leader has confirmed this node");
     }
     health.put("cluster", config.cluster());
@@ -329,29 +335,29 @@ public final class StorageServer implements Daemon.Server {
     health.put("role", "storage");
     health.put("site", config.site());
     membership.serving().ifPresent(member -> health.put("id", member.node()));
-    health.put("lastScrubCompleted", allReadMillis() == 0 ? "never" : lastRead());
-    health.put("failedDisks", disks.lost());
-    health.put("corruptReplicas", damaged.named(MAX_DAMAGED_NAMED));
+    health.put("lastScrubCompleted", lastScrubMillis() == 0 ? "never" : lastScrubTime());
+    health.put("failedDisks", disks.failedDisks());
+    health.put("corruptReplicas", corruptReplicas.describe(MAX_LISTED_CORRUPT));
     return health;
   }
 
-  private long allReadMillis() {
-    return scrubs.stream()
-        .filter(Scrubber::atWork)
-        .mapToLong(Scrubber::endedMillis)
+  private long lastScrubMillis() {
+    return scrubbers.stream()
+        .filter(Scrubber::isActive)
+        .mapToLong(Scrubber::lastCompletedMillis)
         .min()
         .orElse(0);
   }
 
-  private String lastRead() {
-    return Instant.ofEpochMilli(allReadMillis()).toString();
+  private String lastScrubTime() {
+    return Instant.ofEpochMilli(lastScrubMillis()).toString();
   }
 
   /// Notifies the cluster, waits briefly for calls in progress, and closes the store.
   @Override
   public void close() {
     heartbeats.leave();
-    closeParts();
+    closeComponents();
     log.atInfo().addKeyValue("node", config.node()).log("stopped");
   }
 
@@ -360,14 +366,14 @@ public final class StorageServer implements Daemon.Server {
     heartbeats.close();
     membership.close();
     port.abort();
-    closeParts();
+    closeComponents();
   }
 
   /// Closes the components in reverse order of creation, continuing after failures.
-  private void closeParts() {
-    while (!parts.isEmpty()) {
+  private void closeComponents() {
+    while (!components.isEmpty()) {
       try {
-        parts.pop().close();
+        components.pop().close();
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       } catch (Exception e) {

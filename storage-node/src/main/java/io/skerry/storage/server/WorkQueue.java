@@ -12,7 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
 
 /// A FIFO task queue that wakes the most recently active thread, whose stack and buffers are still
 /// in the CPU caches. The JDK's queues wake the longest-idle thread, which rotates one stream
-/// through all threads (ADR 0117).
+/// through all threads (ADR 0032).
 @SuppressWarnings("serial") // never serialized; the pool blocks only in take()
 final class WorkQueue extends LinkedBlockingQueue<Runnable> {
   private final ReentrantLock lock = new ReentrantLock();
@@ -49,12 +49,12 @@ final class WorkQueue extends LinkedBlockingQueue<Runnable> {
     try {
       Runnable task = poll();
       while (task == null) {
-        Condition turn = lock.newCondition();
-        idle.push(turn);
+        Condition wakeup = lock.newCondition();
+        idle.push(wakeup);
         try {
-          turn.await();
+          wakeup.await();
         } finally {
-          idle.remove(turn);
+          idle.remove(wakeup);
         }
         task = poll();
       }

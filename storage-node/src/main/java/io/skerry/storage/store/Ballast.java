@@ -16,7 +16,7 @@ public final class Ballast {
   /// Twice the free space that RocksDB requires to resume writing after a full disk.
   private static final long MAX_BYTES = 32L << 20;
 
-  private static final int PIECE_BYTES = 1 << 20;
+  private static final int WRITE_BYTES = 1 << 20;
   private static final Logger log = LoggerFactory.getLogger(Ballast.class);
 
   private final Path file;
@@ -26,7 +26,7 @@ public final class Ballast {
   }
 
   /// Returns the file's size, or 0 if it does not exist.
-  public long heldBytes() throws IOException {
+  public long sizeBytes() throws IOException {
     return Files.exists(file) ? Files.size(file) : 0;
   }
 
@@ -45,7 +45,7 @@ public final class Ballast {
   /// Creates the file if there is enough free space above the reserve.
   void fill(long usableBytes, long reserveBytes) throws IOException {
     long bytes = Math.min(MAX_BYTES, reserveBytes / 2);
-    if (usableBytes < reserveBytes + bytes || heldBytes() == bytes) {
+    if (usableBytes < reserveBytes + bytes || sizeBytes() == bytes) {
       return;
     }
     try (FileChannel out =
@@ -54,9 +54,9 @@ public final class Ballast {
             StandardOpenOption.CREATE,
             StandardOpenOption.WRITE,
             StandardOpenOption.TRUNCATE_EXISTING)) {
-      for (long at = 0; at < bytes; at += PIECE_BYTES) {
-        int piece = (int) Math.min(PIECE_BYTES, bytes - at);
-        out.write(ByteBuffer.allocate(piece), at);
+      for (long offset = 0; offset < bytes; offset += WRITE_BYTES) {
+        int length = (int) Math.min(WRITE_BYTES, bytes - offset);
+        out.write(ByteBuffer.allocate(length), offset);
       }
     }
   }

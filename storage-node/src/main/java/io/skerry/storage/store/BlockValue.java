@@ -35,9 +35,9 @@ final class BlockValue {
   ///
   /// @return the stored checksum
   /// @throws IllegalArgumentException if the value is not a valid block of this plaintext length
-  static int checksum(ByteBuffer value, int plainBytes) {
+  static int readHeader(ByteBuffer value, int plainBytes) {
     int encryptedBytes = value.remaining() - HEADER_BYTES;
-    if (!BlockLayout.possible(encryptedBytes, plainBytes)
+    if (!BlockLayout.isValidEncryptedLength(encryptedBytes, plainBytes)
         || value.get() != VERSION
         || value.getInt() != encryptedBytes) {
       throw new IllegalArgumentException("invalid value for a block of " + plainBytes + " bytes");

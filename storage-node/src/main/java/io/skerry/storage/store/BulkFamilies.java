@@ -22,7 +22,7 @@ import org.rocksdb.RocksDBException;
 
 /// The column families for bulk chunks. Whenever an SST file is added or removed, RocksDB copies
 /// its family's file list and blocks other writes meanwhile. Families are therefore kept small, and
-/// more are created as the disk fills (ADR 0119).
+/// more are created as the disk fills (ADR 0021).
 final class BulkFamilies implements AutoCloseable {
   /// Copying a file list of this size takes about as long as syncing a file on a fast disk.
   static final int MAX_FILES = 2_048;
@@ -38,7 +38,7 @@ final class BulkFamilies implements AutoCloseable {
   private final ColumnFamilyOptions options;
   private final NavigableMap<Integer, BulkFamily> families = new ConcurrentSkipListMap<>();
   private volatile int maxFiles = MAX_FILES;
-  private BulkFamily filling;
+  private BulkFamily active;
   private int lastNumber;
 
   /// @param opened handles of the families returned by {@link #names}
@@ -51,8 +51,8 @@ final class BulkFamilies implements AutoCloseable {
       int number = Integer.parseInt(name.substring(PREFIX.length()));
       families.put(number, new BulkFamily(db, number, handle));
     }
-    this.filling = families.lastEntry().getValue();
-    this.lastNumber = filling.number();
+    this.active = families.lastEntry().getValue();
+    this.lastNumber = active.number();
   }
 
   /// Returns the names of a database's bulk families, or the initial name for a new database.
@@ -61,38 +61,38 @@ final class BulkFamilies implements AutoCloseable {
       return List.of(FIRST);
     }
     try (Options options = new Options()) {
-      Stream<String> further =
+      Stream<String> additional =
           RocksDB.listColumnFamilies(options, directory.toString()).stream()
               .map(name -> new String(name, UTF_8))
               .filter(name -> name.startsWith(PREFIX) && !name.equals(FIRST));
-      return Stream.concat(Stream.of(FIRST), further).toList();
+      return Stream.concat(Stream.of(FIRST), additional).toList();
     }
   }
 
   /// Overrides the number of files at which a family is full, for tests.
-  void limit(int files) {
+  void setMaxFiles(int files) {
     maxFiles = files;
   }
 
   /// Returns the family for new files. Chunks written together share a family, because they tend to
   /// be deleted together.
-  synchronized BulkFamily withRoom() throws RocksDBException {
-    if (filling.size().files() < maxFiles) {
-      return filling;
+  synchronized BulkFamily forNewFile() throws RocksDBException {
+    if (active.size().files() < maxFiles) {
+      return active;
     }
     for (BulkFamily family : all()) {
-      if (family.size().files() < filling.size().files()) {
-        filling = family;
+      if (family.size().files() < active.size().files()) {
+        active = family;
       }
     }
-    if (filling.size().files() >= maxFiles && lastNumber + 1 < MAX_FAMILIES) {
+    if (active.size().files() >= maxFiles && lastNumber + 1 < MAX_FAMILIES) {
       // Never reuse a number: a failed call may still have created the family on disk.
       int number = ++lastNumber;
-      var wanted = new ColumnFamilyDescriptor((PREFIX + number).getBytes(UTF_8), options);
-      filling = new BulkFamily(db, number, db.createColumnFamily(wanted));
-      families.put(number, filling);
+      var descriptor = new ColumnFamilyDescriptor((PREFIX + number).getBytes(UTF_8), options);
+      active = new BulkFamily(db, number, db.createColumnFamily(descriptor));
+      families.put(number, active);
     }
-    return filling;
+    return active;
   }
 
   /// Returns the family recorded in a bulk chunk's row.
@@ -109,8 +109,8 @@ final class BulkFamilies implements AutoCloseable {
 
   /// Returns the families that may contain any of these chunks. Rows are not sufficient: a crash
   /// can orphan a file, and the chunk may have been rewritten to another family since.
-  List<BulkFamily> holdersOfAny(List<ChunkKey> keys) {
-    return all().stream().filter(family -> keys.stream().anyMatch(family::mayHold)).toList();
+  List<BulkFamily> mayContainAny(List<ChunkKey> keys) {
+    return all().stream().filter(family -> keys.stream().anyMatch(family::mayContain)).toList();
   }
 
   Collection<BulkFamily> all() {

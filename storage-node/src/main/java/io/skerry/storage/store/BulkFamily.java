@@ -16,7 +16,7 @@ final class BulkFamily {
   private final RocksDB db;
   private final int number;
   private final ColumnFamilyHandle handle;
-  private volatile Size known = new Size(-1, 0, 0);
+  private volatile Size cachedSize = new Size(-1, 0, 0);
 
   /// @param version the RocksDB super version at which the size was measured
   record Size(long version, int files, long bytes) {}
@@ -38,14 +38,14 @@ final class BulkFamily {
   /// Returns the file count and size, recomputing them only if the files have changed.
   Size size() throws RocksDBException {
     long version = db.getLongProperty(handle, "rocksdb.current-super-version-number");
-    Size size = known;
+    Size size = cachedSize;
     if (size.version() != version) {
       int files = 0;
       for (int level = db.numberLevels(handle) - 1; level >= 0; level--) {
         files += Integer.parseInt(db.getProperty(handle, "rocksdb.num-files-at-level" + level));
       }
       size = new Size(version, files, db.getLongProperty(handle, "rocksdb.live-sst-files-size"));
-      known = size;
+      cachedSize = size;
     }
     return size;
   }
@@ -61,7 +61,7 @@ final class BulkFamily {
   }
 
   /// Returns whether a file's key range covers the chunk's first block. Performs no disk I/O.
-  boolean mayHold(ChunkKey key) {
+  boolean mayContain(ChunkKey key) {
     return db.keyMayExist(handle, ChunkKeys.block(key, 0), null);
   }
 
@@ -69,30 +69,30 @@ final class BulkFamily {
   ///
   /// @return the chunks that may still have blocks in a file shared with other chunks
   List<ChunkKey> dropFiles(List<ChunkKey> chunks) throws RocksDBException {
-    List<ChunkKey> keys = chunks.stream().filter(this::mayHold).toList();
+    List<ChunkKey> keys = chunks.stream().filter(this::mayContain).toList();
     List<byte[]> ranges = new ArrayList<>();
     for (ChunkKey key : keys) {
       ranges.add(ChunkKeys.block(key, 0));
-      ranges.add(ChunkKeys.behindLastBlock(key));
+      ranges.add(ChunkKeys.blockUpperBound(key));
     }
     db.deleteFilesInRanges(handle, ranges, false);
-    List<ChunkKey> left = new ArrayList<>();
+    List<ChunkKey> remaining = new ArrayList<>();
     for (ChunkKey key : keys) {
-      if (anyBlock(key)) {
-        left.add(key);
+      if (mayHaveBlocks(key)) {
+        remaining.add(key);
       }
     }
-    return left;
+    return remaining;
   }
 
   /// The seek opens the next chunk's file. A read error there must fail neither this delete nor the
   /// disk, so it counts as blocks remaining.
-  private boolean anyBlock(ChunkKey key) throws RocksDBException {
+  private boolean mayHaveBlocks(ChunkKey key) throws RocksDBException {
     try (var blocks = db.newIterator(handle)) {
       blocks.seek(ChunkKeys.block(key, 0));
       blocks.status();
       return blocks.isValid()
-          && Arrays.compareUnsigned(blocks.key(), ChunkKeys.behindLastBlock(key)) < 0;
+          && Arrays.compareUnsigned(blocks.key(), ChunkKeys.blockUpperBound(key)) < 0;
     } catch (RocksDBException e) {
       Status.Code code = e.getStatus() == null ? Status.Code.Undefined : e.getStatus().getCode();
       if (code != Status.Code.Corruption && code != Status.Code.IOError) {

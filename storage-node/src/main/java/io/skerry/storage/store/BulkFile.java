@@ -53,7 +53,9 @@ final class BulkFile implements AutoCloseable {
             return true;
           } catch (RocksDBException | IOException e) {
             environment.setUseDirectWrites(false); // the next startup removes the trial file
-            log.atInfo().addKeyValue("error", e.getMessage()).log("direct I/O unavailable, using buffered writes");
+            log.atInfo()
+                .addKeyValue("error", e.getMessage())
+                .log("direct I/O unavailable, using buffered writes");
             return false;
           }
         });
@@ -103,11 +105,11 @@ final class BulkFile implements AutoCloseable {
   ///
   /// @return the number of the column family that received the file
   int ingest() {
-    return database.change(
+    return database.write(
         handles -> {
           try (var _ = database.syncs().begin()) {
             writer.finish();
-            BulkFamily family = handles.bulk().withRoom();
+            BulkFamily family = handles.bulk().forNewFile();
             family.ingest(List.of(file));
             return family.number();
           }

@@ -25,7 +25,7 @@ final class BulkFileDeleter implements AutoCloseable {
 
   private final ChunkDatabase database;
   private final CommitLoop commits;
-  private final BlockingQueue<Waiting> queue = new ArrayBlockingQueue<>(MAX_WAITING);
+  private final BlockingQueue<PendingDelete> queue = new ArrayBlockingQueue<>(MAX_WAITING);
   private final ThreadPoolExecutor executor;
 
   BulkFileDeleter(ChunkDatabase database, CommitLoop commits) {
@@ -45,37 +45,40 @@ final class BulkFileDeleter implements AutoCloseable {
   /// Queues a delete. The future completes when no block remains, or fails with a {@link
   /// ChunkRefusedException}.
   CompletableFuture<Void> submit(ChunkKey key) {
-    Waiting waiting = new Waiting(key, new CompletableFuture<>());
-    if (!queue.offer(waiting)) {
-      waiting.refuse(
-          new ChunkRefusedException(ErrorCode.BUSY, MAX_WAITING + " deletes are already queued for this disk"));
-      return waiting.done;
+    PendingDelete pending = new PendingDelete(key, new CompletableFuture<>());
+    if (!queue.offer(pending)) {
+      pending.fail(
+          new ChunkRefusedException(
+              ErrorCode.BUSY, MAX_WAITING + " deletes are already queued for this disk"));
+      return pending.done;
     }
     try {
-      executor.execute(this::drop);
+      executor.execute(this::processQueue);
     } catch (RejectedExecutionException e) {
-      if (queue.remove(waiting)) {
-        waiting.refuse(new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping", e));
+      if (queue.remove(pending)) {
+        pending.fail(new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping", e));
       }
     }
-    return waiting.done;
+    return pending.done;
   }
 
-  private void drop() {
-    List<Waiting> taken = new ArrayList<>();
-    if (queue.drainTo(taken) == 0) {
+  private void processQueue() {
+    List<PendingDelete> deletes = new ArrayList<>();
+    if (queue.drainTo(deletes) == 0) {
       return; // an earlier run drained the queue
     }
     try {
-      Map<ChunkKey, List<BulkFamily>> left = dropFiles(taken.stream().map(Waiting::key).toList());
-      taken.forEach(waiting -> dropBlocks(waiting, left.getOrDefault(waiting.key, List.of())));
+      Map<ChunkKey, List<BulkFamily>> remaining =
+          dropFiles(deletes.stream().map(PendingDelete::key).toList());
+      deletes.forEach(
+          pending -> dropBlocks(pending, remaining.getOrDefault(pending.key, List.of())));
     } catch (ChunkRefusedException e) {
-      taken.forEach(waiting -> waiting.refuse(e));
+      deletes.forEach(pending -> pending.fail(e));
     } catch (RuntimeException e) {
       // Complete every future, or the callers would never release their permits.
       ChunkRefusedException failure =
           new ChunkRefusedException(ErrorCode.INTERNAL, "cannot delete bulk files: " + e, e);
-      taken.forEach(waiting -> waiting.refuse(failure));
+      deletes.forEach(pending -> pending.fail(failure));
     }
   }
 
@@ -84,18 +87,18 @@ final class BulkFileDeleter implements AutoCloseable {
   ///
   /// @return for each chunk, the families in which blocks remain in a shared file
   private Map<ChunkKey, List<BulkFamily>> dropFiles(List<ChunkKey> keys) {
-    Map<ChunkKey, List<BulkFamily>> left = new HashMap<>();
-    for (BulkFamily family : database.use(handles -> handles.bulk().holdersOfAny(keys))) {
-      for (ChunkKey key : database.change(_ -> family.dropFiles(keys))) {
-        left.computeIfAbsent(key, _ -> new ArrayList<>()).add(family);
+    Map<ChunkKey, List<BulkFamily>> remaining = new HashMap<>();
+    for (BulkFamily family : database.use(handles -> handles.bulk().mayContainAny(keys))) {
+      for (ChunkKey key : database.write(_ -> family.dropFiles(keys))) {
+        remaining.computeIfAbsent(key, _ -> new ArrayList<>()).add(family);
       }
     }
-    return left;
+    return remaining;
   }
 
-  private void dropBlocks(Waiting waiting, List<BulkFamily> families) {
+  private void dropBlocks(PendingDelete pending, List<BulkFamily> families) {
     if (families.isEmpty()) {
-      waiting.done.complete(null);
+      pending.done.complete(null);
       return;
     }
     var _ =
@@ -105,17 +108,17 @@ final class BulkFileDeleter implements AutoCloseable {
                   for (BulkFamily family : families) {
                     batch.deleteRange(
                         family.handle(),
-                        ChunkKeys.block(waiting.key, 0),
-                        ChunkKeys.behindLastBlock(waiting.key));
+                        ChunkKeys.block(pending.key, 0),
+                        ChunkKeys.blockUpperBound(pending.key));
                   }
                 },
-                counted -> {})
+                totals -> {})
             .whenComplete(
                 (done, failure) -> {
                   if (failure == null) {
-                    waiting.done.complete(null);
+                    pending.done.complete(null);
                   } else {
-                    waiting.done.completeExceptionally(failure);
+                    pending.done.completeExceptionally(failure);
                   }
                 });
   }
@@ -132,8 +135,8 @@ final class BulkFileDeleter implements AutoCloseable {
     }
   }
 
-  private record Waiting(ChunkKey key, CompletableFuture<Void> done) {
-    void refuse(ChunkRefusedException reason) {
+  private record PendingDelete(ChunkKey key, CompletableFuture<Void> done) {
+    void fail(ChunkRefusedException reason) {
       done.completeExceptionally(reason);
     }
   }

@@ -28,14 +28,14 @@ import org.rocksdb.WriteOptions;
 final class ChunkDatabase implements AutoCloseable {
   private static final byte[] SPACE_PROBE = "space-probe".getBytes(StandardCharsets.UTF_8);
 
-  private final ReentrantReadWriteLock openness = new ReentrantReadWriteLock();
+  private final ReentrantReadWriteLock closeLock = new ReentrantReadWriteLock();
   private final List<AutoCloseable> resources;
   private final Handles handles;
   private final DiskStallDetector syncs = new DiskStallDetector(System::nanoTime);
   private final DiskStallDetector transfers = new DiskStallDetector(System::nanoTime);
   private final DiskCalls calls = new DiskCalls();
   private volatile Optional<String> failure = Optional.empty();
-  private volatile Optional<String> listDamage = Optional.empty();
+  private volatile Optional<String> indexCorruption = Optional.empty();
   private volatile boolean outOfSpace;
   private boolean closed;
 
@@ -48,23 +48,25 @@ final class ChunkDatabase implements AutoCloseable {
     List<AutoCloseable> resources = new ArrayList<>();
     boolean opened = false;
     try {
-      LRUCache cache = kept(resources, DatabaseSettings.cache());
-      ColumnFamilyOptions blocks = kept(resources, DatabaseSettings.blocks(cache));
-      ColumnFamilyOptions rows = kept(resources, DatabaseSettings.rows(cache));
-      var byChunk = kept(resources, DatabaseSettings.byChunk());
-      ColumnFamilyOptions large = kept(resources, DatabaseSettings.bulk(cache, byChunk));
-      DBOptions options = kept(resources, DatabaseSettings.database(mayCreate));
-      EnvOptions environment = kept(resources, new EnvOptions());
-      Options bulkFile = kept(resources, DatabaseSettings.bulkFile());
+      LRUCache cache = register(resources, DatabaseSettings.cache());
+      ColumnFamilyOptions blocks = register(resources, DatabaseSettings.blocks(cache));
+      ColumnFamilyOptions rows = register(resources, DatabaseSettings.rows(cache));
+      var byChunk = register(resources, DatabaseSettings.byChunk());
+      ColumnFamilyOptions bulkOptions = register(resources, DatabaseSettings.bulk(cache, byChunk));
+      DBOptions options = register(resources, DatabaseSettings.database(mayCreate));
+      EnvOptions environment = register(resources, new EnvOptions());
+      Options bulkFile = register(resources, DatabaseSettings.bulkFile());
       List<ColumnFamilyHandle> families = new ArrayList<>();
-      List<ColumnFamilyDescriptor> wanted =
+      List<ColumnFamilyDescriptor> descriptors =
           new ArrayList<>(
               List.of(family("default", rows), family("chunks", rows), family("blocks", blocks)));
-      BulkFamilies.names(directory).forEach(name -> wanted.add(family(name, large)));
-      RocksDB db = kept(resources, RocksDB.open(options, directory.toString(), wanted, families));
+      BulkFamilies.names(directory).forEach(name -> descriptors.add(family(name, bulkOptions)));
+      RocksDB db =
+          register(resources, RocksDB.open(options, directory.toString(), descriptors, families));
       resources.addAll(families);
       BulkFamilies bulk =
-          kept(resources, new BulkFamilies(db, large, families.subList(3, families.size())));
+          register(
+              resources, new BulkFamilies(db, bulkOptions, families.subList(3, families.size())));
       opened = true;
       return new ChunkDatabase(
           resources,
@@ -76,7 +78,7 @@ final class ChunkDatabase implements AutoCloseable {
     }
   }
 
-  private static <R extends AutoCloseable> R kept(List<AutoCloseable> resources, R resource) {
+  private static <R extends AutoCloseable> R register(List<AutoCloseable> resources, R resource) {
     resources.add(resource);
     return resource;
   }
@@ -86,40 +88,40 @@ final class ChunkDatabase implements AutoCloseable {
   }
 
   /// The kind of access, which determines the scope of an error.
-  private enum Use {
+  private enum Access {
     /// Corruption fails only this operation; an I/O error fails the disk.
-    LOOK,
+    GENERAL,
     /// Like `GENERAL`, but corruption of the chunk index is also recorded, because it needs
     /// operator action.
-    LIST,
+    INDEX_READ,
     /// Both corruption and I/O errors count as corruption of one block.
-    BLOCK,
+    BLOCK_READ,
     /// Corruption fails the disk if it has put RocksDB into read-only mode, as it does during a
     /// flush or compaction.
-    CHANGE
+    WRITE
   }
 
   /// Runs an operation on the open database.
   ///
   /// @throws ChunkRefusedException if it fails or the database is closed
   <T> T use(Work<T> work) {
-    return calls.call(() -> run(work, Use.LOOK));
+    return calls.call(() -> run(work, Access.GENERAL));
   }
 
   /// Like [#use], but exempt from hang detection. The calling thread must be dedicated to this
   /// disk.
-  <T> T useAtLength(Work<T> work) {
-    return run(work, Use.LOOK);
+  <T> T useUnmonitored(Work<T> work) {
+    return run(work, Access.GENERAL);
   }
 
   /// Starts a synced write to test whether the disk is responsive.
   CompletableFuture<Boolean> probe() {
-    return calls.begin(() -> run(ChunkDatabase::tryWrite, Use.LOOK));
+    return calls.submit(() -> run(ChunkDatabase::tryWrite, Access.GENERAL));
   }
 
   /// See {@link BulkFamilies#setMaxFiles}. Accesses neither the disk nor native objects.
-  void limitFamilies(int files) {
-    handles.bulk().limit(files);
+  void setMaxFilesPerFamily(int files) {
+    handles.bulk().setMaxFiles(files);
   }
 
   DiskCalls calls() {
@@ -127,34 +129,34 @@ final class ChunkDatabase implements AutoCloseable {
   }
 
   /// Reads from the chunk index (the `chunks` column family).
-  <T> T readList(Work<T> work) {
-    return calls.call(() -> run(work, Use.LIST));
+  <T> T readIndex(Work<T> work) {
+    return calls.call(() -> run(work, Access.INDEX_READ));
   }
 
   /// Reads blocks of a chunk. An unreadable sector marks only that chunk as corrupt; failure of the
   /// whole disk is detected by the next write.
   <T> T readBlock(Work<T> work) {
     try (var _ = transfers.begin()) {
-      return calls.call(() -> run(work, Use.BLOCK));
+      return calls.call(() -> run(work, Access.BLOCK_READ));
     }
   }
 
   /// Runs an operation that modifies the database.
-  <T> T change(Work<T> work) {
-    return calls.call(() -> run(work, Use.CHANGE));
+  <T> T write(Work<T> work) {
+    return calls.call(() -> run(work, Access.WRITE));
   }
 
-  private <T> T run(Work<T> work, Use use) {
-    openness.readLock().lock();
+  private <T> T run(Work<T> work, Access access) {
+    closeLock.readLock().lock();
     try {
       if (closed) {
         throw new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping");
       }
-      return work.with(handles);
+      return work.run(handles);
     } catch (RocksDBException e) {
-      throw judged(e, use);
+      throw classify(e, access);
     } finally {
-      openness.readLock().unlock();
+      closeLock.readLock().unlock();
     }
   }
 
@@ -179,25 +181,25 @@ final class ChunkDatabase implements AutoCloseable {
   }
 
   /// Returns how long operations have been pending without any completing.
-  long silentNanos() {
-    return Math.max(syncs.silentNanos(), transfers.silentNanos());
+  long stalledNanos() {
+    return Math.max(syncs.stalledNanos(), transfers.stalledNanos());
   }
 
   /// Returns the failure that prevents further writes, if any.
   Optional<String> failure() {
-    return failure.or(calls::givenUp);
+    return failure.or(calls::abandonReason);
   }
 
   /// Describes any chunk index corruption seen since startup. It does not fail the disk, because a
   /// readable chunk may be the last good replica (P6).
-  Optional<String> listDamage() {
-    return listDamage;
+  Optional<String> indexCorruption() {
+    return indexCorruption;
   }
 
   /// Returns whether a write failed for lack of space and none has succeeded since. RocksDB rejects
   /// writes until a flush succeeds, which it retries every few seconds, so this method probes with
   /// a write.
-  boolean outOfSpace() {
+  boolean isOutOfSpace() {
     if (outOfSpace) {
       try {
         var _ = use(ChunkDatabase::tryWrite);
@@ -217,23 +219,23 @@ final class ChunkDatabase implements AutoCloseable {
     }
   }
 
-  private ChunkRefusedException judged(RocksDBException e, Use use) {
+  private ChunkRefusedException classify(RocksDBException e, Access access) {
     Status status = e.getStatus();
     Status.Code code = status == null ? Status.Code.Undefined : status.getCode();
     String message = "the chunk store failed: " + String.valueOf(e.getMessage()).strip();
-    if (ResourceExhaustion.ofDescriptors(message)) {
+    if (ResourceExhaustion.isOutOfFileDescriptors(message)) {
       // Not a disk fault, but RocksDB becomes read-only if the error hit its log or a compaction.
-      if (use == Use.CHANGE && !changeable()) {
+      if (access == Access.WRITE && !isWritable()) {
         failure = Optional.of(message);
       }
       return new ChunkRefusedException(ErrorCode.BUSY, message, e);
     }
-    boolean unreadable = code == Status.Code.IOError && use == Use.BLOCK;
+    boolean unreadable = code == Status.Code.IOError && access == Access.BLOCK_READ;
     if (code == Status.Code.Corruption || unreadable) {
-      if (use == Use.LIST) {
-        listDamage = Optional.of(message);
+      if (access == Access.INDEX_READ) {
+        indexCorruption = Optional.of(message);
       }
-      if (use == Use.CHANGE && !changeable()) {
+      if (access == Access.WRITE && !isWritable()) {
         failure = Optional.of(message);
       }
       return new ChunkRefusedException(ErrorCode.CHECKSUM_MISMATCH, message, e);
@@ -252,7 +254,7 @@ final class ChunkDatabase implements AutoCloseable {
 
   /// Returns whether RocksDB still accepts writes, as it does after failing to ingest one corrupt
   /// file.
-  private boolean changeable() {
+  private boolean isWritable() {
     try {
       return tryWrite(handles);
     } catch (RocksDBException e) {
@@ -262,14 +264,14 @@ final class ChunkDatabase implements AutoCloseable {
 
   @Override
   public void close() {
-    openness.writeLock().lock();
+    closeLock.writeLock().lock();
     try {
       if (!closed) {
         closed = true;
         closeAll(resources);
       }
     } finally {
-      openness.writeLock().unlock();
+      closeLock.writeLock().unlock();
     }
   }
 
@@ -286,7 +288,7 @@ final class ChunkDatabase implements AutoCloseable {
   /// An operation on the open database.
   @FunctionalInterface
   interface Work<T> {
-    T with(Handles handles) throws RocksDBException;
+    T run(Handles handles) throws RocksDBException;
   }
 
   /// The native objects. Valid only within {@link #use} and its variants.

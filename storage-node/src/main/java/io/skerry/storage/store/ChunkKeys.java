@@ -31,7 +31,7 @@ final class ChunkKeys {
   }
 
   /// Returns an exclusive upper bound for the chunk's block keys.
-  static byte[] behindLastBlock(ChunkKey key) {
+  static byte[] blockUpperBound(ChunkKey key) {
     return block(key, -1);
   }
 

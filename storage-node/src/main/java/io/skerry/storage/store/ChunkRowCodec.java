@@ -11,7 +11,7 @@ import java.util.OptionalInt;
 /// epoch, write time and bulk family. New fields may only be appended.
 final class ChunkRowCodec {
   private static final byte VERSION = 1;
-  private static final int ENCRYPTED = 1;
+  private static final int COMPLETE = 1;
   private static final int BULK = 2;
   private static final int BYTES = 2 + 16 + 8 + 4;
 
@@ -20,7 +20,7 @@ final class ChunkRowCodec {
   static byte[] encode(ChunkRecord chunk) {
     return ByteBuffer.allocate(BYTES)
         .put(VERSION)
-        .put((byte) (ENCRYPTED | (chunk.bulk() ? BULK : 0)))
+        .put((byte) (COMPLETE | (chunk.isBulk() ? BULK : 0)))
         .putInt(chunk.length())
         .putInt(chunk.checksum())
         .putInt(chunk.blockBytes())
@@ -32,7 +32,7 @@ final class ChunkRowCodec {
 
   /// Decodes a row, or returns empty if it is corrupt. Such a chunk is unreadable and counts as
   /// missing.
-  static Optional<ChunkRecord> readable(byte[] rowKey, byte[] row) {
+  static Optional<ChunkRecord> tryDecode(byte[] rowKey, byte[] row) {
     try {
       return Optional.of(decode(ChunkKeys.of(rowKey), row));
     } catch (IllegalArgumentException | BufferUnderflowException e) {

@@ -14,26 +14,26 @@ import java.util.concurrent.locks.ReentrantLock;
 /// The caller must hold the lock for all methods except [#lock].
 final class ChunkTotals {
   private final ReentrantLock lock = new ReentrantLock();
-  private final Condition news = lock.newCondition();
-  private Map<Part, ChunkDigest> totals = new HashMap<>();
-  private long contentBytes;
-  private State state = State.UNKNOWN;
+  private final Condition stateChanged = lock.newCondition();
+  private Map<Partition, ChunkDigest> totals = new HashMap<>();
+  private long logicalBytes;
+  private State state = State.INVALID;
   private boolean closed;
 
   /// Chunks of one metadata group in one placement group.
-  record Part(int pg, int group) {
-    static Part of(ChunkRecord chunk) {
-      return new Part(chunk.key().pg(), chunk.key().chunk().group());
+  record Partition(int pg, int group) {
+    static Partition of(ChunkRecord chunk) {
+      return new Partition(chunk.key().pg(), chunk.key().chunk().group());
     }
   }
 
   private enum State {
     /// The totals must be loaded.
-    UNKNOWN,
+    INVALID,
     /// A snapshot is being scanned; the totals contain only the changes made since.
-    COUNTING,
+    LOADING,
     /// The totals are complete.
-    KNOWN
+    LOADED
   }
 
   void lock() {
@@ -47,73 +47,73 @@ final class ChunkTotals {
   /// Blocks until the totals need to be loaded.
   ///
   /// @return false if the store is closing
-  boolean awaitUnknown() throws InterruptedException {
-    while (state != State.UNKNOWN && !closed) {
-      news.await();
+  boolean awaitInvalid() throws InterruptedException {
+    while (state != State.INVALID && !closed) {
+      stateChanged.await();
     }
     return !closed;
   }
 
   /// Starts a load. The caller must take its snapshot under the same lock hold.
-  void begin() {
+  void startLoad() {
     totals = new HashMap<>();
-    contentBytes = 0;
-    state = State.COUNTING;
+    logicalBytes = 0;
+    state = State.LOADING;
   }
 
   /// Merges in the snapshot's totals, unless they were invalidated during the scan.
-  void counted(Map<Part, ChunkDigest> snapshot, long snapshotBytes) {
-    if (state == State.COUNTING) {
-      contentBytes += snapshotBytes;
-      snapshot.forEach((part, digest) -> totals.merge(part, digest, ChunkDigest::plus));
+  void finishLoad(Map<Partition, ChunkDigest> snapshot, long snapshotBytes) {
+    if (state == State.LOADING) {
+      logicalBytes += snapshotBytes;
+      snapshot.forEach((partition, digest) -> totals.merge(partition, digest, ChunkDigest::plus));
       totals.values().removeIf(ChunkDigest.EMPTY::equals);
-      state = State.KNOWN;
+      state = State.LOADED;
     }
   }
 
-  void added(ChunkRecord chunk) {
-    contentBytes += chunk.length();
-    change(Part.of(chunk), chunk.digest());
+  void add(ChunkRecord chunk) {
+    logicalBytes += chunk.length();
+    change(Partition.of(chunk), chunk.digest());
   }
 
-  void removed(ChunkRecord chunk) {
-    contentBytes -= chunk.length();
-    change(Part.of(chunk), ChunkDigest.EMPTY.minus(chunk.digest()));
+  void remove(ChunkRecord chunk) {
+    logicalBytes -= chunk.length();
+    change(Partition.of(chunk), ChunkDigest.EMPTY.minus(chunk.digest()));
   }
 
-  private void change(Part part, ChunkDigest by) {
-    if (state == State.UNKNOWN) {
+  private void change(Partition partition, ChunkDigest delta) {
+    if (state == State.INVALID) {
       return;
     }
-    ChunkDigest changed = totals.getOrDefault(part, ChunkDigest.EMPTY).plus(by);
+    ChunkDigest changed = totals.getOrDefault(partition, ChunkDigest.EMPTY).plus(delta);
     if (changed.equals(ChunkDigest.EMPTY)) {
-      totals.remove(part);
+      totals.remove(partition);
     } else {
-      totals.put(part, changed);
+      totals.put(partition, changed);
     }
   }
 
   /// Forces a reload, for example after a write with an unknown outcome.
-  void lost() {
-    state = State.UNKNOWN;
-    news.signalAll();
+  void invalidate() {
+    state = State.INVALID;
+    stateChanged.signalAll();
   }
 
   /// Returns the total plaintext size of all chunks. Valid only if [#isLoaded].
-  long contentBytes() {
-    return contentBytes;
+  long logicalBytes() {
+    return logicalBytes;
   }
 
-  boolean known() {
-    return state == State.KNOWN;
+  boolean isLoaded() {
+    return state == State.LOADED;
   }
 
-  Map<Part, ChunkDigest> copy() {
+  Map<Partition, ChunkDigest> copy() {
     return Map.copyOf(totals);
   }
 
   void close() {
     closed = true;
-    news.signalAll();
+    stateChanged.signalAll();
   }
 }

@@ -3,7 +3,7 @@ package io.skerry.storage.store;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.storage.chunk.ChunkRecord;
 import io.skerry.storage.chunk.ChunkRefusedException;
-import io.skerry.storage.store.ChunkTotals.Part;
+import io.skerry.storage.store.ChunkTotals.Partition;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
 /// shutdown.
 final class ChunkTotalsLoader implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(ChunkTotalsLoader.class);
-  private static final int ROWS = 8_192;
-  private static final long AGAIN_MILLIS = 1_000;
+  private static final int PAGE_ROWS = 8_192;
+  private static final long RELOAD_DELAY_MILLIS = 1_000;
 
   private final ChunkDatabase database;
   private final ChunkTotals totals;
@@ -40,42 +40,42 @@ final class ChunkTotalsLoader implements AutoCloseable {
 
   private void run() {
     try {
-      while (needed()) {
+      while (awaitInvalid()) {
         try {
-          count();
+          load();
         } catch (ChunkRefusedException e) {
           log.atWarn().addKeyValue("error", e.getMessage()).log("cannot load chunk totals");
-          lost();
+          invalidate();
         }
-        Thread.sleep(AGAIN_MILLIS); // avoid one rescan per write if every write fails
+        Thread.sleep(RELOAD_DELAY_MILLIS); // avoid one rescan per write if every write fails
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt(); // closing
     }
   }
 
-  private boolean needed() throws InterruptedException {
+  private boolean awaitInvalid() throws InterruptedException {
     totals.lock();
     try {
-      return totals.awaitUnknown();
+      return totals.awaitInvalid();
     } finally {
       totals.unlock();
     }
   }
 
-  private void lost() {
+  private void invalidate() {
     totals.lock();
     try {
-      totals.lost();
+      totals.invalidate();
     } finally {
       totals.unlock();
     }
   }
 
-  private void count() throws InterruptedException {
-    Snapshot snapshot = database.use(this::begin);
+  private void load() throws InterruptedException {
+    Snapshot snapshot = database.use(this::startLoad);
     try {
-      Map<Part, ChunkDigest> counted = new HashMap<>();
+      Map<Partition, ChunkDigest> digests = new HashMap<>();
       LongAdder bytes = new LongAdder();
       Optional<byte[]> next = Optional.of(new byte[0]);
       while (next.isPresent()) {
@@ -84,12 +84,12 @@ final class ChunkTotalsLoader implements AutoCloseable {
         }
         byte[] from = next.get();
         next =
-            database.readList(
-                handles -> page(handles, snapshot, from, it -> add(it, counted, bytes)));
+            database.readIndex(
+                handles -> scanPage(handles, snapshot, from, it -> add(it, digests, bytes)));
       }
       totals.lock();
       try {
-        totals.counted(counted, bytes.sum());
+        totals.finishLoad(digests, bytes.sum());
       } finally {
         totals.unlock();
       }
@@ -98,16 +98,16 @@ final class ChunkTotalsLoader implements AutoCloseable {
     }
   }
 
-  private static void add(ChunkRecord chunk, Map<Part, ChunkDigest> counted, LongAdder bytes) {
-    counted.merge(Part.of(chunk), chunk.digest(), ChunkDigest::plus);
+  private static void add(ChunkRecord chunk, Map<Partition, ChunkDigest> digests, LongAdder bytes) {
+    digests.merge(Partition.of(chunk), chunk.digest(), ChunkDigest::plus);
     bytes.add(chunk.length());
   }
 
-  private Snapshot begin(ChunkDatabase.Handles handles) {
+  private Snapshot startLoad(ChunkDatabase.Handles handles) {
     totals.lock();
     try {
       Snapshot snapshot = handles.db().getSnapshot();
-      totals.begin();
+      totals.startLoad();
       return snapshot;
     } finally {
       totals.unlock();
@@ -117,17 +117,17 @@ final class ChunkTotalsLoader implements AutoCloseable {
   /// Scans one page of rows.
   ///
   /// @return the key at which to continue, or empty at the end
-  private static Optional<byte[]> page(
-      ChunkDatabase.Handles handles, Snapshot snapshot, byte[] from, Consumer<ChunkRecord> count)
+  private static Optional<byte[]> scanPage(
+      ChunkDatabase.Handles handles, Snapshot snapshot, byte[] from, Consumer<ChunkRecord> visitor)
       throws RocksDBException {
     try (ReadOptions options = new ReadOptions().setSnapshot(snapshot).setFillCache(false);
         RocksIterator rows = handles.db().newIterator(handles.chunks(), options)) {
-      int seen = 0;
+      int scanned = 0;
       for (rows.seek(from); rows.isValid(); rows.next()) {
-        if (seen++ == ROWS) {
+        if (scanned++ == PAGE_ROWS) {
           return Optional.of(Arrays.copyOf(rows.key(), rows.key().length));
         }
-        ChunkRowCodec.readable(rows.key(), rows.value()).ifPresent(count);
+        ChunkRowCodec.tryDecode(rows.key(), rows.value()).ifPresent(visitor);
       }
       rows.status();
       return Optional.empty();

@@ -18,12 +18,12 @@ final class CommitLoop implements AutoCloseable {
   private static final int MAX_BATCH_BYTES = 8 << 20;
 
   /// Sentinel that wakes the thread on close.
-  private static final Waiting END =
-      new Waiting((handles, batch) -> {}, totals -> {}, new CompletableFuture<>());
+  private static final PendingWrite END =
+      new PendingWrite((handles, batch) -> {}, totals -> {}, new CompletableFuture<>());
 
   private final ChunkDatabase database;
   private final ChunkTotals totals;
-  private final BlockingQueue<Waiting> queue = new ArrayBlockingQueue<>(MAX_WAITING);
+  private final BlockingQueue<PendingWrite> queue = new ArrayBlockingQueue<>(MAX_WAITING);
   private final Thread thread;
   private volatile boolean stopping;
 
@@ -38,90 +38,94 @@ final class CommitLoop implements AutoCloseable {
   ///
   /// @param effect applies the write to the totals
   CompletableFuture<Void> submit(Rows rows, Consumer<ChunkTotals> effect) {
-    Waiting waiting = new Waiting(rows, effect, new CompletableFuture<>());
+    PendingWrite pending = new PendingWrite(rows, effect, new CompletableFuture<>());
     if (stopping) {
-      waiting.refuse(new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping"));
-    } else if (!queue.offer(waiting)) {
-      waiting.refuse(
-          new ChunkRefusedException(ErrorCode.BUSY, MAX_WAITING + " writes are already queued for this disk"));
-    } else if (stopping && queue.remove(waiting)) {
-      waiting.refuse(new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping"));
+      pending.fail(new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping"));
+    } else if (!queue.offer(pending)) {
+      pending.fail(
+          new ChunkRefusedException(
+              ErrorCode.BUSY, MAX_WAITING + " writes are already queued for this disk"));
+    } else if (stopping && queue.remove(pending)) {
+      pending.fail(new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping"));
     }
-    return waiting.done;
+    return pending.done;
   }
 
-  int waiting() {
+  int queued() {
     return queue.size();
   }
 
   private void run() {
     while (!stopping || !queue.isEmpty()) {
-      List<Waiting> taken = new ArrayList<>();
+      List<PendingWrite> writes = new ArrayList<>();
       try {
-        Waiting first = queue.take();
+        PendingWrite first = queue.take();
         if (first.equals(END)) {
           continue;
         }
-        taken.add(first);
-        commit(taken);
+        writes.add(first);
+        commit(writes);
       } catch (InterruptedException e) {
         // Interrupts are unexpected. Stop, but commit the queued writes first.
         stopping = true;
       } catch (ChunkRefusedException e) {
-        refuse(taken, e);
+        fail(writes, e);
       } catch (RuntimeException e) {
         ChunkRefusedException failure =
             new ChunkRefusedException(ErrorCode.INTERNAL, "a write failed: " + e, e);
-        refuse(taken, failure);
+        fail(writes, failure);
       }
     }
   }
 
-  private void commit(List<Waiting> taken) {
+  private void commit(List<PendingWrite> writes) {
     boolean _ =
-        database.change(
+        database.write(
             handles -> {
               try (var _ = database.syncs().begin();
                   WriteBatch batch = new WriteBatch();
                   WriteOptions synced = new WriteOptions().setSync(true)) {
-                taken.getFirst().rows.addTo(handles, batch);
-                while (batch.getDataSize() < MAX_BATCH_BYTES && takeNext(taken)) {
-                  taken.getLast().rows.addTo(handles, batch);
+                writes.getFirst().rows.addTo(handles, batch);
+                while (batch.getDataSize() < MAX_BATCH_BYTES && takeNext(writes)) {
+                  writes.getLast().rows.addTo(handles, batch);
                 }
-                write(handles, synced, batch, taken);
+                write(handles, synced, batch, writes);
               }
               return true;
             });
-    taken.forEach(waiting -> waiting.done.complete(null));
+    writes.forEach(pending -> pending.done.complete(null));
   }
 
   /// Takes nothing once the disk is abandoned: an I/O thread that resumes later must not dequeue
   /// writes whose futures would never complete.
-  private synchronized boolean takeNext(List<Waiting> taken) {
-    return database.calls().givenUp().isEmpty() && queue.drainTo(taken, 1) == 1;
+  private synchronized boolean takeNext(List<PendingWrite> writes) {
+    return database.calls().abandonReason().isEmpty() && queue.drainTo(writes, 1) == 1;
   }
 
-  private void refuse(List<Waiting> taken, ChunkRefusedException reason) {
-    List<Waiting> all;
+  private void fail(List<PendingWrite> writes, ChunkRefusedException reason) {
+    List<PendingWrite> all;
     synchronized (this) {
-      all = List.copyOf(taken);
+      all = List.copyOf(writes);
     }
-    all.forEach(waiting -> waiting.refuse(reason));
+    all.forEach(pending -> pending.fail(reason));
   }
 
   /// Writes under the totals' lock, so that rows and totals change atomically.
   private void write(
-      ChunkDatabase.Handles handles, WriteOptions synced, WriteBatch batch, List<Waiting> taken)
+      ChunkDatabase.Handles handles,
+      WriteOptions synced,
+      WriteBatch batch,
+      List<PendingWrite> writes)
       throws RocksDBException {
     totals.lock();
     boolean written = false;
     try {
       handles.db().write(synced, batch);
-      taken.forEach(waiting -> waiting.effect.accept(totals));
+      writes.forEach(pending -> pending.effect.accept(totals));
       written = true;
     } finally {
       if (!written) {
-        totals.lost();
+        totals.invalidate();
       }
       totals.unlock();
     }
@@ -145,8 +149,9 @@ final class CommitLoop implements AutoCloseable {
     void addTo(ChunkDatabase.Handles handles, WriteBatch batch) throws RocksDBException;
   }
 
-  private record Waiting(Rows rows, Consumer<ChunkTotals> effect, CompletableFuture<Void> done) {
-    void refuse(ChunkRefusedException reason) {
+  private record PendingWrite(
+      Rows rows, Consumer<ChunkTotals> effect, CompletableFuture<Void> done) {
+    void fail(ChunkRefusedException reason) {
       done.completeExceptionally(reason);
     }
   }

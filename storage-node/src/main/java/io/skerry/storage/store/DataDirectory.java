@@ -25,11 +25,11 @@ import org.rocksdb.Status;
 public final class DataDirectory implements IncarnationStore, AutoCloseable {
   /// Entries that may exist before the identity file is written. A dedicated file system also has
   /// `lost+found`.
-  private static final Set<String> OWN_ENTRIES =
+  private static final Set<String> ALLOWED_ENTRIES =
       Set.of("native", "chunks", "ingest", "identity.next", "lost+found");
 
   private final Path directory;
-  private final FileStore files;
+  private final FileStore fileStore;
   private final IdentityFile identityFile;
   private final IdentityFile.Identity identity;
   private final RocksChunkStore store;
@@ -38,13 +38,13 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
 
   private DataDirectory(
       Path directory,
-      FileStore files,
+      FileStore fileStore,
       IdentityFile identityFile,
       IdentityFile.Identity identity,
       RocksChunkStore store,
       Ballast ballast) {
     this.directory = directory;
-    this.files = files;
+    this.fileStore = fileStore;
     this.identityFile = identityFile;
     this.identity = identity;
     this.store = store;
@@ -56,7 +56,7 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
   ///
   /// @throws StartRefusedException if an incompatible version wrote the directory
   public static void requireCompatible(Path directory) throws StartRefusedException {
-    if (new IdentityFile(directory).incompatible()) {
+    if (new IdentityFile(directory).isIncompatible()) {
       throw new StartRefusedException(FormatLevel.incompatibleData("data directory " + directory));
     }
   }
@@ -73,18 +73,18 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
       if (found.isPresent()) {
         checkOwner(directory, found.get(), cluster, node);
       } else {
-        refuseForeign(directory);
+        requireUnused(directory);
       }
-      FileStore files = Files.getFileStore(directory);
+      FileStore fileStore = Files.getFileStore(directory);
       Ballast ballast = new Ballast(directory);
       if (found.isPresent()) {
-        ballast.release(files.getUsableSpace(), false);
+        ballast.release(fileStore.getUsableSpace(), false);
       }
       loadLibrary(directory);
       RocksChunkStore store = openStore(directory, found.isEmpty(), clock);
       IdentityFile.Identity identity =
           found.orElseGet(() -> new IdentityFile.Identity(cluster, node, 0));
-      DataDirectory data = new DataDirectory(directory, files, file, identity, store, ballast);
+      DataDirectory data = new DataDirectory(directory, fileStore, file, identity, store, ballast);
       if (found.isEmpty()) {
         data.claim();
       }
@@ -115,16 +115,17 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
 
   /// A directory without an identity file may contain only the leftovers of an interrupted first
   /// start.
-  private static void refuseForeign(Path directory) throws StartRefusedException, IOException {
+  private static void requireUnused(Path directory) throws StartRefusedException, IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       for (Path entry : entries) {
-        if (!OWN_ENTRIES.contains(entry.getFileName().toString())) {
+        if (!ALLOWED_ENTRIES.contains(entry.getFileName().toString())) {
           throw new StartRefusedException(
               "data directory "
                   + directory
                   + " contains "
                   + entry.getFileName()
-                  + " and is not a storage node directory: nothing was changed; use an empty directory");
+                  + " and is not a storage node directory: nothing was changed; use an empty"
+                  + " directory");
         }
       }
     }
@@ -164,7 +165,8 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
               + database
               + " cannot be opened: "
               + String.valueOf(e.getMessage()).lines().findFirst().orElse("unknown failure")
-              + "; no data was modified. If the disk is faulty, replace it and start with an empty directory; the cluster will replicate the chunks again",
+              + "; no data was modified. If the disk is faulty, replace it and start with an empty"
+              + " directory; the cluster will replicate the chunks again",
           e);
     }
   }
@@ -207,7 +209,7 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
     return directory;
   }
 
-  /// Enables direct I/O for large chunks if the file system supports it (ADR 0097). Must be called
+  /// Enables direct I/O for large chunks if the file system supports it (ADR 0021). Must be called
   /// before the first write.
   ///
   /// @return whether direct I/O was enabled
@@ -242,29 +244,29 @@ public final class DataDirectory implements IncarnationStore, AutoCloseable {
   /// is part of the reserve.
   ///
   /// @param reserve computes the reserve in bytes from the disk's size
-  public DiskSpace.Disk disk(LongUnaryOperator reserve) throws IOException {
+  public DiskSpace.FileSystemStats fileSystemStats(LongUnaryOperator reserve) throws IOException {
     return onDisk(() -> measure(reserve));
   }
 
-  private DiskSpace.Disk measure(LongUnaryOperator reserve) throws IOException {
-    long total = files.getTotalSpace();
-    boolean outOfSpace = store.outOfSpace();
-    if (!ballast.release(files.getUsableSpace(), outOfSpace) && !outOfSpace) {
-      ballast.fill(files.getUsableSpace(), reserve.applyAsLong(total));
+  private DiskSpace.FileSystemStats measure(LongUnaryOperator reserve) throws IOException {
+    long total = fileStore.getTotalSpace();
+    boolean outOfSpace = store.isOutOfSpace();
+    if (!ballast.release(fileStore.getUsableSpace(), outOfSpace) && !outOfSpace) {
+      ballast.fill(fileStore.getUsableSpace(), reserve.applyAsLong(total));
     }
-    long usable = outOfSpace ? 0 : files.getUsableSpace() + ballast.heldBytes();
-    return new DiskSpace.Disk(total, usable);
+    long usable = outOfSpace ? 0 : fileStore.getUsableSpace() + ballast.sizeBytes();
+    return new DiskSpace.FileSystemStats(total, usable);
   }
 
   /// Runs nonessential file I/O in this directory. Does nothing if the disk has been abandoned.
-  public void note(Runnable write) {
+  public void runBestEffort(Runnable action) {
     try {
       var _ =
           store
               .calls()
               .call(
                   () -> {
-                    write.run();
+                    action.run();
                     return true;
                   });
     } catch (ChunkRefusedException e) {

@@ -27,7 +27,7 @@ final class DatabaseSettings {
 
   /// Default blob garbage collection age cutoff. [SpaceReclaimer] overrides it when the disk is
   /// full.
-  static final double GATHERED_PART = 0.25;
+  static final double DEFAULT_BLOB_GC_CUTOFF = 0.25;
 
   private DatabaseSettings() {}
 
@@ -64,18 +64,18 @@ final class DatabaseSettings {
         .setEnableBlobFiles(true)
         .setMinBlobSize(0)
         .setEnableBlobGarbageCollection(false)
-        .setBlobGarbageCollectionAgeCutoff(GATHERED_PART);
+        .setBlobGarbageCollectionAgeCutoff(DEFAULT_BLOB_GC_CUTOFF);
   }
 
   /// Enables or disables blob garbage collection, which moves live blocks out of old blob files to
   /// reclaim space.
-  static MutableColumnFamilyOptions gathering(boolean allowed) {
-    return MutableColumnFamilyOptions.builder().setEnableBlobGarbageCollection(allowed).build();
+  static MutableColumnFamilyOptions blobGc(boolean enabled) {
+    return MutableColumnFamilyOptions.builder().setEnableBlobGarbageCollection(enabled).build();
   }
 
   /// Sets the fraction of blob files, oldest first, that garbage collection rewrites.
-  static MutableColumnFamilyOptions gatheredPart(double part) {
-    return MutableColumnFamilyOptions.builder().setBlobGarbageCollectionAgeCutoff(part).build();
+  static MutableColumnFamilyOptions blobGcCutoff(double fraction) {
+    return MutableColumnFamilyOptions.builder().setBlobGarbageCollectionAgeCutoff(fraction).build();
   }
 
   static ColumnFamilyOptions rows(LRUCache cache) {

@@ -6,8 +6,8 @@ import java.util.function.LongSupplier;
 /// completes some. Thread-safe.
 final class DiskStallDetector {
   private final LongSupplier nanoClock;
-  private int underWay;
-  private long heardNanos;
+  private int pending;
+  private long lastProgressNanos;
 
   /// @param nanoClock a monotonic clock
   DiskStallDetector(LongSupplier nanoClock) {
@@ -16,21 +16,21 @@ final class DiskStallDetector {
 
   /// Starts tracking an operation, which ends when the result is closed.
   synchronized Operation begin() {
-    if (underWay == 0) {
-      heardNanos = nanoClock.getAsLong();
+    if (pending == 0) {
+      lastProgressNanos = nanoClock.getAsLong();
     }
-    underWay++;
+    pending++;
     return this::end;
   }
 
   private synchronized void end() {
-    underWay--;
-    heardNanos = nanoClock.getAsLong();
+    pending--;
+    lastProgressNanos = nanoClock.getAsLong();
   }
 
   /// Returns how long operations have been pending without any completing, or 0 if none is pending.
-  synchronized long silentNanos() {
-    return underWay == 0 ? 0 : nanoClock.getAsLong() - heardNanos;
+  synchronized long stalledNanos() {
+    return pending == 0 ? 0 : nanoClock.getAsLong() - lastProgressNanos;
   }
 
   /// Must be closed exactly once.

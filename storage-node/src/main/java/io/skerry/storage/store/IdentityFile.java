@@ -25,7 +25,7 @@ final class IdentityFile {
   }
 
   /// Returns whether the file has the heading of another format version.
-  boolean incompatible() {
+  boolean isIncompatible() {
     try {
       return Files.readAllLines(file).stream()
           .limit(1)
@@ -43,7 +43,7 @@ final class IdentityFile {
       }
       List<String> lines = Files.readAllLines(file);
       if (lines.size() < 4 || !lines.getFirst().equals(HEADING)) {
-        throw damaged();
+        throw corrupt();
       }
       return Optional.of(
           new Identity(
@@ -53,18 +53,18 @@ final class IdentityFile {
     } catch (IOException e) {
       throw new StartRefusedException("cannot read " + file + ": " + e, e);
     } catch (NumberFormatException e) {
-      throw damaged();
+      throw corrupt();
     }
   }
 
   private String field(String line, String name) throws StartRefusedException {
     if (!line.startsWith(name + ": ")) {
-      throw damaged();
+      throw corrupt();
     }
     return line.substring(name.length() + 2);
   }
 
-  private StartRefusedException damaged() {
+  private StartRefusedException corrupt() {
     return new StartRefusedException(
         file + " is corrupt: restore it, or start with an empty data directory");
   }

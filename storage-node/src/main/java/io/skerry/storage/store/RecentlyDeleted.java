@@ -7,12 +7,12 @@ import java.util.LinkedHashSet;
 /// The most recently deleted chunks. Prevents a writer whose capability outlives its session from
 /// recreating a chunk, which would then never be deleted. Thread-safe.
 final class RecentlyDeleted {
-  private static final int MAX_KEPT = 65_536;
+  private static final int MAX_ENTRIES = 65_536;
 
   private final LinkedHashSet<ChunkKey> keys = new LinkedHashSet<>();
 
   synchronized void add(ChunkKey key) {
-    if (keys.add(key) && keys.size() > MAX_KEPT) {
+    if (keys.add(key) && keys.size() > MAX_ENTRIES) {
       Iterator<ChunkKey> oldest = keys.iterator();
       oldest.next();
       oldest.remove();
@@ -20,7 +20,7 @@ final class RecentlyDeleted {
   }
 
   /// Allows the chunk to be written again.
-  synchronized void forget(ChunkKey key) {
+  synchronized void remove(ChunkKey key) {
     keys.remove(key);
   }
 

@@ -36,40 +36,40 @@ public final class RocksChunkStore implements DiskStore {
   static final int MAX_SMALL_ENCRYPTED_BYTES = 256 * 1024;
 
   /// Threshold for reporting a stall. A busy disk can block all I/O for several seconds.
-  private static final long MAX_SILENT_SECONDS = 10;
+  private static final long STALL_THRESHOLD_SECONDS = 10;
 
-  private static final long MAX_IDLE_RUNS_BYTES = 4 << 20;
+  private static final long MAX_POOLED_BYTES = 4 << 20;
 
   private static final Logger log = LoggerFactory.getLogger(RocksChunkStore.class);
 
   /// Placeholder for a row that exists but cannot be read.
-  private static final byte[] DAMAGED = {0};
+  private static final byte[] CORRUPT_ROW = {0};
 
   /// Shared by all disks, because demand depends on the number of reading threads.
-  private static final ArrayPool RUNS = new ArrayPool(MAX_IDLE_RUNS_BYTES);
+  private static final ArrayPool READ_BUFFERS = new ArrayPool(MAX_POOLED_BYTES);
 
   private final ChunkDatabase database;
   private final ChunkTotals totals = new ChunkTotals();
-  private final ChunkTotalsLoader count;
+  private final ChunkTotalsLoader totalsLoader;
   private final CommitLoop commits;
-  private final BulkFileDeleter drops;
-  private final SpaceReclaimer room;
+  private final BulkFileDeleter bulkDeleter;
+  private final SpaceReclaimer reclaimer;
   private final Path temporary;
   private final Clock clock;
-  private final Set<ChunkKey> underWay = ConcurrentHashMap.newKeySet();
+  private final Set<ChunkKey> inProgress = ConcurrentHashMap.newKeySet();
   private final RecentlyDeleted deleted = new RecentlyDeleted();
   private final AtomicLong fileNumber = new AtomicLong();
-  private volatile Consumer<ChunkKey> suspect = key -> {};
+  private volatile Consumer<ChunkKey> suspectListener = key -> {};
 
   RocksChunkStore(ChunkDatabase database, Path files, Path temporary, Clock clock) {
     this.database = database;
     this.temporary = temporary;
     this.clock = clock;
     this.commits = new CommitLoop(database, totals);
-    this.drops = new BulkFileDeleter(database, commits);
-    this.room = new SpaceReclaimer(database, files);
-    this.count = new ChunkTotalsLoader(database, totals);
-    count.start();
+    this.bulkDeleter = new BulkFileDeleter(database, commits);
+    this.reclaimer = new SpaceReclaimer(database, files);
+    this.totalsLoader = new ChunkTotalsLoader(database, totals);
+    totalsLoader.start();
   }
 
   @Override
@@ -81,45 +81,45 @@ public final class RocksChunkStore implements DiskStore {
     try {
       return Optional.of(ChunkRowCodec.decode(key, row));
     } catch (IllegalArgumentException e) {
-      throw new ChunkRefusedException(ErrorCode.CHECKSUM_MISMATCH, "corrupt chunk row: " + e.getMessage(), e);
+      throw new ChunkRefusedException(
+          ErrorCode.CHECKSUM_MISMATCH, "corrupt chunk row: " + e.getMessage(), e);
     }
   }
 
   @Override
-  public List<ChunkKey> behind(ChunkKey last, int max) {
-    return database.readList(handles -> ChunkList.behind(handles, last, max));
+  public List<ChunkKey> keysAfter(ChunkKey last, int max) {
+    return database.readIndex(handles -> ChunkIndex.keysAfter(handles, last, max));
   }
 
   @Override
-  public Optional<ChunkKey> upTo(ChunkKey end) {
-    return database.readList(handles -> ChunkList.upTo(handles, end));
+  public Optional<ChunkKey> floorKey(ChunkKey end) {
+    return database.readIndex(handles -> ChunkIndex.floorKey(handles, end));
   }
 
   /// Returns the encoded row, or an empty array if there is none.
   private byte[] row(ChunkKey key) {
-    return database.readList(h -> present(h.db().get(h.chunks(), ChunkKeys.row(key))));
+    return database.readIndex(h -> orEmpty(h.db().get(h.chunks(), ChunkKeys.row(key))));
   }
 
-  private static byte[] present(byte @Nullable [] row) {
+  private static byte[] orEmpty(byte @Nullable [] row) {
     return row == null ? new byte[0] : row;
   }
 
   @Override
   public ChunkWrite write(ChunkKey key, int blockBytes, int epoch) {
-    if (!underWay.add(key)) {
-      throw new ChunkRefusedException(
-          ErrorCode.CHUNK_CONFLICT, key + " is already being written");
+    if (!inProgress.add(key)) {
+      throw new ChunkRefusedException(ErrorCode.CHUNK_CONFLICT, key + " is already being written");
     }
-    boolean begun = false;
+    boolean started = false;
     try {
       if (deleted.contains(key) || find(key).isPresent()) {
         throw new ChunkRefusedException(
             ErrorCode.CHUNK_CONFLICT, key + " already exists or was recently deleted");
       }
-      begun = true;
+      started = true;
       return new RocksChunkWrite(this, key, blockBytes, epoch);
     } finally {
-      if (!begun) {
+      if (!started) {
         release(key);
       }
     }
@@ -127,7 +127,7 @@ public final class RocksChunkStore implements DiskStore {
 
   @Override
   public ChunkWrite restore(ChunkKey key, int blockBytes, int epoch) {
-    deleted.forget(key);
+    deleted.remove(key);
     return write(key, blockBytes, epoch);
   }
 
@@ -139,13 +139,13 @@ public final class RocksChunkStore implements DiskStore {
           ErrorCode.INVALID_ARGUMENT, chunk.key() + " has " + total + " blocks");
     }
     int encryptedBytes = encryptedBytes(chunk, firstBlock, blocks);
-    byte[] bytes = RUNS.take(BlockValue.HEADER_BYTES + encryptedBytes);
+    byte[] bytes = READ_BUFFERS.acquire(BlockValue.HEADER_BYTES + encryptedBytes);
     return new RunReader(database, chunk, bytes).read(firstBlock, blocks);
   }
 
   @Override
   public void release(EncryptedRun run) {
-    RUNS.giveBack(run.payload().array());
+    READ_BUFFERS.release(run.payload().array());
   }
 
   private static int encryptedBytes(ChunkRecord chunk, int firstBlock, int blocks) {
@@ -156,7 +156,7 @@ public final class RocksChunkStore implements DiskStore {
 
   @Override
   public CompletableFuture<Void> delete(ChunkKey key) {
-    if (!underWay.add(key)) {
+    if (!inProgress.add(key)) {
       throw new ChunkRefusedException(ErrorCode.BUSY, key + " is being written");
     }
     boolean submitted = false;
@@ -176,27 +176,29 @@ public final class RocksChunkStore implements DiskStore {
   /// added before its row and deleted after it, so a row never lacks its blocks. Without a row,
   /// only an orphaned bulk file can remain, and deleting a chunk that never existed needs no write.
   private CompletableFuture<Void> drop(ChunkKey key) {
-    byte[] row = rowOrDamage(key);
+    byte[] row = rowOrPlaceholder(key);
     if (row.length == 0) {
-      return database.use(handles -> !handles.bulk().holdersOfAny(List.of(key)).isEmpty())
-          ? drops.submit(key)
+      return database.use(handles -> !handles.bulk().mayContainAny(List.of(key)).isEmpty())
+          ? bulkDeleter.submit(key)
           : CompletableFuture.completedFuture(null);
     }
-    Optional<ChunkRecord> chunk = ChunkRowCodec.readable(ChunkKeys.row(key), row);
+    Optional<ChunkRecord> chunk = ChunkRowCodec.tryDecode(ChunkKeys.row(key), row);
     CompletableFuture<Void> rows = dropRows(key, chunk);
-    boolean onlySmall = chunk.filter(it -> !it.bulk()).isPresent();
-    return onlySmall ? rows.thenRun(room::deleted) : rows.thenCompose(gone -> drops.submit(key));
+    boolean onlySmall = chunk.filter(it -> !it.isBulk()).isPresent();
+    return onlySmall
+        ? rows.thenRun(reclaimer::recordDelete)
+        : rows.thenCompose(unused -> bulkDeleter.submit(key));
   }
 
   /// Returns a placeholder for an unreadable row so that it can still be deleted.
-  private byte[] rowOrDamage(ChunkKey key) {
+  private byte[] rowOrPlaceholder(ChunkKey key) {
     try {
       return row(key);
     } catch (ChunkRefusedException e) {
       if (e.code() != ErrorCode.CHECKSUM_MISMATCH) {
         throw e;
       }
-      return DAMAGED;
+      return CORRUPT_ROW;
     }
   }
 
@@ -208,53 +210,55 @@ public final class RocksChunkStore implements DiskStore {
             dropSmall(handles, batch, chunk.get());
           } else {
             batch.deleteRange(
-                handles.blocks(), ChunkKeys.block(key, 0), ChunkKeys.behindLastBlock(key));
+                handles.blocks(), ChunkKeys.block(key, 0), ChunkKeys.blockUpperBound(key));
           }
         },
-        counted -> chunk.ifPresentOrElse(counted::removed, counted::lost));
+        chunkTotals -> chunk.ifPresentOrElse(chunkTotals::remove, chunkTotals::invalidate));
   }
 
   /// Uses point deletes: after each range delete, the next read would sort all range tombstones in
   /// the memtable again.
   private static void dropSmall(ChunkDatabase.Handles handles, WriteBatch batch, ChunkRecord chunk)
       throws RocksDBException {
-    int blocks = chunk.bulk() ? 0 : BlockLayout.blocks(chunk.length(), chunk.blockBytes());
+    int blocks = chunk.isBulk() ? 0 : BlockLayout.blocks(chunk.length(), chunk.blockBytes());
     for (int block = 0; block < blocks; block++) {
       batch.delete(handles.blocks(), ChunkKeys.block(chunk.key(), block));
     }
   }
 
   @Override
-  public <T> T look(Function<ChunkInventory, T> question) {
-    return RocksInventory.look(database, totals, question);
+  public <T> T withInventory(Function<ChunkInventory, T> query) {
+    return RocksInventory.withSnapshot(database, totals, query);
   }
 
   @Override
-  public void gather(boolean allowed) {
+  public void setBlobGcEnabled(boolean enabled) {
     var _ =
         database.use(
             handles -> {
-              handles.db().setOptions(handles.blocks(), DatabaseSettings.gathering(allowed));
+              handles.db().setOptions(handles.blocks(), DatabaseSettings.blobGc(enabled));
               return true;
             });
-    room.mayMove(allowed);
+    reclaimer.setRelocationAllowed(enabled);
   }
 
   @Override
-  public void tellDoubts(Consumer<ChunkKey> listener) {
-    suspect = listener;
+  public void setSuspectListener(Consumer<ChunkKey> listener) {
+    suspectListener = listener;
   }
 
   /// Marks the next bulk chunk as suspect after a failed ingestion, because RocksDB reads that
   /// chunk's first block when it ingests a file.
-  void doubtBulkBehind(ChunkKey refused) {
-    database.readList(handles -> ChunkList.bulkBehind(handles, refused)).ifPresent(suspect);
+  void suspectNextBulkChunk(ChunkKey failed) {
+    database
+        .readIndex(handles -> ChunkIndex.nextBulkChunk(handles, failed))
+        .ifPresent(suspectListener);
   }
 
   /// Starts reclaiming the space of deleted chunks in the background. Called while the disk is
   /// full.
-  public void makeRoom() {
-    room.begin();
+  public void reclaimSpace() {
+    reclaimer.trigger();
   }
 
   @Override
@@ -263,14 +267,14 @@ public final class RocksChunkStore implements DiskStore {
   }
 
   /// Describes any corruption in the chunk index. Readable chunks are still served.
-  public Optional<String> listDamage() {
-    return database.listDamage();
+  public Optional<String> indexCorruption() {
+    return database.indexCorruption();
   }
 
   /// Describes the stall if I/O has been pending without progress for too long.
-  public Optional<String> silence() {
-    long seconds = TimeUnit.NANOSECONDS.toSeconds(database.silentNanos());
-    return seconds < MAX_SILENT_SECONDS || calls().givenUp().isPresent()
+  public Optional<String> stall() {
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(database.stalledNanos());
+    return seconds < STALL_THRESHOLD_SECONDS || calls().abandonReason().isPresent()
         ? Optional.empty()
         : Optional.of("the disk has been unresponsive for " + seconds + " s");
   }
@@ -291,32 +295,32 @@ public final class RocksChunkStore implements DiskStore {
   }
 
   /// Returns the total plaintext size of all chunks, or 0 until the totals are loaded.
-  public long contentBytes() {
-    return calls().call(this::countedBytes); // the lock is held during disk writes
+  public long logicalBytes() {
+    return calls().call(this::readLogicalBytes); // the lock is held during disk writes
   }
 
-  private long countedBytes() {
+  private long readLogicalBytes() {
     totals.lock();
     try {
-      return totals.known() ? totals.contentBytes() : 0;
+      return totals.isLoaded() ? totals.logicalBytes() : 0;
     } finally {
       totals.unlock();
     }
   }
 
   /// Returns whether the last write failed for lack of space and the disk is still full.
-  public boolean outOfSpace() {
-    return database.outOfSpace();
+  public boolean isOutOfSpace() {
+    return database.isOutOfSpace();
   }
 
   /// Returns whether the chunk is being written or deleted.
-  public boolean underWay(ChunkKey key) {
-    return underWay.contains(key);
+  public boolean isBeingModified(ChunkKey key) {
+    return inProgress.contains(key);
   }
 
   /// Returns the number of writes queued for group commit.
-  public int waitingCommits() {
-    return commits.waiting();
+  public int queuedCommits() {
+    return commits.queued();
   }
 
   /// Prevents a hang of this disk from blocking threads that other disks need. Moves calls to I/O
@@ -324,7 +328,7 @@ public final class RocksChunkStore implements DiskStore {
   ///
   /// @param disks number of disks in the node
   public void isolate(int disks) {
-    calls().delegate();
+    calls().enableOffloading();
     Env.getDefault()
         .incBackgroundThreadsIfNeeded(disks, Priority.HIGH)
         .incBackgroundThreadsIfNeeded(disks, Priority.LOW);
@@ -357,23 +361,23 @@ public final class RocksChunkStore implements DiskStore {
   }
 
   void release(ChunkKey key) {
-    underWay.remove(key);
+    inProgress.remove(key);
   }
 
-  void leftBehind(ChunkRefusedException reason) {
+  void logLeakedFile(ChunkRefusedException reason) {
     log.atWarn().addKeyValue("error", reason.getMessage()).log("cannot delete temporary file");
   }
 
   @Override
   public void close() {
-    room.close();
-    if (calls().givenUp().isPresent()) {
-      drops.close();
+    reclaimer.close();
+    if (calls().abandonReason().isPresent()) {
+      bulkDeleter.close();
       commits.close();
       return; // blocked I/O threads are still using the database
     }
-    count.close();
-    drops.close();
+    totalsLoader.close();
+    bulkDeleter.close();
     commits.close();
     database.close();
   }

@@ -19,10 +19,10 @@ final class RocksChunkWrite implements ChunkWrite {
   private final ChunkKey key;
   private final int blockBytes;
   private final int epoch;
-  private List<byte[]> small = new ArrayList<>();
-  private int smallBytes;
+  private List<byte[]> buffered = new ArrayList<>();
+  private int appendedBytes;
   private Optional<BulkFile> bulk = Optional.empty();
-  private boolean sealing;
+  private boolean finished;
   private boolean committing;
   private boolean released;
 
@@ -35,12 +35,12 @@ final class RocksChunkWrite implements ChunkWrite {
 
   @Override
   public void append(EncryptedBlock block) {
-    if (sealing || released) {
+    if (finished || released) {
       throw new IllegalStateException(key + " is already committed or closed");
     }
-    smallBytes += block.bytes().remaining();
-    if (bulk.isEmpty() && smallBytes <= RocksChunkStore.MAX_SMALL_ENCRYPTED_BYTES) {
-      small.add(BlockValue.encode(block));
+    appendedBytes += block.bytes().remaining();
+    if (bulk.isEmpty() && appendedBytes <= RocksChunkStore.MAX_SMALL_ENCRYPTED_BYTES) {
+      buffered.add(BlockValue.encode(block));
       return;
     }
     if (bulk.isEmpty()) {
@@ -52,23 +52,23 @@ final class RocksChunkWrite implements ChunkWrite {
   private void spill() {
     BulkFile file = BulkFile.create(store.database(), store.temporaryFile(key));
     bulk = Optional.of(file);
-    for (int block = 0; block < small.size(); block++) {
-      file.put(ChunkKeys.block(key, block), small.get(block));
+    for (int block = 0; block < buffered.size(); block++) {
+      file.put(ChunkKeys.block(key, block), buffered.get(block));
     }
-    small = List.of();
+    buffered = List.of();
   }
 
   @Override
-  public CompletableFuture<ChunkRecord> encrypt(int length, int checksum) {
-    if (sealing || released) {
+  public CompletableFuture<ChunkRecord> commit(int length, int checksum) {
+    if (finished || released) {
       throw new IllegalStateException(key + " is already committed or closed");
     }
-    sealing = true;
+    finished = true;
     OptionalInt family =
         bulk.isPresent() ? OptionalInt.of(ingest(bulk.get())) : OptionalInt.empty();
     ChunkRecord chunk =
         new ChunkRecord(key, length, checksum, blockBytes, epoch, family, store.clockMillis());
-    List<byte[]> values = small;
+    List<byte[]> values = buffered;
     committing = true;
     return store
         .commits()
@@ -79,7 +79,7 @@ final class RocksChunkWrite implements ChunkWrite {
               }
               batch.put(handles.chunks(), ChunkKeys.row(key), ChunkRowCodec.encode(chunk));
             },
-            totals -> totals.added(chunk))
+            totals -> totals.add(chunk))
         .whenComplete((done, failure) -> release())
         .thenApply(done -> chunk);
   }
@@ -89,7 +89,7 @@ final class RocksChunkWrite implements ChunkWrite {
       return file.ingest();
     } catch (ChunkRefusedException e) {
       if (e.code() == ErrorCode.CHECKSUM_MISMATCH) {
-        store.doubtBulkBehind(key);
+        store.suspectNextBulkChunk(key);
       }
       throw e;
     }
@@ -119,7 +119,7 @@ final class RocksChunkWrite implements ChunkWrite {
       bulk.ifPresent(BulkFile::close);
     } catch (ChunkRefusedException e) {
 
-      store.leftBehind(e);
+      store.logLeakedFile(e);
     }
   }
 }

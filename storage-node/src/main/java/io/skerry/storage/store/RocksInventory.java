@@ -5,7 +5,7 @@ import io.skerry.proto.types.ChunkId;
 import io.skerry.storage.chunk.ChunkInventory;
 import io.skerry.storage.chunk.ChunkKey;
 import io.skerry.storage.chunk.ChunkRecord;
-import io.skerry.storage.store.ChunkTotals.Part;
+import io.skerry.storage.store.ChunkTotals.Partition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,53 +21,56 @@ import org.rocksdb.Snapshot;
 final class RocksInventory implements ChunkInventory {
   private final ChunkDatabase database;
   private final Snapshot snapshot;
-  private final Map<Part, ChunkDigest> totals;
-  private final boolean counted;
+  private final Map<Partition, ChunkDigest> totals;
+  private final boolean hasTotals;
 
   private RocksInventory(
-      ChunkDatabase database, Snapshot snapshot, Map<Part, ChunkDigest> totals, boolean counted) {
+      ChunkDatabase database,
+      Snapshot snapshot,
+      Map<Partition, ChunkDigest> totals,
+      boolean hasTotals) {
     this.database = database;
     this.snapshot = snapshot;
     this.totals = totals;
-    this.counted = counted;
+    this.hasTotals = hasTotals;
   }
 
   /// Runs a query on a new snapshot and releases it.
-  static <T> T look(
-      ChunkDatabase database, ChunkTotals totals, Function<ChunkInventory, T> question) {
-    RocksInventory held =
+  static <T> T withSnapshot(
+      ChunkDatabase database, ChunkTotals totals, Function<ChunkInventory, T> query) {
+    RocksInventory inventory =
         database.use(
             handles -> {
               totals.lock();
               try {
                 return new RocksInventory(
-                    database, handles.db().getSnapshot(), totals.copy(), totals.known());
+                    database, handles.db().getSnapshot(), totals.copy(), totals.isLoaded());
               } finally {
                 totals.unlock();
               }
             });
     try {
-      return question.apply(held);
+      return query.apply(inventory);
     } finally {
-      database.release(held.snapshot);
+      database.release(inventory.snapshot);
     }
   }
 
   @Override
-  public boolean counted() {
-    return counted;
+  public boolean hasTotals() {
+    return hasTotals;
   }
 
   @Override
   public ChunkDigest total(int pg, int group) {
-    return totals.getOrDefault(new Part(pg, group), ChunkDigest.EMPTY);
+    return totals.getOrDefault(new Partition(pg, group), ChunkDigest.EMPTY);
   }
 
   @Override
   public List<Integer> placementGroups(int group) {
     return totals.keySet().stream()
-        .filter(part -> part.group() == group)
-        .map(Part::pg)
+        .filter(partition -> partition.group() == group)
+        .map(Partition::pg)
         .sorted()
         .toList();
   }
@@ -75,41 +78,42 @@ final class RocksInventory implements ChunkInventory {
   @Override
   public Optional<ChunkRecord> find(ChunkKey key) {
     byte[] row = ChunkKeys.row(key);
-    return database.readList(
+    return database.readIndex(
         handles -> {
           try (ReadOptions options = new ReadOptions()) {
             byte[] value = handles.db().get(handles.chunks(), options.setSnapshot(snapshot), row);
-            return value == null ? Optional.empty() : ChunkRowCodec.readable(row, value);
+            return value == null ? Optional.empty() : ChunkRowCodec.tryDecode(row, value);
           }
         });
   }
 
   @Override
   public Page range(int pg, int group, ChunkId from, ChunkId to, int maxRows) {
-    return database.readList(handles -> range(handles, new Part(pg, group), from, to, maxRows));
+    return database.readIndex(
+        handles -> range(handles, new Partition(pg, group), from, to, maxRows));
   }
 
   private Page range(
-      ChunkDatabase.Handles handles, Part part, ChunkId from, ChunkId to, int maxRows)
+      ChunkDatabase.Handles handles, Partition partition, ChunkId from, ChunkId to, int maxRows)
       throws RocksDBException {
-    int pg = part.pg();
-    int group = part.group();
+    int pg = partition.pg();
+    int group = partition.group();
     List<ChunkRecord> chunks = new ArrayList<>();
     // Without an upper bound, advancing past the last row would scan all tombstones that follow it.
     try (Slice end = new Slice(ChunkKeys.row(new ChunkKey(pg, to)));
         ReadOptions bounded = new ReadOptions().setSnapshot(snapshot).setIterateUpperBound(end);
         RocksIterator rows = handles.db().newIterator(handles.chunks(), bounded)) {
       rows.seek(ChunkKeys.row(new ChunkKey(pg, from)));
-      for (int seen = 0; rows.isValid(); seen++) {
+      for (int scanned = 0; rows.isValid(); scanned++) {
         ChunkKey key = ChunkKeys.of(rows.key());
-        if (seen == maxRows) {
+        if (scanned == maxRows) {
           return new Page(chunks, Optional.of(key.chunk()));
         }
         if (key.chunk().group() == group) {
-          ChunkRowCodec.readable(rows.key(), rows.value()).ifPresent(chunks::add);
+          ChunkRowCodec.tryDecode(rows.key(), rows.value()).ifPresent(chunks::add);
           rows.next();
         } else {
-          rows.seek(ChunkKeys.row(new ChunkKey(pg, nextOf(key.chunk(), group))));
+          rows.seek(ChunkKeys.row(new ChunkKey(pg, nextIdInGroup(key.chunk(), group))));
         }
       }
       rows.status();
@@ -119,7 +123,7 @@ final class RocksInventory implements ChunkInventory {
 
   /// Returns the smallest ID of `group` after `chunk`, which belongs to another group. IDs sort by
   /// incarnation first.
-  private static ChunkId nextOf(ChunkId chunk, int group) {
+  private static ChunkId nextIdInGroup(ChunkId chunk, int group) {
     long incarnation = chunk.incarnation() + (chunk.group() < group ? 0 : 1);
     return new ChunkId(incarnation << 16 | group, 0);
   }

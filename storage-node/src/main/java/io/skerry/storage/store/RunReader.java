@@ -21,19 +21,19 @@ import org.rocksdb.RocksDBException;
 final class RunReader {
   private final ChunkDatabase database;
   private final ChunkRecord chunk;
-  private final int uncompressed;
+  private final int uncompressedBytes;
   private final byte[] bytes;
   private final List<Integer> checksums = new ArrayList<>();
   private final List<Integer> lengths = new ArrayList<>();
 
   /// Offset at which the next value's header is written.
-  private int at;
+  private int offset;
 
   /// @param bytes sized for one header plus all blocks uncompressed
   RunReader(ChunkDatabase database, ChunkRecord chunk, byte[] bytes) {
     this.database = database;
     this.chunk = chunk;
-    this.uncompressed = bytes.length - BlockValue.HEADER_BYTES;
+    this.uncompressedBytes = bytes.length - BlockValue.HEADER_BYTES;
     this.bytes = bytes;
   }
 
@@ -47,35 +47,36 @@ final class RunReader {
     try (ReadOptions options = new ReadOptions()) {
       options.setFillCache(false);
       for (int block = firstBlock; block < firstBlock + blocks; block++) {
-        next(handles, block, options);
+        readBlock(handles, block, options);
       }
     }
-    ByteBuffer payload = ByteBuffer.wrap(bytes, BlockValue.HEADER_BYTES, at);
+    ByteBuffer payload = ByteBuffer.wrap(bytes, BlockValue.HEADER_BYTES, offset);
     return new EncryptedRun(
-        firstBlock, checksums, at < uncompressed ? lengths : List.of(), payload);
+        firstBlock, checksums, offset < uncompressedBytes ? lengths : List.of(), payload);
   }
 
-  private void next(ChunkDatabase.Handles handles, int block, ReadOptions options)
+  private void readBlock(ChunkDatabase.Handles handles, int block, ReadOptions options)
       throws RocksDBException {
-    byte[] overwritten = Arrays.copyOfRange(bytes, at, at + BlockValue.HEADER_BYTES);
+    byte[] overwritten = Arrays.copyOfRange(bytes, offset, offset + BlockValue.HEADER_BYTES);
     byte[] key = ChunkKeys.block(chunk.key(), block);
-    int room = bytes.length - at;
-    ColumnFamilyHandle family = chunk.bulk() ? handles.bulk().of(chunk).handle() : handles.blocks();
-    int length = handles.db().get(family, options, key, 0, key.length, bytes, at, room);
-    if (length == RocksDB.NOT_FOUND || length > room) {
+    int available = bytes.length - offset;
+    ColumnFamilyHandle family =
+        chunk.isBulk() ? handles.bulk().of(chunk).handle() : handles.blocks();
+    int length = handles.db().get(family, options, key, 0, key.length, bytes, offset, available);
+    if (length == RocksDB.NOT_FOUND || length > available) {
       throw mismatch("a block of " + chunk.key() + " is missing");
     }
-    checksums.add(verified(block, ByteBuffer.wrap(bytes, at, length)));
-    System.arraycopy(overwritten, 0, bytes, at, overwritten.length);
+    checksums.add(verify(block, ByteBuffer.wrap(bytes, offset, length)));
+    System.arraycopy(overwritten, 0, bytes, offset, overwritten.length);
     int encrypted = length - BlockValue.HEADER_BYTES;
     lengths.add(encrypted);
-    at += encrypted;
+    offset += encrypted;
   }
 
-  private int verified(int block, ByteBuffer value) {
+  private int verify(int block, ByteBuffer value) {
     int plain = BlockLayout.plainBytes(chunk.length(), chunk.blockBytes(), block);
     try {
-      int checksum = BlockValue.checksum(value, plain);
+      int checksum = BlockValue.readHeader(value, plain);
       if (checksum == Checksums.of(value)) {
         return checksum;
       }
@@ -86,7 +87,7 @@ final class RunReader {
     throw mismatch("block " + block + " of " + chunk.key() + " does not match its checksum");
   }
 
-  private static ChunkRefusedException mismatch(String what) {
-    return new ChunkRefusedException(ErrorCode.CHECKSUM_MISMATCH, what);
+  private static ChunkRefusedException mismatch(String message) {
+    return new ChunkRefusedException(ErrorCode.CHECKSUM_MISMATCH, message);
   }
 }

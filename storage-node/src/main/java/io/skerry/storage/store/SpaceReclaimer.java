@@ -21,17 +21,17 @@ import org.slf4j.LoggerFactory;
 /// as a side effect of writes, but a full node receives none.
 final class SpaceReclaimer implements AutoCloseable {
   /// Live blocks are relocated only when more than 1/8 of the blob files' bytes are garbage.
-  private static final int MIN_GARBAGE_PART = 8;
+  private static final int GARBAGE_DIVISOR = 8;
 
   /// A compaction rewrites all keys, so a node that stays full compacts at most a fifth of the
   /// time.
-  private static final int REST_FACTOR = 4;
+  private static final int COOLDOWN_FACTOR = 4;
 
-  private static final long MIN_REST_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long MIN_COOLDOWN_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final Logger log = LoggerFactory.getLogger(SpaceReclaimer.class);
 
   private final ChunkDatabase database;
-  private final Path files;
+  private final Path directory;
 
   /// Runs one pass at a time, without a queue.
   private final ThreadPoolExecutor executor =
@@ -44,91 +44,91 @@ final class SpaceReclaimer implements AutoCloseable {
           Thread.ofPlatform().name("space-reclaimer").factory());
 
   /// Initially true, because deletes from before the restart are unknown.
-  private volatile boolean deleted = true;
+  private volatile boolean hasDeletes = true;
 
   /// Whether the last pass only dropped fully dead blob files.
-  private volatile boolean dropping;
+  private volatile boolean dropOnly;
 
-  private volatile boolean mayMove;
+  private volatile boolean relocationAllowed;
   private volatile long endedNanos = System.nanoTime();
-  private volatile long restNanos;
-  private Optional<CompactRangeOptions> merging = Optional.empty();
+  private volatile long cooldownNanos;
+  private Optional<CompactRangeOptions> runningCompaction = Optional.empty();
   private boolean stopping;
 
   /// @param directory the database directory
-  SpaceReclaimer(ChunkDatabase database, Path files) {
+  SpaceReclaimer(ChunkDatabase database, Path directory) {
     this.database = database;
-    this.files = files;
+    this.directory = directory;
   }
 
   /// Records that a small chunk was deleted.
-  void deleted() {
-    deleted = true;
+  void recordDelete() {
+    hasDeletes = true;
   }
 
   /// Sets whether live blocks may be relocated, which requires reading them.
-  void mayMove(boolean allowed) {
-    mayMove = allowed;
+  void setRelocationAllowed(boolean allowed) {
+    relocationAllowed = allowed;
   }
 
   /// Starts a background pass if there is space to reclaim and none is running or cooling down.
-  void begin() {
-    boolean rested = System.nanoTime() - endedNanos >= restNanos;
-    if (!rested || (!deleted && !(mayMove && leftOver()))) {
+  void trigger() {
+    boolean cooledDown = System.nanoTime() - endedNanos >= cooldownNanos;
+    if (!cooledDown || (!hasDeletes && !(relocationAllowed && hasEnoughGarbage()))) {
       return;
     }
     try {
-      executor.execute(this::pass);
+      executor.execute(this::runPass);
     } catch (RejectedExecutionException e) {
       // A pass is already running, or the node is stopping.
     }
   }
 
-  private boolean leftOver() {
+  private boolean hasEnoughGarbage() {
     return database.use(
         handles -> {
           long garbage =
               handles.db().getLongProperty(handles.blocks(), "rocksdb.live-blob-file-garbage-size");
           long all = handles.db().getLongProperty(handles.blocks(), "rocksdb.live-blob-file-size");
-          return garbage > all / MIN_GARBAGE_PART;
+          return garbage > all / GARBAGE_DIVISOR;
         });
   }
 
   /// Runs one pass. After deletes, it drops fully dead blob files, which needs no free space. The
   /// next pass relocates live blocks from the other files, even if deletes continue.
-  void pass() {
-    long began = System.nanoTime();
+  void runPass() {
+    long startNanos = System.nanoTime();
     try {
-      dropping = deleted && !(dropping && mayMove && leftOver());
-      if (dropping) {
-        deleted = false;
-        merge(0, BottommostLevelCompaction.kIfHaveCompactionFilter);
+      dropOnly = hasDeletes && !(dropOnly && relocationAllowed && hasEnoughGarbage());
+      if (dropOnly) {
+        hasDeletes = false;
+        compact(0, BottommostLevelCompaction.kIfHaveCompactionFilter);
       } else {
-        double part = movable();
-        if (part > 0) {
-          merge(part, BottommostLevelCompaction.kForce);
+        double fraction = relocatableFraction();
+        if (fraction > 0) {
+          compact(fraction, BottommostLevelCompaction.kForce);
         }
       }
     } catch (ChunkRefusedException | IOException e) {
       log.atWarn().addKeyValue("error", e.getMessage()).log("space reclamation failed");
     } finally {
       endedNanos = System.nanoTime();
-      restNanos = Math.max(MIN_REST_NANOS, REST_FACTOR * (endedNanos - began));
+      cooldownNanos = Math.max(MIN_COOLDOWN_NANOS, COOLDOWN_FACTOR * (endedNanos - startNanos));
     }
   }
 
   /// Returns the fraction of blob files, oldest first, that fits into half of the free space.
   /// Relocated blocks exist twice until the compaction ends.
-  private double movable() throws IOException {
+  private double relocatableFraction() throws IOException {
     List<Path> oldestFirst;
-    try (Stream<Path> all = Files.list(files)) {
+    try (Stream<Path> all = Files.list(directory)) {
       oldestFirst = all.filter(file -> file.toString().endsWith(".blob")).sorted().toList();
     }
-    long room = Files.getFileStore(files).getUsableSpace() / 2;
+    long budget = Files.getFileStore(directory).getUsableSpace() / 2;
     int fitting = 0;
     for (Path file : oldestFirst) {
-      room -= Files.size(file);
-      if (room < 0) {
+      budget -= Files.size(file);
+      if (budget < 0) {
         break;
       }
       fitting++;
@@ -139,47 +139,47 @@ final class SpaceReclaimer implements AutoCloseable {
   /// Compacts the column family of small chunks.
   ///
   /// @param cutoff fraction of blob files whose live blocks are relocated
-  private void merge(double moved, BottommostLevelCompaction bottom) {
-    long before = System.nanoTime();
+  private void compact(double cutoff, BottommostLevelCompaction bottom) {
+    long startNanos = System.nanoTime();
     var _ =
-        database.useAtLength(
+        database.useUnmonitored(
             handles -> {
-              handles.db().setOptions(handles.blocks(), DatabaseSettings.gatheredPart(moved));
+              handles.db().setOptions(handles.blocks(), DatabaseSettings.blobGcCutoff(cutoff));
               try (CompactRangeOptions options =
                   new CompactRangeOptions()
                       // creates the flag, which must exist before the start
-                      .setCanceled(false) 
+                      .setCanceled(false)
                       .setExclusiveManualCompaction(false)
                       .setBottommostLevelCompaction(bottom)) {
-                merge(handles, options);
+                compact(handles, options);
               } finally {
                 handles
                     .db()
                     .setOptions(
                         handles.blocks(),
-                        DatabaseSettings.gatheredPart(DatabaseSettings.GATHERED_PART));
+                        DatabaseSettings.blobGcCutoff(DatabaseSettings.DEFAULT_BLOB_GC_CUTOFF));
               }
               return true;
             });
     log.atInfo()
-        .addKeyValue("blobGcCutoff", moved)
-        .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - before))
+        .addKeyValue("blobGcCutoff", cutoff)
+        .addKeyValue("millis", TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos))
         .log("space reclamation finished");
   }
 
-  private void merge(ChunkDatabase.Handles handles, CompactRangeOptions options)
+  private void compact(ChunkDatabase.Handles handles, CompactRangeOptions options)
       throws RocksDBException {
     synchronized (this) {
       if (stopping) {
         return;
       }
-      merging = Optional.of(options);
+      runningCompaction = Optional.of(options);
     }
     try {
       handles.db().compactRange(handles.blocks(), null, null, options);
     } finally {
       synchronized (this) {
-        merging = Optional.empty();
+        runningCompaction = Optional.empty();
       }
     }
   }
@@ -189,7 +189,7 @@ final class SpaceReclaimer implements AutoCloseable {
   public void close() {
     synchronized (this) {
       stopping = true;
-      merging.ifPresent(options -> options.setCanceled(true));
+      runningCompaction.ifPresent(options -> options.setCanceled(true));
     }
     executor.shutdown();
   }

@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 /// Checks once per second for streams that have waited too long for their peer, and aborts them.
 /// Thread-safe.
 public final class StalledStreamMonitor {
-  private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final Set<Stream> streams = ConcurrentHashMap.newKeySet();
   private final long timeoutNanos;
@@ -23,7 +23,7 @@ public final class StalledStreamMonitor {
 
   /// Schedules the periodic check.
   public void start(ScheduledExecutorService timer) {
-    var _ = timer.scheduleWithFixedDelay(this::look, 1, 1, TimeUnit.SECONDS);
+    var _ = timer.scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS);
   }
 
   public void add(Stream stream) {
@@ -34,17 +34,17 @@ public final class StalledStreamMonitor {
     streams.remove(stream);
   }
 
-  private void look() {
+  private void check() {
     long now = nanoClock.getAsLong();
     for (Stream stream : streams) {
-      long since = stream.silentSinceNanos();
+      long since = stream.waitingSinceNanos();
       if (since == Stream.NOT_WAITING) {
         continue;
       }
       if (now - since - stream.congestedNanos() > timeoutNanos) {
-        stream.cut();
-      } else if (now - since > REST_NANOS) {
-        stream.rest();
+        stream.abort();
+      } else if (now - since > IDLE_NANOS) {
+        stream.onIdle();
       }
     }
   }
@@ -55,7 +55,7 @@ public final class StalledStreamMonitor {
     long NOT_WAITING = Long.MIN_VALUE;
 
     /// Returns when the stream started waiting for its peer, or {@link #NOT_WAITING}.
-    long silentSinceNanos();
+    long waitingSinceNanos();
 
     /// Returns the part of the wait caused by network congestion, which does not count toward the
     /// timeout.
@@ -65,9 +65,9 @@ public final class StalledStreamMonitor {
 
     /// Called on every check after the stream has waited for a second. Runs on the timer thread;
     /// must not block or throw.
-    default void rest() {}
+    default void onIdle() {}
 
     /// Aborts the stream. Runs on the timer thread; must not block or throw.
-    void cut();
+    void abort();
   }
 }

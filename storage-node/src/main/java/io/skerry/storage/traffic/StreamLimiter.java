@@ -21,24 +21,24 @@ import org.jspecify.annotations.Nullable;
 /// limit. Thread-safe.
 ///
 /// One user may hold all regular permits but cannot starve others: an extra 25% is reserved for
-/// users with few streams, and users with fewer streams are admitted first and rejected last
-/// (ADR 0086).
+/// users with few streams, and users with fewer streams are admitted first and rejected last (ADR
+/// 0014).
 public final class StreamLimiter {
-  private static final int RESTING_FACTOR = 2;
+  private static final int SUSPENDED_FACTOR = 2;
 
-  private static final int SPARE_PARTS = 4;
+  private static final int RESERVE_DIVISOR = 4;
 
   private final int maxAdmitted;
   private final int maxWaiting;
   private final Duration timeout;
   private final ScheduledExecutorService timer;
-  private final Deque<Entry> waiting = new ArrayDeque<>();
+  private final Deque<Permit> waiting = new ArrayDeque<>();
 
   /// Usage of each user with admitted or suspended streams.
   private final Map<String, Usage> users = new HashMap<>();
 
   private int admitted;
-  private int resting;
+  private int suspended;
 
   public StreamLimiter(
       int maxAdmitted, int maxWaiting, Duration timeout, ScheduledExecutorService timer) {
@@ -52,37 +52,37 @@ public final class StreamLimiter {
   /// thread, unless the permit is released first.
   ///
   /// @param user the principal that the stream is charged to
-  public Entry enter(String user, Runnable proceed, Runnable refuse) {
-    Entry entry = new Entry(user, proceed, refuse);
-    Runnable now = decide(entry);
-    now.run();
-    return entry;
+  public Permit acquire(String user, Runnable onAdmitted, Runnable onRejected) {
+    Permit permit = new Permit(user, onAdmitted, onRejected);
+    Runnable action = decide(permit);
+    action.run();
+    return permit;
   }
 
-  private synchronized Runnable decide(Entry entry) {
-    if (fits(entry)) {
-      admit(entry);
-      return entry.proceed;
+  private synchronized Runnable decide(Permit permit) {
+    if (canAdmit(permit)) {
+      admit(permit);
+      return permit.onAdmitted;
     }
-    waiting.add(entry);
-    Entry out = schedule(entry) ? surplus() : entry;
-    if (out == null) {
+    waiting.add(permit);
+    Permit rejected = scheduleTimeout(permit) ? overflowVictim() : permit;
+    if (rejected == null) {
       return () -> {};
     }
-    waiting.remove(out);
-    out.state = State.GONE;
+    waiting.remove(rejected);
+    rejected.state = State.RELEASED;
     // The caller holds its own stream's lock, so reject another stream on the timer thread.
-    return out == entry ? entry.refuse : () -> timer.execute(out.refuse);
+    return rejected == permit ? permit.onRejected : () -> timer.execute(rejected.onRejected);
   }
 
-  private boolean fits(Entry entry) {
-    int spare = Math.ceilDiv(maxAdmitted, SPARE_PARTS);
+  private boolean canAdmit(Permit permit) {
+    int reserve = Math.ceilDiv(maxAdmitted, RESERVE_DIVISOR);
     return admitted < maxAdmitted
-        || (admitted < maxAdmitted + spare && usage(entry).streams < Math.ceilDiv(spare, 2));
+        || (admitted < maxAdmitted + reserve && usage(permit).streams < Math.ceilDiv(reserve, 2));
   }
 
-  private Usage usage(Entry entry) {
-    return users.getOrDefault(entry.user, Usage.NONE);
+  private Usage usage(Permit permit) {
+    return users.getOrDefault(permit.user, Usage.NONE);
   }
 
   /// @param streams admitted plus suspended streams
@@ -90,21 +90,22 @@ public final class StreamLimiter {
     static final Usage NONE = new Usage(0, 0);
   }
 
-  private void count(Entry entry, int moreAdmitted, int moreStreams) {
-    admitted += moreAdmitted;
-    resting += moreStreams - moreAdmitted;
-    Usage now = new Usage(usage(entry).admitted + moreAdmitted, usage(entry).streams + moreStreams);
-    users.compute(entry.user, (same, before) -> now.equals(Usage.NONE) ? null : now);
+  private void updateUsage(Permit permit, int admittedDelta, int streamsDelta) {
+    admitted += admittedDelta;
+    suspended += streamsDelta - admittedDelta;
+    Usage updated =
+        new Usage(usage(permit).admitted + admittedDelta, usage(permit).streams + streamsDelta);
+    users.compute(permit.user, (key, before) -> updated.equals(Usage.NONE) ? null : updated);
   }
 
-  private void admit(Entry entry) {
-    count(entry, 1, 1);
-    entry.state = State.ADMITTED;
+  private void admit(Permit permit) {
+    updateUsage(permit, 1, 1);
+    permit.state = State.ADMITTED;
   }
 
   /// If the queue is over its limit, returns the newest request of the user with the most queued
   /// requests.
-  private @Nullable Entry surplus() {
+  private @Nullable Permit overflowVictim() {
     if (waiting.size() <= maxWaiting) {
       return null;
     }
@@ -114,20 +115,22 @@ public final class StreamLimiter {
   }
 
   /// Admits the next eligible stream. The returned action must run outside the lock.
-  private Runnable handOver() {
-    Optional<Entry> next =
-        waiting.stream().filter(this::fits).min(Comparator.comparingInt(it -> usage(it).admitted));
+  private Runnable admitNext() {
+    Optional<Permit> next =
+        waiting.stream()
+            .filter(this::canAdmit)
+            .min(Comparator.comparingInt(it -> usage(it).admitted));
     if (next.isEmpty()) {
       return () -> {};
     }
     waiting.remove(next.get());
     admit(next.get());
-    return () -> timer.execute(next.get().proceed);
+    return () -> timer.execute(next.get().onAdmitted);
   }
 
-  private boolean schedule(Entry entry) {
+  private boolean scheduleTimeout(Permit permit) {
     try {
-      var _ = timer.schedule(entry::giveUp, timeout.toMillis(), TimeUnit.MILLISECONDS);
+      var _ = timer.schedule(permit::timeOut, timeout.toMillis(), TimeUnit.MILLISECONDS);
       return true;
     } catch (RejectedExecutionException e) {
       return false; // the node is stopping
@@ -145,46 +148,46 @@ public final class StreamLimiter {
   private enum State {
     WAITING,
     ADMITTED,
-    RESTING,
-    GONE
+    SUSPENDED,
+    RELEASED
   }
 
   /// One stream's permit, which may still be pending.
-  public final class Entry {
+  public final class Permit {
     private final String user;
-    private final Runnable proceed;
-    private final Runnable refuse;
+    private final Runnable onAdmitted;
+    private final Runnable onRejected;
     private State state = State.WAITING;
 
-    private Entry(String user, Runnable proceed, Runnable refuse) {
+    private Permit(String user, Runnable onAdmitted, Runnable onRejected) {
       this.user = user;
-      this.proceed = proceed;
-      this.refuse = refuse;
+      this.onAdmitted = onAdmitted;
+      this.onRejected = onRejected;
     }
 
     /// Releases the permit or cancels the request. Idempotent.
-    public void leave() {
+    public void release() {
       Runnable next = () -> {};
       synchronized (StreamLimiter.this) {
         if (state == State.WAITING) {
           waiting.remove(this);
-        } else if (state != State.GONE) {
-          count(this, state == State.ADMITTED ? -1 : 0, -1);
-          next = handOver();
+        } else if (state != State.RELEASED) {
+          updateUsage(this, state == State.ADMITTED ? -1 : 0, -1);
+          next = admitNext();
         }
-        state = State.GONE;
+        state = State.RELEASED;
       }
       next.run();
     }
 
     /// Makes the permit available to other streams while this one is idle.
-    public void rest() {
+    public void suspend() {
       Runnable next = () -> {};
       synchronized (StreamLimiter.this) {
-        if (state == State.ADMITTED && resting < RESTING_FACTOR * maxAdmitted) {
-          state = State.RESTING;
-          count(this, -1, 0);
-          next = handOver();
+        if (state == State.ADMITTED && suspended < SUSPENDED_FACTOR * maxAdmitted) {
+          state = State.SUSPENDED;
+          updateUsage(this, -1, 0);
+          next = admitNext();
         }
       }
       next.run();
@@ -193,22 +196,22 @@ public final class StreamLimiter {
     /// Resumes immediately, even above the limit: a stream that has started is never rejected.
     public void resume() {
       synchronized (StreamLimiter.this) {
-        if (state == State.RESTING) {
+        if (state == State.SUSPENDED) {
           state = State.ADMITTED;
-          count(this, 1, 0);
+          updateUsage(this, 1, 0);
         }
       }
     }
 
-    private void giveUp() {
+    private void timeOut() {
       synchronized (StreamLimiter.this) {
         if (state != State.WAITING) {
           return;
         }
         waiting.remove(this);
-        state = State.GONE;
+        state = State.RELEASED;
       }
-      refuse.run();
+      onRejected.run();
     }
   }
 }

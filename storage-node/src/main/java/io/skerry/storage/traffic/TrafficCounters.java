@@ -6,12 +6,12 @@ import java.util.concurrent.atomic.LongAdder;
 public final class TrafficCounters {
   private final LongAdder bytesWritten = new LongAdder();
   private final LongAdder bytesRead = new LongAdder();
-  private final LongAdder bytesPassedOn = new LongAdder();
+  private final LongAdder bytesForwarded = new LongAdder();
   private final LongAdder chunksWritten = new LongAdder();
   private final LongAdder chunksFetched = new LongAdder();
   private final LongAdder chunksDeleted = new LongAdder();
   private final LongAdder checksumMismatches = new LongAdder();
-  private final LongAdder refusals = new LongAdder();
+  private final LongAdder rejections = new LongAdder();
 
   /// Encrypted bytes received from writers.
   public LongAdder bytesWritten() {
@@ -24,8 +24,8 @@ public final class TrafficCounters {
   }
 
   /// Encrypted bytes forwarded to other members for relayed writes.
-  public LongAdder bytesPassedOn() {
-    return bytesPassedOn;
+  public LongAdder bytesForwarded() {
+    return bytesForwarded;
   }
 
   /// Chunks stored for writers.
@@ -48,7 +48,7 @@ public final class TrafficCounters {
   }
 
   /// Calls that ended with an error.
-  public LongAdder refusals() {
-    return refusals;
+  public LongAdder rejections() {
+    return rejections;
   }
 }

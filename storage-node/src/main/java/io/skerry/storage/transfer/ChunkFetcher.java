@@ -40,110 +40,110 @@ public final class ChunkFetcher {
   private final ChunkStore store;
   private final PeerChannels channels;
   private final TrafficCounters counters;
-  private final CorruptReplicas damaged;
+  private final CorruptReplicas corruptReplicas;
   private final StalledStreamMonitor stalls;
-  private final ShardRebuilder maker;
-  private final SourceLatencies distances = new SourceLatencies();
+  private final ShardRebuilder rebuilder;
+  private final SourceLatencies latencies = new SourceLatencies();
   private final Semaphore rebuilds = new Semaphore(MAX_REBUILDS, true);
 
   /// @param networkNanos the part of the fetch's duration caused by link latency
-  public record Fetched(ChunkRecord chunk, long lineNanos) {}
+  public record Fetched(ChunkRecord chunk, long networkNanos) {}
 
   /// @param stalls aborts a stalled source so that the next one is tried
   public ChunkFetcher(
       ChunkStore store,
       PeerChannels channels,
       TrafficCounters counters,
-      CorruptReplicas damaged,
+      CorruptReplicas corruptReplicas,
       StalledStreamMonitor stalls) {
-    this.damaged = damaged;
+    this.corruptReplicas = corruptReplicas;
     this.stalls = stalls;
     this.store = store;
     this.channels = channels;
     this.counters = counters;
-    this.maker = new ShardRebuilder(channels, stalls);
+    this.rebuilder = new ShardRebuilder(channels, stalls);
   }
 
   /// Returns once the chunk is durable on this node.
   ///
   /// @throws ChunkRefusedException if no source can provide it
-  public Fetched fetch(ReplicationTask given) {
-    ReplicationTask order = holdsOther(given) ? given.replacing() : given;
-    Optional<ChunkRecord> good = order.replace() ? undamaged(order) : present(order);
-    if (good.isPresent()) {
-      return new Fetched(good.get(), 0);
+  public Fetched fetch(ReplicationTask assigned) {
+    ReplicationTask task = hasMismatchingReplica(assigned) ? assigned.replacing() : assigned;
+    Optional<ChunkRecord> existing = task.replace() ? findVerified(task) : findMatching(task);
+    if (existing.isPresent()) {
+      return new Fetched(existing.get(), 0);
     }
     List<String> reasons = new ArrayList<>();
     for (ReplicationTask.Source source :
-        channels.silent().last(order.sources(), ReplicationTask.Source::name)) {
+        channels.unresponsive().prioritize(task.sources(), ReplicationTask.Source::name)) {
       try {
-        if (order.replace() && occupied(order)) {
-          makeRoom(order, source);
+        if (task.replace() && hasLocalReplica(task)) {
+          verifySourceAndDrop(task, source);
         }
-        ChunkRecord chunk = from(source, order, frames -> store(order, frames));
+        ChunkRecord chunk = readFrom(source, task, frames -> store(task, frames));
         counters.chunksFetched().increment();
-        return new Fetched(chunk, distances.lineNanos(source.name(), order.length()));
+        return new Fetched(chunk, latencies.networkNanos(source.name(), task.length()));
       } catch (StatusRuntimeException | ChunkRefusedException | IllegalArgumentException e) {
         reasons.add(source.name() + ": " + ErrorTrailer.reason(e));
       }
     }
-    if (order.rebuild().isPresent()) {
+    if (task.rebuild().isPresent()) {
       try {
-        return new Fetched(rebuilt(order, order.rebuild().get()), 0);
+        return new Fetched(rebuild(task, task.rebuild().get()), 0);
       } catch (ChunkRefusedException e) {
         reasons.add(e.getMessage());
       }
     }
     throw new ChunkRefusedException(
-        ErrorCode.CHUNK_NOT_FOUND, "no source could provide " + order.key() + ": " + reasons);
+        ErrorCode.CHUNK_NOT_FOUND, "no source could provide " + task.key() + ": " + reasons);
   }
 
   /// Returns whether the local replica differs from the committed chunk, as happens if a writer
   /// sends different data to each member. Anti-entropy would not notice, because it skips replicas
   /// recorded as missing.
-  private boolean holdsOther(ReplicationTask order) {
-    return holds(order, chunk -> !chunk.same(order.length(), order.checksum()));
+  private boolean hasMismatchingReplica(ReplicationTask task) {
+    return hasReplica(task, chunk -> !chunk.matches(task.length(), task.checksum()));
   }
 
-  private Optional<ChunkRecord> present(ReplicationTask order) {
+  private Optional<ChunkRecord> findMatching(ReplicationTask task) {
     Optional<ChunkRecord> present =
-        store.find(order.key()).filter(chunk -> chunk.same(order.length(), order.checksum()));
-    if (present.isPresent() && damaged.known(order.key())) {
+        store.find(task.key()).filter(chunk -> chunk.matches(task.length(), task.checksum()));
+    if (present.isPresent() && corruptReplicas.isKnownCorrupt(task.key())) {
       // The corruption is being reported, and the leader will schedule a replacement.
       throw new ChunkRefusedException(
-          ErrorCode.CHECKSUM_MISMATCH, order.key() + " exists on this node but is corrupt");
+          ErrorCode.CHECKSUM_MISMATCH, task.key() + " exists on this node but is corrupt");
     }
     return present;
   }
 
   /// Returns the local replica if it matches the task and passes full verification.
-  private Optional<ChunkRecord> undamaged(ReplicationTask order) {
-    if (damaged.known(order.key())) {
+  private Optional<ChunkRecord> findVerified(ReplicationTask task) {
+    if (corruptReplicas.isKnownCorrupt(task.key())) {
       return Optional.empty();
     }
     try {
       Optional<ChunkRecord> present =
-          store.find(order.key()).filter(it -> it.same(order.length(), order.checksum()));
+          store.find(task.key()).filter(it -> it.matches(task.length(), task.checksum()));
       present.ifPresent(chunk -> ChunkVerification.verify(store, chunk));
       return present;
     } catch (ChunkRefusedException e) {
       if (e.code() != ErrorCode.CHECKSUM_MISMATCH) {
         throw e;
       }
-      damaged.add(order.key());
+      corruptReplicas.add(task.key());
       return Optional.empty();
     }
   }
 
   /// Returns whether this node has a replica under the task's key, intact or not.
-  public boolean occupied(ReplicationTask order) {
-    return holds(order, chunk -> true);
+  public boolean hasLocalReplica(ReplicationTask task) {
+    return hasReplica(task, chunk -> true);
   }
 
   /// Also returns true if the local replica's row is corrupt.
-  private boolean holds(ReplicationTask order, Predicate<ChunkRecord> such) {
+  private boolean hasReplica(ReplicationTask task, Predicate<ChunkRecord> condition) {
     try {
-      return store.find(order.key()).filter(such).isPresent();
+      return store.find(task.key()).filter(condition).isPresent();
     } catch (ChunkRefusedException e) {
       if (e.code() != ErrorCode.CHECKSUM_MISMATCH) {
         throw e;
@@ -152,7 +152,7 @@ public final class ChunkFetcher {
     }
   }
 
-  private ChunkRecord rebuilt(ReplicationTask order, ReplicationTask.Rebuild from) {
+  private ChunkRecord rebuild(ReplicationTask task, ReplicationTask.Rebuild plan) {
     try {
       rebuilds.acquire(); // bounded, because running rebuilds have deadlines
     } catch (InterruptedException e) {
@@ -160,7 +160,7 @@ public final class ChunkFetcher {
       throw new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node is stopping", e);
     }
     try {
-      return made(order, maker.make(order, from));
+      return storeRebuilt(task, rebuilder.rebuild(task, plan));
     } finally {
       rebuilds.release();
     }
@@ -168,13 +168,13 @@ public final class ChunkFetcher {
 
   /// Stores a rebuilt shard. Deleting a bad local replica first is safe because a verified one is
   /// in memory (P6).
-  private ChunkRecord made(ReplicationTask order, ShardRebuilder.Made shard) {
-    if (order.replace() && occupied(order)) {
-      drop(order, "rebuilt from shards", shard.blocks().size());
+  private ChunkRecord storeRebuilt(ReplicationTask task, ShardRebuilder.RebuiltShard shard) {
+    if (task.replace() && hasLocalReplica(task)) {
+      drop(task, "rebuilt from shards", shard.blocks().size());
     }
-    try (ChunkWrite write = store.restore(order.key(), shard.blockBytes(), order.epoch())) {
+    try (ChunkWrite write = store.restore(task.key(), shard.blockBytes(), task.epoch())) {
       shard.blocks().forEach(write::append);
-      ChunkRecord chunk = write.encrypt(order.length(), order.checksum()).join();
+      ChunkRecord chunk = write.commit(task.length(), task.checksum()).join();
       counters.chunksFetched().increment();
       return chunk;
     } catch (CompletionException e) {
@@ -183,18 +183,18 @@ public final class ChunkFetcher {
   }
 
   /// Deletes the local replica, but only after verifying the source's entire replica (P6).
-  private void makeRoom(ReplicationTask order, ReplicationTask.Source source) {
-    drop(order, source.name(), from(source, order, frames -> shown(order, frames)));
+  private void verifySourceAndDrop(ReplicationTask task, ReplicationTask.Source source) {
+    drop(task, source.name(), readFrom(source, task, frames -> verifyFrames(task, frames)));
   }
 
-  private void drop(ReplicationTask order, String source, int blocks) {
+  private void drop(ReplicationTask task, String source, int blocks) {
     log.atWarn()
-        .addKeyValue("chunk", order.key())
+        .addKeyValue("chunk", task.key())
         .addKeyValue("source", source)
         .addKeyValue("blocks", blocks)
         .log("deleting bad replica before replacement");
     try {
-      var _ = store.delete(order.key()).join();
+      var _ = store.delete(task.key()).join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof ChunkRefusedException refusal ? refusal : e;
     }
@@ -204,75 +204,75 @@ public final class ChunkFetcher {
   ///
   /// @return the number of blocks
   /// @throws ChunkRefusedException if it does not match the task
-  private static int shown(ReplicationTask order, Iterator<BulkMessage<ReadFrame>> frames) {
-    BulkMessage<ReadFrame> frame = first(order, frames);
-    IncomingChunkValidator assembly = new IncomingChunkValidator(frame.envelope().getBlockBytes());
-    int blocks = accepted(assembly, frame).size();
+  private static int verifyFrames(ReplicationTask task, Iterator<BulkMessage<ReadFrame>> frames) {
+    BulkMessage<ReadFrame> frame = readFirstFrame(task, frames);
+    IncomingChunkValidator validator = new IncomingChunkValidator(frame.envelope().getBlockBytes());
+    int blocks = validate(validator, frame).size();
     while (frames.hasNext()) {
-      blocks += accepted(assembly, frames.next()).size();
+      blocks += validate(validator, frames.next()).size();
     }
-    assembly.finish(order.length(), order.checksum());
+    validator.finish(task.length(), task.checksum());
     return blocks;
   }
 
-  private <T> T from(
+  private <T> T readFrom(
       ReplicationTask.Source source,
-      ReplicationTask order,
-      Function<Iterator<BulkMessage<ReadFrame>>, T> use) {
-    long asked = System.nanoTime();
-    try (SourceFrames frames = SourceFrames.open(order, source, channels, stalls)) {
+      ReplicationTask task,
+      Function<Iterator<BulkMessage<ReadFrame>>, T> consumer) {
+    long startNanos = System.nanoTime();
+    try (SourceFrames frames = SourceFrames.open(task, source, channels, stalls)) {
       if (frames.hasNext()) {
-        distances.answered(source.name(), System.nanoTime() - asked);
+        latencies.record(source.name(), System.nanoTime() - startNanos);
       }
-      return use.apply(frames);
+      return consumer.apply(frames);
     }
   }
 
   /// Reads the first frame and checks its chunk length and checksum against the task.
-  private static BulkMessage<ReadFrame> first(
-      ReplicationTask order, Iterator<BulkMessage<ReadFrame>> frames) {
+  private static BulkMessage<ReadFrame> readFirstFrame(
+      ReplicationTask task, Iterator<BulkMessage<ReadFrame>> frames) {
     if (!frames.hasNext()) {
-      throw different(order, "no data");
+      throw mismatch(task, "no data");
     }
-    BulkMessage<ReadFrame> begin = frames.next();
-    ReadFrame first = begin.envelope();
-    if (first.getChunkLength() != order.length() || first.getChunkChecksum() != order.checksum()) {
-      throw different(order, "a different length or checksum");
+    BulkMessage<ReadFrame> firstFrame = frames.next();
+    ReadFrame header = firstFrame.envelope();
+    if (header.getChunkLength() != task.length() || header.getChunkChecksum() != task.checksum()) {
+      throw mismatch(task, "a different length or checksum");
     }
-    return begin;
+    return firstFrame;
   }
 
-  private ChunkRecord store(ReplicationTask order, Iterator<BulkMessage<ReadFrame>> frames) {
-    BulkMessage<ReadFrame> begin = first(order, frames);
-    ReadFrame first = begin.envelope();
-    IncomingChunkValidator assembly = new IncomingChunkValidator(first.getBlockBytes());
-    try (ChunkWrite write = store.restore(order.key(), first.getBlockBytes(), order.epoch())) {
-      append(assembly, write, begin);
+  private ChunkRecord store(ReplicationTask task, Iterator<BulkMessage<ReadFrame>> frames) {
+    BulkMessage<ReadFrame> firstFrame = readFirstFrame(task, frames);
+    ReadFrame header = firstFrame.envelope();
+    IncomingChunkValidator validator = new IncomingChunkValidator(header.getBlockBytes());
+    try (ChunkWrite write = store.restore(task.key(), header.getBlockBytes(), task.epoch())) {
+      append(validator, write, firstFrame);
       while (frames.hasNext()) {
-        append(assembly, write, frames.next());
+        append(validator, write, frames.next());
       }
-      assembly.finish(order.length(), order.checksum());
-      return write.encrypt(order.length(), order.checksum()).join();
+      validator.finish(task.length(), task.checksum());
+      return write.commit(task.length(), task.checksum()).join();
     } catch (CompletionException e) {
       throw e.getCause() instanceof ChunkRefusedException refusal ? refusal : e;
     }
   }
 
   private static void append(
-      IncomingChunkValidator assembly, ChunkWrite write, BulkMessage<ReadFrame> frame) {
-    accepted(assembly, frame).forEach(write::append);
+      IncomingChunkValidator validator, ChunkWrite write, BulkMessage<ReadFrame> frame) {
+    validate(validator, frame).forEach(write::append);
     frame.run().ifPresent(BulkMethods::release);
   }
 
-  private static List<EncryptedBlock> accepted(
-      IncomingChunkValidator assembly, BulkMessage<ReadFrame> frame) {
+  private static List<EncryptedBlock> validate(
+      IncomingChunkValidator validator, BulkMessage<ReadFrame> frame) {
     return frame.payloadBytes() == 0
         ? List.of() // an empty chunk has one frame without blocks
-        : assembly.accept(ChunkMessages.run(frame.run().orElseThrow()));
+        : validator.accept(ChunkMessages.run(frame.run().orElseThrow()));
   }
 
-  static ChunkRefusedException different(ReplicationTask order, String what) {
+  static ChunkRefusedException mismatch(ReplicationTask task, String actual) {
     return new ChunkRefusedException(
-        ErrorCode.CHECKSUM_MISMATCH, "the source returned " + what + " for " + order.key());
+        ErrorCode.CHECKSUM_MISMATCH, "the source returned " + actual + " for " + task.key());
   }
 }

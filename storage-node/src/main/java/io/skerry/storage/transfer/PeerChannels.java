@@ -33,7 +33,7 @@ public final class PeerChannels implements AutoCloseable {
   private static final long KEEP_ALIVE_SECONDS = 30;
   private static final long STOP_SECONDS = 2;
 
-  private final UnresponsiveSources silent = new UnresponsiveSources(System::nanoTime);
+  private final UnresponsiveSources unresponsive = new UnresponsiveSources(System::nanoTime);
   private final SslContext context;
   private final EventLoopGroup loop;
   private final Map<Peer, Link> channels = new LinkedHashMap<>(16, 0.75f, true);
@@ -43,7 +43,7 @@ public final class PeerChannels implements AutoCloseable {
     this.context = Sockets.tls(tls.clientContext());
     this.loop =
         new MultiThreadIoEventLoopGroup(
-            1, Thread.ofPlatform().daemon().name(name).factory(), Sockets.loops());
+            1, Thread.ofPlatform().daemon().name(name).factory(), Sockets.ioHandlerFactory());
   }
 
   /// Returns a channel to `host:port` whose server certificate must match `serverName`.
@@ -58,8 +58,8 @@ public final class PeerChannels implements AutoCloseable {
     return channel(address, ServerNames.ofRole(Role.METADATA));
   }
 
-  UnresponsiveSources silent() {
-    return silent;
+  UnresponsiveSources unresponsive() {
+    return unresponsive;
   }
 
   /// A channel and its congestion state.
@@ -83,10 +83,10 @@ public final class PeerChannels implements AutoCloseable {
   private Link open(Peer peer) {
     Congestion congestion = new Congestion();
     NettyChannelBuilder channel =
-        ChannelResolver.to(peer.address, peer.serverName)
+        ChannelResolver.builderFor(peer.address, peer.serverName)
             .eventLoopGroup(loop)
             .channelFactory(() -> Sockets.client(congestion))
-            .withOption(ChannelOption.ALLOCATOR, Sockets.memory())
+            .withOption(ChannelOption.ALLOCATOR, Sockets.allocator())
             .sslContext(context)
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .flowControlWindow(WINDOW_BYTES)
@@ -94,7 +94,7 @@ public final class PeerChannels implements AutoCloseable {
             .keepAliveTime(KEEP_ALIVE_SECONDS, TimeUnit.SECONDS);
     boolean heartbeats = peer.serverName.equals(ServerNames.ofRole(Role.METADATA));
     return new Link(
-        (heartbeats ? HeartbeatChannels.watched(channel) : channel).build(), congestion);
+        (heartbeats ? HeartbeatChannels.withKeepAlive(channel) : channel).build(), congestion);
   }
 
   @Override

@@ -14,23 +14,23 @@ import java.util.Queue;
 
 /// Reads and validates the blocks of one shard, in order, from its first source.
 final class ShardReader implements AutoCloseable {
-  private final ReplicationTask.Fragment shard;
+  private final ReplicationTask.Shard shard;
   private final PeerChannels channels;
   private final StalledStreamMonitor stalls;
-  private final Queue<EncryptedBlock> here = new ArrayDeque<>();
+  private final Queue<EncryptedBlock> buffered = new ArrayDeque<>();
   private Optional<SourceFrames> frames = Optional.empty();
-  private Optional<IncomingChunkValidator> assembly = Optional.empty();
+  private Optional<IncomingChunkValidator> validator = Optional.empty();
   private int blockBytes;
   private boolean ended;
   private boolean failed;
 
-  ShardReader(ReplicationTask.Fragment shard, PeerChannels channels, StalledStreamMonitor stalls) {
+  ShardReader(ReplicationTask.Shard shard, PeerChannels channels, StalledStreamMonitor stalls) {
     this.shard = shard;
     this.channels = channels;
     this.stalls = stalls;
   }
 
-  ReplicationTask.Fragment shard() {
+  ReplicationTask.Shard shard() {
     return shard;
   }
 
@@ -40,7 +40,7 @@ final class ShardReader implements AutoCloseable {
   }
 
   /// Returns whether the last call to [#next] threw.
-  boolean failed() {
+  boolean hasFailed() {
     return failed;
   }
 
@@ -49,37 +49,37 @@ final class ShardReader implements AutoCloseable {
   /// @throws RuntimeException if the shard is unreadable or fails validation
   ByteBuffer next() {
     failed = true;
-    while (here.isEmpty() && !ended) {
+    while (buffered.isEmpty() && !ended) {
       SourceFrames source = open();
       if (source.hasNext()) {
-        take(source.next());
+        accept(source.next());
       } else {
         ended = true;
-        ReplicationTask order = shard.order();
-        assembly
-            .orElseThrow(() -> ChunkFetcher.different(order, "no data"))
-            .finish(order.length(), order.checksum());
+        ReplicationTask task = shard.task();
+        validator
+            .orElseThrow(() -> ChunkFetcher.mismatch(task, "no data"))
+            .finish(task.length(), task.checksum());
       }
     }
     failed = false;
-    return here.isEmpty() ? ByteBuffer.allocate(0) : here.remove().bytes();
+    return buffered.isEmpty() ? ByteBuffer.allocate(0) : buffered.remove().bytes();
   }
 
   private SourceFrames open() {
     if (frames.isEmpty()) {
-      ReplicationTask order = shard.order();
-      frames = Optional.of(SourceFrames.open(order, order.sources().get(0), channels, stalls));
+      ReplicationTask task = shard.task();
+      frames = Optional.of(SourceFrames.open(task, task.sources().get(0), channels, stalls));
     }
     return frames.get();
   }
 
-  private void take(BulkMessage<ReadFrame> frame) {
-    if (assembly.isEmpty()) {
+  private void accept(BulkMessage<ReadFrame> frame) {
+    if (validator.isEmpty()) {
       blockBytes = frame.envelope().getBlockBytes();
-      assembly = Optional.of(new IncomingChunkValidator(blockBytes));
+      validator = Optional.of(new IncomingChunkValidator(blockBytes));
     }
     if (frame.payloadBytes() > 0) {
-      here.addAll(assembly.get().accept(ChunkMessages.run(frame.run().orElseThrow())));
+      buffered.addAll(validator.get().accept(ChunkMessages.run(frame.run().orElseThrow())));
     }
   }
 

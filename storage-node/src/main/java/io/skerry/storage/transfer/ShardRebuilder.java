@@ -26,30 +26,32 @@ final class ShardRebuilder {
   }
 
   /// A complete shard in memory, at most half the size of a chunk.
-  record Made(int blockBytes, List<EncryptedBlock> blocks) {}
+  record RebuiltShard(int blockBytes, List<EncryptedBlock> blocks) {}
 
   /// Rebuilds the shard and verifies it against the task. Skips unreadable source shards while
   /// enough remain.
   ///
   /// @throws ChunkRefusedException if too few shards are readable
-  Made make(ReplicationTask order, ReplicationTask.Rebuild from) {
-    int needed = from.coding().data();
-    List<ReplicationTask.Fragment> left =
-        channels.silent().last(from.shards(), it -> it.order().sources().getFirst().name());
+  RebuiltShard rebuild(ReplicationTask task, ReplicationTask.Rebuild plan) {
+    int needed = plan.scheme().data();
+    List<ReplicationTask.Shard> candidates =
+        channels
+            .unresponsive()
+            .prioritize(plan.shards(), it -> it.task().sources().getFirst().name());
     List<String> reasons = new ArrayList<>();
-    while (left.size() >= needed) {
+    while (candidates.size() >= needed) {
       List<ShardReader> streams =
-          left.stream()
+          candidates.stream()
               .limit(needed)
               .map(shard -> new ShardReader(shard, channels, stalls))
               .toList();
       try {
-        return made(order, from, streams);
+        return decode(task, plan, streams);
       } catch (RuntimeException e) {
         ShardReader failed =
-            streams.stream().filter(ShardReader::failed).findFirst().orElseThrow(() -> e);
-        left.remove(failed.shard());
-        failed.shard().elsewhere().ifPresent(left::add);
+            streams.stream().filter(ShardReader::hasFailed).findFirst().orElseThrow(() -> e);
+        candidates.remove(failed.shard());
+        failed.shard().withNextSource().ifPresent(candidates::add);
         reasons.add("shard " + failed.shard().number() + ": " + ErrorTrailer.reason(e));
       } finally {
         streams.forEach(ShardReader::close);
@@ -58,26 +60,26 @@ final class ShardRebuilder {
     throw new ChunkRefusedException(
         ErrorCode.CHUNK_NOT_FOUND,
         "rebuilding %s requires %d shards, but only %d are readable: %s"
-            .formatted(order.key(), needed, left.size(), reasons));
+            .formatted(task.key(), needed, candidates.size(), reasons));
   }
 
-  private static Made made(
-      ReplicationTask order, ReplicationTask.Rebuild from, List<ShardReader> streams) {
+  private static RebuiltShard decode(
+      ReplicationTask task, ReplicationTask.Rebuild plan, List<ShardReader> streams) {
     int[] present = streams.stream().mapToInt(stream -> stream.shard().number()).toArray();
-    StripeRow row = new StripeRow(from.coding(), from.wanted(), present);
+    StripeRow row = new StripeRow(plan.scheme(), plan.targetShard(), present);
     List<EncryptedBlock> blocks = new ArrayList<>();
-    ByteBuffer[] parts = parts(streams);
+    ByteBuffer[] parts = readRow(streams);
     while (hasBytes(parts)) {
       Optional<ByteBuffer> block = block(row, parts);
       block.ifPresent(it -> blocks.add(new EncryptedBlock(blocks.size(), Checksums.of(it), it)));
-      parts = parts(streams);
+      parts = readRow(streams);
     }
     int blockBytes = streams.get(0).blockBytes();
-    verify(order, blockBytes, blocks);
-    return new Made(blockBytes, blocks);
+    verify(task, blockBytes, blocks);
+    return new RebuiltShard(blockBytes, blocks);
   }
 
-  private static ByteBuffer[] parts(List<ShardReader> streams) {
+  private static ByteBuffer[] readRow(List<ShardReader> streams) {
     return streams.stream().map(ShardReader::next).toArray(ByteBuffer[]::new);
   }
 
@@ -99,14 +101,14 @@ final class ShardRebuilder {
     }
   }
 
-  private static void verify(ReplicationTask order, int blockBytes, List<EncryptedBlock> blocks) {
-    IncomingChunkValidator assembly = new IncomingChunkValidator(blockBytes);
+  private static void verify(ReplicationTask task, int blockBytes, List<EncryptedBlock> blocks) {
+    IncomingChunkValidator validator = new IncomingChunkValidator(blockBytes);
     for (EncryptedBlock block : blocks) {
       List<Integer> length = List.of(block.bytes().remaining());
       var _ =
-          assembly.accept(
+          validator.accept(
               new EncryptedRun(block.number(), List.of(block.checksum()), length, block.bytes()));
     }
-    assembly.finish(order.length(), order.checksum());
+    validator.finish(task.length(), task.checksum());
   }
 }

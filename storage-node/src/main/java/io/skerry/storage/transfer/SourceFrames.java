@@ -29,26 +29,26 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
   private final Context.CancellableContext context;
   private final WatchedFrames frames;
   private final StalledStreamMonitor stalls;
-  private final UnresponsiveSources silent;
+  private final UnresponsiveSources unresponsive;
   private final String source;
 
   private SourceFrames(
       Context.CancellableContext context,
       WatchedFrames frames,
       StalledStreamMonitor stalls,
-      UnresponsiveSources silent,
+      UnresponsiveSources unresponsive,
       String source) {
     this.context = context;
     this.frames = frames;
     this.stalls = stalls;
-    this.silent = silent;
+    this.unresponsive = unresponsive;
     this.source = source;
     stalls.add(frames);
   }
 
   /// Starts the read. A connection failure surfaces when the first frame is requested.
   static SourceFrames open(
-      ReplicationTask order,
+      ReplicationTask task,
       ReplicationTask.Source source,
       PeerChannels channels,
       StalledStreamMonitor stalls) {
@@ -62,7 +62,7 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
               link.channel(),
               BulkMethods.read(),
               CallOptions.DEFAULT.withDeadlineAfter(
-                  DEADLINE_SECONDS + order.length() / SLOWEST_BYTES_PER_SECOND, TimeUnit.SECONDS),
+                  DEADLINE_SECONDS + task.length() / SLOWEST_BYTES_PER_SECOND, TimeUnit.SECONDS),
               ReadRequest.newBuilder()
                   .setCapability(ChunkMessages.proof(source.capability()))
                   .build());
@@ -70,7 +70,7 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
           context,
           new WatchedFrames(call, context, link.congestion(), System::nanoTime),
           stalls,
-          channels.silent(),
+          channels.unresponsive(),
           source.name());
     } finally {
       context.detach(outer);
@@ -82,14 +82,14 @@ final class SourceFrames implements Iterator<BulkMessage<ReadFrame>>, AutoClosea
     try {
       boolean more = frames.hasNext();
       if (!more) {
-        silent.answered(source);
+        unresponsive.markResponsive(source);
       }
       return more;
     } catch (StatusRuntimeException e) {
-      if (!frames.wasCut()) {
+      if (!frames.wasAborted()) {
         throw e;
       }
-      silent.silent(source);
+      unresponsive.markUnresponsive(source);
       throw new ChunkRefusedException(ErrorCode.UNAVAILABLE, "the source has stalled", e);
     }
   }

@@ -9,9 +9,9 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /// Tracks storage nodes that stalled a fetch, so that they are tried last. The leader may consider
-/// a node up although its link to this node has failed (ADR 0130). Thread-safe.
+/// a node up although its link to this node has failed (ADR 0003). Thread-safe.
 final class UnresponsiveSources {
-  private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long RETRY_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final LongSupplier nanoClock;
 
@@ -24,7 +24,7 @@ final class UnresponsiveSources {
 
   /// Returns the sources with the unresponsive ones last. Once per retry interval, such a source
   /// keeps its position so that one caller probes it.
-  synchronized <T> List<T> last(List<T> sources, Function<T, String> name) {
+  synchronized <T> List<T> prioritize(List<T> sources, Function<T, String> name) {
     List<T> ordered = new ArrayList<>();
     List<T> avoided = new ArrayList<>();
     long now = nanoClock.getAsLong();
@@ -32,7 +32,7 @@ final class UnresponsiveSources {
       Long tried = triedNanos.get(name.apply(source));
       if (tried == null) {
         ordered.add(source);
-      } else if (now - tried < AVOIDED_NANOS) {
+      } else if (now - tried < RETRY_INTERVAL_NANOS) {
         avoided.add(source);
       } else {
         triedNanos.put(name.apply(source), now);
@@ -43,11 +43,11 @@ final class UnresponsiveSources {
     return ordered;
   }
 
-  synchronized void silent(String source) {
+  synchronized void markUnresponsive(String source) {
     triedNanos.put(source, nanoClock.getAsLong());
   }
 
-  synchronized void answered(String source) {
+  synchronized void markResponsive(String source) {
     triedNanos.remove(source);
   }
 }

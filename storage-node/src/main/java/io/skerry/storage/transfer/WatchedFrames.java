@@ -17,8 +17,8 @@ final class WatchedFrames implements Iterator<BulkMessage<ReadFrame>>, StalledSt
   private final LongSupplier nanoClock;
   private final Congestion congestion;
   private volatile long waitingSince = NOT_WAITING;
-  private volatile long lostBefore;
-  private volatile boolean cut;
+  private volatile long congestionBaselineNanos;
+  private volatile boolean aborted;
 
   WatchedFrames(
       Iterator<BulkMessage<ReadFrame>> frames,
@@ -34,7 +34,7 @@ final class WatchedFrames implements Iterator<BulkMessage<ReadFrame>>, StalledSt
   @Override
   public boolean hasNext() {
     waitingSince = nanoClock.getAsLong();
-    lostBefore = congestion.lostNanos();
+    congestionBaselineNanos = congestion.delayNanos();
     try {
       return frames.hasNext();
     } finally {
@@ -48,22 +48,22 @@ final class WatchedFrames implements Iterator<BulkMessage<ReadFrame>>, StalledSt
   }
 
   @Override
-  public long silentSinceNanos() {
+  public long waitingSinceNanos() {
     return waitingSince;
   }
 
   @Override
   public long congestedNanos() {
-    return congestion.lostNanos() - lostBefore;
+    return congestion.delayNanos() - congestionBaselineNanos;
   }
 
   @Override
-  public void cut() {
-    cut = true;
+  public void abort() {
+    aborted = true;
     call.cancel(new TimeoutException("the source has stalled"));
   }
 
-  boolean wasCut() {
-    return cut;
+  boolean wasAborted() {
+    return aborted;
   }
 }

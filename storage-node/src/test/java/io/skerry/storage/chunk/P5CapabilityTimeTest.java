@@ -59,7 +59,7 @@ class P5CapabilityTimeTest {
         new Capability(
             ChunkId.of(77, 1, 5), 9, 1, ChunkOperation.READ, "alice", 4, expiresAtMillis);
     byte[] mac = Macs.sign(KEY, capability.canonicalBytes());
-    return member.refusal(
+    return member.checkCapability(
         new PresentedCapability(capability, 1, mac),
         ChunkOperation.READ,
         "alice",

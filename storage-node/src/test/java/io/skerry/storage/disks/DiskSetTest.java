@@ -67,7 +67,9 @@ final class DiskSetTest {
       Files.createDirectories(directory);
     }
     DiskSet disks = DiskSet.open(spec, Clock.systemUTC());
-    await().atMost(Duration.ofMinutes(2)).until(() -> disks.store().look(ChunkInventory::counted));
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .until(() -> disks.store().withInventory(ChunkInventory::hasTotals));
     return disks;
   }
 
@@ -77,7 +79,7 @@ final class DiskSetTest {
 
   private static List<Integer> counts(DiskSet disks) {
     return disks.directories().stream()
-        .map(data -> data.store().behind(ChunkKey.BEFORE_ALL, Integer.MAX_VALUE).size())
+        .map(data -> data.store().keysAfter(ChunkKey.BEFORE_ALL, Integer.MAX_VALUE).size())
         .toList();
   }
 
@@ -88,7 +90,7 @@ final class DiskSetTest {
       assertEquals(chunk(i).run(0, 1), disks.store().read(found, 0, 1));
       expected = expected.plus(found.digest());
     }
-    assertEquals(expected, disks.store().look(held -> held.total(PG, GROUP)));
+    assertEquals(expected, disks.store().withInventory(held -> held.total(PG, GROUP)));
   }
 
   private static void assertConflict(DiskSet disks, ChunkKey key) {
@@ -108,7 +110,7 @@ final class DiskSetTest {
       while (next.isPresent()) {
         ChunkId from = next.get();
         ChunkInventory.Page page =
-            disks.store().look(held -> held.range(PG, GROUP, from, key(290).chunk(), 7));
+            disks.store().withInventory(held -> held.range(PG, GROUP, from, key(290).chunk(), 7));
         assertTrue(page.chunks().size() <= 7);
         page.chunks().forEach(chunk -> listed.add(chunk.key()));
         next = page.until();
@@ -123,7 +125,9 @@ final class DiskSetTest {
       Disk small = Disk.of(disks.directories().get(0), spec(1L << 30));
       Disk large = Disk.of(disks.directories().get(1), spec(3L << 30));
       long won =
-          IntStream.range(0, 100_000).filter(i -> large.draw(key(i)) < small.draw(key(i))).count();
+          IntStream.range(0, 100_000)
+              .filter(i -> large.score(key(i)) < small.score(key(i)))
+              .count();
       assertEquals(0.75, won / 100_000.0, 0.01);
     }
   }
@@ -209,8 +213,8 @@ final class DiskSetTest {
     Files.delete(dir.resolve("broken/chunks/CURRENT"));
     try (DiskSet disks = DiskSet.open(spec(0, "broken", "unmounted", "good"), Clock.systemUTC())) {
       assertEquals(5, disks.newest());
-      assertTrue(disks.lost().get(0).contains("broken has lost its chunk store"));
-      assertTrue(disks.lost().get(1).contains("unmounted is not there"));
+      assertTrue(disks.failedDisks().get(0).contains("broken has lost its chunk store"));
+      assertTrue(disks.failedDisks().get(1).contains("unmounted is not there"));
       assertFalse(Files.exists(dir.resolve("unmounted")));
       store(disks, 1, 10);
     }

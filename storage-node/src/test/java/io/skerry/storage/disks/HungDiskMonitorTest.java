@@ -64,32 +64,32 @@ class HungDiskMonitorTest {
   void callersOfADiskThatHangsAloneAreLetGo() {
     Disk bad = disks.getFirst();
     CompletableFuture<Boolean> caller = hang(bad);
-    IntStream.range(0, TIMEOUT).forEach(round -> watch.round());
-    assertFalse(bad.failed());
+    IntStream.range(0, TIMEOUT).forEach(round -> watch.check());
+    assertFalse(bad.hasFailed());
 
     await()
         .atMost(Duration.ofMinutes(1))
         .until(
             () -> {
-              watch.round();
-              return bad.failed();
+              watch.check();
+              return bad.hasFailed();
             });
 
     assertInstanceOf(
         ChunkRefusedException.class,
         assertThrows(CompletionException.class, caller::join).getCause());
     assertThrows(ChunkRefusedException.class, () -> bad.store().find(ChunkKey.BEFORE_ALL));
-    assertFalse(disks.getLast().failed());
+    assertFalse(disks.getLast().hasFailed());
   }
 
   @Test
   void disksThatHangTogetherAreWaitedFor() {
     List<CompletableFuture<Boolean>> callers = disks.stream().map(this::hang).toList();
 
-    IntStream.range(0, 100 * TIMEOUT).forEach(round -> watch.round());
+    IntStream.range(0, 100 * TIMEOUT).forEach(round -> watch.check());
     back.complete(true);
 
     callers.forEach(caller -> assertTrue(caller.join()));
-    assertFalse(disks.stream().anyMatch(Disk::failed));
+    assertFalse(disks.stream().anyMatch(Disk::hasFailed));
   }
 }

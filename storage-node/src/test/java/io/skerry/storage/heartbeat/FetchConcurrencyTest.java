@@ -46,13 +46,13 @@ final class FetchConcurrencyTest {
     long start = now;
     int widest = 0;
     for (int i = 0; i < FETCHES; i++) {
-      while (begun.size() < width.now()) {
+      while (begun.size() < width.limit()) {
         begun.add(now);
       }
       widest = Math.max(widest, begun.size());
       long began = begun.remove();
       now = Math.max(now, began + line) + turn;
-      width.ended(now - began, line);
+      width.onCompleted(now - began, line);
     }
     return new Run((double) FETCHES * turn / (now - start), widest);
   }

@@ -18,7 +18,7 @@ final class FetchQueueTest {
   @AfterEach
   void stoppingEndsWhatRunsAndTakesNoMore() throws InterruptedException {
     lane.stop();
-    assertTrue(lane.awaitEnd(30));
+    assertTrue(lane.awaitTermination(30));
     assertFalse(lane.offer(this::fetch));
   }
 

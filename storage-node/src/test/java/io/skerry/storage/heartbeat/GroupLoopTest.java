@@ -9,14 +9,14 @@ final class GroupLoopTest {
   void ordersAreAskedForAsFastAsTheyAreCarriedOut() {
     assertEquals(1_000, pauseAt(10));
     assertEquals(100, pauseAt(1_000));
-    assertEquals(500, GroupLoop.busyMillis(1_000, 0, 0));
+    assertEquals(500, GroupHeartbeatLoop.nextBusyIntervalMillis(1_000, 0, 0));
   }
 
   private static long pauseAt(int fetchesPerSecond) {
     long millis = 400;
     for (int beat = 0; beat < 10; beat++) {
       millis =
-          GroupLoop.busyMillis(
+          GroupHeartbeatLoop.nextBusyIntervalMillis(
               millis, FetchQueue.MAX_WAITING, (int) (fetchesPerSecond * millis / 1_000));
     }
     return millis;

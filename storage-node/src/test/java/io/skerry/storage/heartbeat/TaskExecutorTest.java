@@ -57,8 +57,8 @@ final class TaskExecutorTest {
   void threadsShareOneRateAndSaveNothingUp() {
     FetchRateLimiter rate = new FetchRateLimiter(1_000);
     long now = System.nanoTime();
-    assertEquals(2 * SECOND, rate.pauseNanos(2_000, now));
-    assertEquals(2 * SECOND, rate.pauseNanos(1_000, now + SECOND));
-    assertEquals(SECOND, rate.pauseNanos(1_000, now + 60 * SECOND));
+    assertEquals(2 * SECOND, rate.reserveNanos(2_000, now));
+    assertEquals(2 * SECOND, rate.reserveNanos(1_000, now + SECOND));
+    assertEquals(SECOND, rate.reserveNanos(1_000, now + 60 * SECOND));
   }
 }

@@ -26,40 +26,40 @@ final class CorruptReplicasTest {
   void aReportIsRepeatedUntilTheCopyIsGone() {
     assertTrue(damaged.add(key(1)));
     assertFalse(damaged.add(key(1)));
-    assertEquals(List.of(key(1)), damaged.news(1, 10), "until somebody has taken it");
-    assertEquals(List.of(key(1)), damaged.news(1, 10));
-    damaged.told(List.of(key(1)));
-    assertEquals(List.of(), damaged.news(1, 10));
+    assertEquals(List.of(key(1)), damaged.dueReports(1, 10), "until somebody has taken it");
+    assertEquals(List.of(key(1)), damaged.dueReports(1, 10));
+    damaged.markReported(List.of(key(1)));
+    assertEquals(List.of(), damaged.dueReports(1, 10));
     nanos.addAndGet(Duration.ofMinutes(1).toNanos());
-    assertEquals(List.of(key(1)), damaged.news(1, 10), "it is still here");
-    damaged.gone(key(1));
-    assertEquals(List.of(), damaged.news(1, 10));
+    assertEquals(List.of(key(1)), damaged.dueReports(1, 10), "it is still here");
+    damaged.remove(key(1));
+    assertEquals(List.of(), damaged.dueReports(1, 10));
   }
 
   @Test
   void aDiskFullOfDamageTakesNoMoreMemoryAndLosesNoReport() {
     for (int i = 0; i < MAX_KEPT; i++) {
-      assertTrue(damaged.room());
+      assertTrue(damaged.ensureCapacity());
       assertTrue(damaged.add(key(i)));
     }
-    assertFalse(damaged.room());
+    assertFalse(damaged.ensureCapacity());
     assertFalse(damaged.add(key(MAX_KEPT)));
-    damaged.told(damaged.news(1, 2));
+    damaged.markReported(damaged.dueReports(1, 2));
     assertTrue(damaged.add(key(MAX_KEPT)), "a leader knows of the oldest");
     assertEquals(MAX_KEPT, damaged.size());
-    assertFalse(damaged.known(key(0)));
-    assertTrue(damaged.known(key(1)));
+    assertFalse(damaged.isKnownCorrupt(key(0)));
+    assertTrue(damaged.isKnownCorrupt(key(1)));
   }
 
   @Test
   void damageIsBelievedForAWhile() {
     damaged.add(key(1));
-    assertTrue(damaged.known(key(1)));
-    assertEquals(Optional.empty(), damaged.unsure());
+    assertTrue(damaged.isKnownCorrupt(key(1)));
+    assertEquals(Optional.empty(), damaged.nextToRecheck());
     nanos.addAndGet(Duration.ofHours(1).toNanos());
-    assertFalse(damaged.known(key(1)), "it may have been the reading");
-    assertEquals(Optional.of(key(1)), damaged.unsure());
+    assertFalse(damaged.isKnownCorrupt(key(1)), "it may have been the reading");
+    assertEquals(Optional.of(key(1)), damaged.nextToRecheck());
     assertFalse(damaged.add(key(1)));
-    assertTrue(damaged.known(key(1)));
+    assertTrue(damaged.isKnownCorrupt(key(1)));
   }
 }

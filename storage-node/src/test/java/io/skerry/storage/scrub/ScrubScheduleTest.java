@@ -16,7 +16,8 @@ final class ScrubScheduleTest {
       long bytes = gibibytes << 30;
       long pass = bytes / PACE.bytesPerSecond(bytes, true) * 1_000;
       assertTrue(
-          PACE.millisToPass(0, 0) + pass <= PACE.period().toMillis(), gibibytes + " GiB: " + pass);
+          PACE.millisUntilNextPass(0, 0) + pass <= PACE.period().toMillis(),
+          gibibytes + " GiB: " + pass);
     }
   }
 
@@ -31,8 +32,8 @@ final class ScrubScheduleTest {
   @Test
   void aClockThatWasSetBackPutsNothingOff() {
     long day = Duration.ofDays(1).toMillis();
-    assertEquals(20 * day, PACE.millisToPass(100 * day, 100 * day));
-    assertEquals(0, PACE.millisToPass(100 * day, 120 * day));
-    assertEquals(0, PACE.millisToPass(100 * day, 99 * day));
+    assertEquals(20 * day, PACE.millisUntilNextPass(100 * day, 100 * day));
+    assertEquals(0, PACE.millisUntilNextPass(100 * day, 120 * day));
+    assertEquals(0, PACE.millisUntilNextPass(100 * day, 99 * day));
   }
 }

@@ -70,14 +70,14 @@ final class ScrubberTest {
               damaged,
               doubts,
               new ScrubSchedule(period, bytesPerSecond),
-              new Scrubber.Around(data.store(), busy, paused::get),
+              new Scrubber.NodeState(data.store(), busy, paused::get),
               dir.resolve("scrub"),
               Clock.systemUTC());
       scrub.start();
     }
 
     void awaitPass() {
-      await().atMost(SOON).until(() -> scrub.endedMillis() > 0);
+      await().atMost(SOON).until(() -> scrub.lastCompletedMillis() > 0);
     }
 
     @Override
@@ -93,7 +93,7 @@ final class ScrubberTest {
         ByteBuffer bytes = CHUNK.blocks().get(block).duplicate();
         write.append(new EncryptedBlock(block, SealedChunk.checksum(bytes), bytes));
       }
-      var _ = write.encrypt(CHUNK.length(), CHUNK.checksum() + 1).join();
+      var _ = write.commit(CHUNK.length(), CHUNK.checksum() + 1).join();
     }
   }
 
@@ -113,9 +113,10 @@ final class ScrubberTest {
     }
     try (Running node = new Running(Duration.ofDays(28), FAST)) {
       node.awaitPass();
-      assertEquals(List.of(key(1, 100), key(2, 100), key(3, 100)), node.damaged.news(GROUP, 1_000));
-      assertEquals(List.of(), node.damaged.news(GROUP + 1, 1_000));
-      assertEquals(3, node.scrub.found().sum());
+      assertEquals(
+          List.of(key(1, 100), key(2, 100), key(3, 100)), node.damaged.dueReports(GROUP, 1_000));
+      assertEquals(List.of(), node.damaged.dueReports(GROUP + 1, 1_000));
+      assertEquals(3, node.scrub.corruptFound().sum());
       assertTrue(node.scrub.bytesRead().sum() >= 597 * encryptedBytes());
     }
   }
@@ -131,8 +132,8 @@ final class ScrubberTest {
           return false;
         };
     try (Running node = new Running(Duration.ofDays(28), FAST)) {
-      await().atMost(Duration.ofMinutes(1)).until(() -> node.scrub.endedMillis() > 0);
-      assertEquals(List.of(key(2, 1)), node.damaged.news(GROUP, 10));
+      await().atMost(Duration.ofMinutes(1)).until(() -> node.scrub.lastCompletedMillis() > 0);
+      assertEquals(List.of(key(2, 1)), node.damaged.dueReports(GROUP, 10));
       assertEquals(262 * encryptedBytes(), node.scrub.bytesRead().sum(), "damage is read twice");
     }
   }
@@ -146,14 +147,14 @@ final class ScrubberTest {
       await().atMost(SOON).until(() -> node.scrub.bytesRead().sum() > 10 * encryptedBytes());
     }
     ScrubProgress kept = ScrubProgress.read(dir.resolve("scrub"));
-    assertTrue(kept.under() && kept.last().chunk().low() >= 9, kept.toString());
+    assertTrue(kept.inProgress() && kept.last().chunk().low() >= 9, kept.toString());
     try (Running node = new Running(Duration.ofDays(28), FAST)) {
       node.awaitPass();
       long left = 60 - kept.last().chunk().low();
       assertEquals(left * encryptedBytes(), node.scrub.bytesRead().sum());
     }
     try (Running node = new Running(Duration.ofDays(28), FAST)) {
-      node.doubts.noticed(key(1, 60));
+      node.doubts.add(key(1, 60));
       await().atMost(SOON).until(() -> node.scrub.bytesRead().sum() > 0);
       assertEquals(encryptedBytes(), node.scrub.bytesRead().sum(), "the next pass is not due");
     }
@@ -168,10 +169,10 @@ final class ScrubberTest {
     }
     try (Running node = new Running(Duration.ofDays(28), FAST)) {
       await().atMost(SOON).until(() -> node.damaged.size() == 1);
-      node.damaged.told(node.damaged.news(GROUP, 10));
+      node.damaged.markReported(node.damaged.dueReports(GROUP, 10));
     }
     try (Running node = new Running(Duration.ofDays(28), FAST)) {
-      assertTrue(node.scrub.endedMillis() > 0);
+      assertTrue(node.scrub.lastCompletedMillis() > 0);
     }
   }
 
@@ -184,9 +185,9 @@ final class ScrubberTest {
         storeRotten(key(1, 1));
       }
       node.damaged.add(key(1, 1));
-      node.damaged.told(List.of(key(1, 1)));
+      node.damaged.markReported(List.of(key(1, 1)));
     }
-    assertEquals(!own, ScrubProgress.read(dir.resolve("scrub")).sound());
+    assertEquals(!own, ScrubProgress.read(dir.resolve("scrub")).clean());
   }
 
   @Test
@@ -196,18 +197,18 @@ final class ScrubberTest {
       CHUNK.storeIn(data.store(), key(1, 1));
       storeRotten(key(1, 2));
       for (int i = 0; i < 5; i++) {
-        node.doubts.heard(key(1, 1));
+        node.doubts.addClientReport(key(1, 1));
       }
-      node.doubts.heard(key(1, 2));
-      node.doubts.heard(key(1, 3));
+      node.doubts.addClientReport(key(1, 2));
+      node.doubts.addClientReport(key(1, 3));
       await().atMost(SOON).until(() -> node.damaged.size() > 0);
-      assertEquals(List.of(key(1, 2)), node.damaged.news(GROUP, 10));
+      assertEquals(List.of(key(1, 2)), node.damaged.dueReports(GROUP, 10));
       assertEquals(
           3 * encryptedBytes(), node.scrub.bytesRead().sum(), "once, and the bad one twice");
       data.store().delete(key(1, 2)).join();
       CHUNK.storeIn(data.store(), key(1, 4));
       nanos.addAndGet(Duration.ofHours(2).toNanos());
-      node.doubts.noticed(key(1, 2));
+      node.doubts.add(key(1, 2));
       await().atMost(SOON).until(() -> node.damaged.size() == 0);
     }
   }
@@ -226,10 +227,10 @@ final class ScrubberTest {
     storeRotten(key(1, 2));
     paused.set(true);
     try (Running node = new Running(Duration.ofSeconds(3), FAST)) {
-      node.doubts.noticed(key(1, 2));
+      node.doubts.add(key(1, 2));
       await().atMost(SOON).until(() -> node.damaged.size() > 0);
       assertEquals(2 * encryptedBytes(), node.scrub.bytesRead().sum(), "the bad one, twice");
-      assertEquals(0, node.scrub.endedMillis());
+      assertEquals(0, node.scrub.lastCompletedMillis());
     }
   }
 }

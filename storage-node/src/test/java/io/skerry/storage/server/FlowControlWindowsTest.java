@@ -21,9 +21,9 @@ import org.junit.jupiter.api.Test;
 /// Both ends of HTTP/2 over lines in virtual time, to a node with memory for two wide windows.
 final class FlowControlWindowsTest {
   private static final int USUAL = 1 << 20;
-  private static final int WIDE = FlowControlWindows.WIDE_BYTES;
+  private static final int WIDE = FlowControlWindows.LARGE_WINDOW_BYTES;
   private static final int CHUNK = 2 << 20;
-  private static final long NEAR = FlowControlWindows.NEAR_NANOS;
+  private static final long NEAR = FlowControlWindows.MAX_NEAR_RTT_NANOS;
   private static final long FAR = 16 * NEAR;
 
   private final List<Writer> writers = new ArrayList<>();
@@ -40,11 +40,11 @@ final class FlowControlWindowsTest {
   void onlyLongStreamsFromFarAwayGetOne() {
     assertEquals(USUAL, new Writer(NEAR).windowAfter(CHUNK));
     assertEquals(
-        USUAL, new Writer(FlowControlWindows.MAX_FAR_NANOS + 1).windowAfter(CHUNK), "thin");
+        USUAL, new Writer(FlowControlWindows.MAX_FAR_RTT_NANOS + 1).windowAfter(CHUNK), "thin");
     Writer far = new Writer(FAR);
     assertEquals(WIDE, far.windowAfter(CHUNK));
-    assertEquals(USUAL, far.windowAfter(FlowControlWindows.LONG_BYTES - 1));
-    assertEquals(WIDE, far.windowAfter(FlowControlWindows.LONG_BYTES));
+    assertEquals(USUAL, far.windowAfter(FlowControlWindows.LONG_STREAM_BYTES - 1));
+    assertEquals(WIDE, far.windowAfter(FlowControlWindows.LONG_STREAM_BYTES));
   }
 
   @Test
@@ -108,7 +108,7 @@ final class FlowControlWindowsTest {
 
     Writer(long roundTrip) {
       this.roundTrip = roundTrip;
-      windows.watch(server);
+      windows.register(server);
       writers.add(this);
       exchange();
     }

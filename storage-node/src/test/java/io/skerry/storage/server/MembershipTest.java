@@ -329,7 +329,7 @@ final class MembershipTest {
         new ChunkReceipt(
             MembershipDouble.INCARNATION, PG, 1, node, id, content.length(), content.checksum());
     assertTrue(
-        Macs.valid(
+        Macs.verify(
             MembershipDouble.receiptKey(node),
             expected.canonicalBytes(),
             receipt.getMac().toByteArray()));

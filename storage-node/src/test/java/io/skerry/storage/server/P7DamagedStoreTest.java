@@ -76,8 +76,8 @@ final class P7DamagedStoreTest {
     stored(store -> SMALL.storeIn(store, key(chunks))); // opening has made tables of the log
     flipInFirstBlockOfLargestTable();
     try (StorageServer server = run()) {
-      await().atMost(SOON).until(() -> !metadata.beats().getLast().getDamage().isEmpty());
-      String told = metadata.beats().getLast().getDamage();
+      await().atMost(SOON).until(() -> !metadata.beats().getLast().getCorruption().isEmpty());
+      String told = metadata.beats().getLast().getCorruption();
       assertTrue(told.startsWith(directory.resolve("data") + ": "), told);
       assertTrue(health(server).body().contains("\"status\":\"degraded\""));
       assertThrows(StatusRuntimeException.class, () -> read(1));
@@ -163,7 +163,7 @@ final class P7DamagedStoreTest {
 
   private List<ChunkId> reportedDamaged() {
     return metadata.reports().stream()
-        .flatMap(report -> report.getDamagedList().stream())
+        .flatMap(report -> report.getCorruptList().stream())
         .map(copy -> ChunkMessages.chunk(copy.getChunk()))
         .distinct()
         .toList();

@@ -9,10 +9,10 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 import io.skerry.proto.rpc.CapabilityProof;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
+import io.skerry.proto.rpc.EncryptedBlockBatch;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.RelayTarget;
-import io.skerry.proto.rpc.SealedBlocks;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
@@ -93,7 +93,7 @@ final class RandomStream {
     }
     for (int i = relay ? random.nextInt(3) : 0; i > 0; i--) {
       changes.add("target");
-      header.addOnward(
+      header.addForwardTo(
           RelayTarget.newBuilder()
               .setCapability(chance(3) ? CapabilityProof.getDefaultInstance() : proof)
               .setNode(number())
@@ -103,8 +103,8 @@ final class RandomStream {
     return header.build();
   }
 
-  private SealedBlocks blocks(int first, int count) {
-    SealedBlocks.Builder blocks = ChunkCaller.message(content.run(first, count)).toBuilder();
+  private EncryptedBlockBatch blocks(int first, int count) {
+    EncryptedBlockBatch.Builder blocks = ChunkCaller.message(content.run(first, count)).toBuilder();
     if (!chance(12)) {
       return blocks.build();
     }
@@ -142,7 +142,7 @@ final class RandomStream {
         .setCapability(proof)
         .setFirstBlock(number())
         .setBlocks(number())
-        .setDoubted(chance(4))
+        .setSuspect(chance(4))
         .build();
   }
 

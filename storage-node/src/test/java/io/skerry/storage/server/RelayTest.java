@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.grpc.StatusRuntimeException;
 import io.skerry.daemon.config.StorageConfig;
-import io.skerry.proto.rpc.MemberAnswer;
+import io.skerry.proto.rpc.RelayReply;
 import io.skerry.proto.rpc.RelayTarget;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
@@ -95,9 +95,9 @@ final class RelayTest {
   }
 
   /// What became of the chunk at each node.
-  private Map<Integer, MemberAnswer> relay(ChunkId chunk, List<RelayTarget> onward) {
-    Map<Integer, MemberAnswer> responses = new TreeMap<>();
-    for (MemberAnswer response :
+  private Map<Integer, RelayReply> relay(ChunkId chunk, List<RelayTarget> onward) {
+    Map<Integer, RelayReply> responses = new TreeMap<>();
+    for (RelayReply response :
         callers.get(0).relay(permit("s1", chunk, ChunkOperation.WRITE), onward, CHUNK)) {
       responses.put(response.getNode(), response);
     }
@@ -112,12 +112,12 @@ final class RelayTest {
   @Test
   void everyMemberGetsWhatIsSentOnceAndSignsForIt() {
     ChunkId chunk = newChunk();
-    Map<Integer, MemberAnswer> responses =
+    Map<Integer, RelayReply> responses =
         relay(chunk, List.of(target(nodes.get(1), chunk), target(nodes.get(2), chunk)));
     assertEquals(3, responses.size());
     for (int i = 0; i < 3; i++) {
       int node = metadata.nodeId(nodes.get(i).name());
-      MemberAnswer response = of(responses, node);
+      RelayReply response = of(responses, node);
       assertTrue(response.hasReceipt(), responses.toString());
       assertEquals(node, response.getReceipt().getNode());
       assertEquals(CHUNK.checksum(), response.getReceipt().getChecksum());
@@ -134,7 +134,7 @@ final class RelayTest {
     RelayTarget noPort =
         nobody.toBuilder().setAddress("localhost:" + Integer.MAX_VALUE).setNode(92).build();
     PresentedCapability ofAnother = permit("s3", chunk, ChunkOperation.WRITE);
-    Map<Integer, MemberAnswer> responses =
+    Map<Integer, RelayReply> responses =
         relay(chunk, List.of(nobody, nowhere, noPort, target(nodes.get(1), ofAnother)));
     assertEquals(5, responses.size());
     assertTrue(of(responses, metadata.nodeId("s1")).hasReceipt(), responses.toString());
@@ -145,12 +145,12 @@ final class RelayTest {
     assertEquals(ErrorCode.CAPABILITY_REFUSED, failure(responses, metadata.nodeId("s2")));
   }
 
-  private static ErrorCode failure(Map<Integer, MemberAnswer> responses, int node) {
+  private static ErrorCode failure(Map<Integer, RelayReply> responses, int node) {
     return ErrorCode.ofNumber(of(responses, node).getFailure().getCode());
   }
 
-  private static MemberAnswer of(Map<Integer, MemberAnswer> responses, int node) {
-    return responses.getOrDefault(node, MemberAnswer.getDefaultInstance());
+  private static RelayReply of(Map<Integer, RelayReply> responses, int node) {
+    return responses.getOrDefault(node, RelayReply.getDefaultInstance());
   }
 
   @Test

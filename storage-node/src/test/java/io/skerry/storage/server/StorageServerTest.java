@@ -140,7 +140,7 @@ final class StorageServerTest {
     ChunkReceipt expected =
         new ChunkReceipt(MembershipDouble.INCARNATION, PG, EPOCH, node, id, 1000, chunk.checksum());
     assertTrue(
-        Macs.valid(
+        Macs.verify(
             MembershipDouble.receiptKey(node),
             expected.canonicalBytes(),
             receipt.getMac().toByteArray()));

@@ -17,7 +17,7 @@ final class BallastTest {
     Ballast ballast = new Ballast(dir);
     for (long reserveMib : new long[] {8, 4, 16}) {
       ballast.fill(100 * MIB, reserveMib * MIB);
-      assertEquals(reserveMib / 2 * MIB, ballast.heldBytes());
+      assertEquals(reserveMib / 2 * MIB, ballast.sizeBytes());
     }
   }
 }

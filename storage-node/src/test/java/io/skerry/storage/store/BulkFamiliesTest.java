@@ -49,7 +49,7 @@ final class BulkFamiliesTest {
   @BeforeEach
   void open() throws Exception {
     data = DataDirectory.open(dir, "c1", "s1", Clock.systemUTC());
-    data.store().database().limitFamilies(2);
+    data.store().database().setMaxFilesPerFamily(2);
   }
 
   @AfterEach
@@ -137,7 +137,7 @@ final class BulkFamiliesTest {
   void aFileThatComesWhileDigestsAreTakenIsWrittenOnce() {
     long sequence =
         data.store()
-            .look(
+            .withInventory(
                 _ -> {
                   store(1);
                   return data.store()
@@ -170,7 +170,7 @@ final class BulkFamiliesTest {
     Files.write(newest, bytes);
     open();
     List<ChunkKey> suspect = new ArrayList<>();
-    data.store().tellDoubts(suspect::add);
+    data.store().setSuspectListener(suspect::add);
     assertThrows(ChunkRefusedException.class, () -> store(1));
     assertEquals(List.of(key(4)), suspect);
   }

@@ -55,7 +55,7 @@ final class ChunkTotalsTest {
         }
         awaitCounted(data.store());
         compare(data.store());
-        assertEquals(contentBytes(data.store()), data.store().contentBytes());
+        assertEquals(contentBytes(data.store()), data.store().logicalBytes());
       }
     }
   }
@@ -79,16 +79,16 @@ final class ChunkTotalsTest {
   }
 
   private static void awaitCounted(RocksChunkStore store) {
-    while (!store.look(ChunkInventory::counted)) {
+    while (!store.withInventory(ChunkInventory::hasTotals)) {
       Thread.onSpinWait();
     }
   }
 
   private static void compare(RocksChunkStore store) {
     boolean _ =
-        store.look(
+        store.withInventory(
             held -> {
-              if (held.counted()) {
+              if (held.hasTotals()) {
                 for (int pg = 1; pg <= PLACEMENT_GROUPS; pg++) {
                   for (int group = 1; group <= GROUPS; group++) {
                     assertEquals(sum(held, pg, group), held.total(pg, group));
@@ -100,7 +100,7 @@ final class ChunkTotalsTest {
   }
 
   private static long contentBytes(RocksChunkStore store) {
-    return store.behind(new ChunkKey(0, FIRST), Integer.MAX_VALUE).stream()
+    return store.keysAfter(new ChunkKey(0, FIRST), Integer.MAX_VALUE).stream()
         .mapToLong(key -> store.find(key).orElseThrow().length())
         .sum();
   }
@@ -125,7 +125,8 @@ final class ChunkTotalsTest {
       int pages = 0;
       while (from.isPresent()) {
         ChunkId begin = from.get();
-        ChunkInventory.Page page = data.store().look(held -> held.range(9, 2, begin, LAST, 2));
+        ChunkInventory.Page page =
+            data.store().withInventory(held -> held.range(9, 2, begin, LAST, 2));
         page.chunks().forEach(chunk -> seen.add(chunk.key().chunk()));
         from = page.until();
         assertTrue(++pages < 20, "it comes to an end");

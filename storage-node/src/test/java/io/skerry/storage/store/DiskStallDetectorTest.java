@@ -12,17 +12,17 @@ final class DiskStallDetectorTest {
   @Test
   void aDiskIsSilentWhileNothingEndsThatIsUnderWay() {
     nanos.addAndGet(100);
-    assertEquals(0, watch.silentNanos(), "nobody asks it");
+    assertEquals(0, watch.stalledNanos(), "nobody asks it");
     DiskStallDetector.Operation stuck = watch.begin();
     nanos.addAndGet(10);
     DiskStallDetector.Operation other = watch.begin();
     nanos.addAndGet(10);
-    assertEquals(20, watch.silentNanos(), "what begins is no answer");
+    assertEquals(20, watch.stalledNanos(), "what begins is no answer");
     other.close();
     nanos.addAndGet(3);
-    assertEquals(3, watch.silentNanos(), "it is slow, and does not hang");
+    assertEquals(3, watch.stalledNanos(), "it is slow, and does not hang");
     stuck.close();
     nanos.addAndGet(100);
-    assertEquals(0, watch.silentNanos());
+    assertEquals(0, watch.stalledNanos());
   }
 }

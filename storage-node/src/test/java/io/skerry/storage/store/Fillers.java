@@ -39,7 +39,7 @@ public final class Fillers {
         writer.finish();
       }
     }
-    handles.bulk().withRoom().ingest(files);
+    handles.bulk().forNewFile().ingest(files);
     return end;
   }
 }

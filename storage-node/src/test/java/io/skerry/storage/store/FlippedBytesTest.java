@@ -117,7 +117,7 @@ final class FlippedBytesTest {
                             options,
                             List.of(
                                 handles.blocks(),
-                                handles.bulk().withRoom().handle(),
+                                handles.bulk().forNewFile().handle(),
                                 handles.chunks()));
                   }
                   return true;
@@ -133,7 +133,7 @@ final class FlippedBytesTest {
             .use(
                 handles -> {
                   for (ColumnFamilyHandle family :
-                      List.of(handles.blocks(), handles.bulk().withRoom().handle())) {
+                      List.of(handles.blocks(), handles.bulk().forNewFile().handle())) {
                     handles.db().compactRange(family);
                   }
                   return true;

@@ -76,7 +76,7 @@ final class RocksChunkStoreTest {
   @Test
   void smallChunksAreReadBackThroughTheLog() {
     ChunkRecord record = SMALL_CHUNK.storeIn(store(), SMALL);
-    assertFalse(record.bulk());
+    assertFalse(record.isBulk());
     assertHolds(store(), SMALL, SMALL_CHUNK);
     SealedChunk compressed = SealedChunk.compressed(7, 40 * BLOCK + 5, BLOCK);
     assertEquals(compressed.run(6, 3), store().read(compressed.storeIn(store(), key(6)), 6, 3));
@@ -86,7 +86,7 @@ final class RocksChunkStoreTest {
   @Test
   void largeChunksAreIngestedAsFiles() throws IOException {
     ChunkRecord record = BULK_CHUNK.storeIn(store(), BULK);
-    assertTrue(record.bulk());
+    assertTrue(record.isBulk());
     assertHolds(store(), BULK, BULK_CHUNK);
     assertEquals(0, temporaryFiles());
   }
@@ -132,7 +132,7 @@ final class RocksChunkStoreTest {
       ChunkWrite write = store().write(key(100 + i), 4096, 1);
       ByteBuffer bytes = chunk.blocks().getFirst();
       write.append(new EncryptedBlock(0, SealedChunk.checksum(bytes), bytes));
-      pending.add(write.encrypt(4096, chunk.checksum()));
+      pending.add(write.commit(4096, chunk.checksum()));
     }
     pending.forEach(CompletableFuture::join);
     for (int i = 0; i < 200; i++) {
@@ -230,14 +230,14 @@ final class RocksChunkStoreTest {
           Duration.ofSeconds(20),
           () -> keys.forEach(key -> deletions.add(store().delete(key))),
           "a deletion waits for another one's write");
-      assertEquals(20, store().waitingCommits());
-      assertTrue(store().database().silentNanos() > 0);
+      assertEquals(20, store().queuedCommits());
+      assertTrue(store().database().stalledNanos() > 0);
     } finally {
       gate.complete(null);
     }
     held.join();
     deletions.forEach(CompletableFuture::join);
-    assertEquals(0, store().database().silentNanos());
+    assertEquals(0, store().database().stalledNanos());
     for (ChunkKey key : keys) {
       assertTrue(store().find(key).isEmpty());
       assertFalse(hasBlocks(key));
@@ -254,7 +254,7 @@ final class RocksChunkStoreTest {
         .database()
         .use(
             handles ->
-                handles.db().get(handles.bulk().withRoom().handle(), ChunkKeys.block(key, 3))
+                handles.db().get(handles.bulk().forNewFile().handle(), ChunkKeys.block(key, 3))
                         != null
                     || handles.db().get(handles.blocks(), ChunkKeys.block(key, 0)) != null
                     || handles.db().get(handles.blocks(), ChunkKeys.block(key, 3)) != null);

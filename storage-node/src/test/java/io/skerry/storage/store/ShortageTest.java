@@ -29,7 +29,7 @@ final class ShortageTest {
           List.<Executable>of(
               () -> database.use(ShortageTest::withoutDescriptors),
               () -> database.readBlock(ShortageTest::withoutDescriptors),
-              () -> database.change(ShortageTest::withoutDescriptors))) {
+              () -> database.write(ShortageTest::withoutDescriptors))) {
         assertEquals(ErrorCode.BUSY, assertThrows(ChunkRefusedException.class, use).code());
       }
       assertEquals(Optional.empty(), database.failure());

@@ -44,14 +44,14 @@ final class SpaceReclaimerTest {
           .forEach(file -> chunksOf(file).skip(4).forEach(key -> store.delete(key).join()));
       assertEquals(full, blobBytes());
 
-      room.pass();
+      room.runPass();
       assertEquals(0.75, (double) blobBytes() / full, 0.01, "files of which nothing is left");
-      store.gather(true);
-      room.mayMove(true);
+      store.setBlobGcEnabled(true);
+      room.setRelocationAllowed(true);
       if (deletionsGoOn) {
-        room.deleted();
+        room.recordDelete();
       }
-      room.pass();
+      room.runPass();
       assertEquals(0.3, (double) blobBytes() / full, 0.01, "and the rest of the others");
       for (ChunkKey key :
           IntStream.range(2, FILES).boxed().flatMap(f -> chunksOf(f).limit(4)).toList()) {

@@ -11,13 +11,13 @@ import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.StreamObserver;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
-import io.skerry.proto.rpc.MemberAnswer;
+import io.skerry.proto.rpc.EncryptedBlockBatch;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.Receipt;
+import io.skerry.proto.rpc.RelayReply;
 import io.skerry.proto.rpc.RelayTarget;
-import io.skerry.proto.rpc.SealedBlocks;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
@@ -96,9 +96,9 @@ public final class ChunkCaller implements AutoCloseable {
   ///
   /// @return what becomes of it at each node
   /// @throws io.grpc.StatusRuntimeException as the node answers
-  public List<MemberAnswer> relay(
+  public List<RelayReply> relay(
       PresentedCapability capability, List<RelayTarget> onward, SealedChunk chunk) {
-    List<MemberAnswer> responses = new CopyOnWriteArrayList<>();
+    List<RelayReply> responses = new CopyOnWriteArrayList<>();
     CompletableFuture<Receipt> done = new CompletableFuture<>();
     OpenWrite write = new OpenWrite();
     write.frames =
@@ -107,7 +107,7 @@ public final class ChunkCaller implements AutoCloseable {
             .relay(
                 new StreamObserver<>() {
                   @Override
-                  public void onNext(MemberAnswer response) {
+                  public void onNext(RelayReply response) {
                     responses.add(response);
                   }
 
@@ -126,7 +126,7 @@ public final class ChunkCaller implements AutoCloseable {
             .setHeader(
                 WriteHeader.newBuilder()
                     .setCapability(ChunkMessages.proof(capability))
-                    .addAllOnward(onward)
+                    .addAllForwardTo(onward)
                     .setBlockBytes(chunk.blockBytes()))
             .build());
     var _ = write.send(chunk).end(chunk.length(), chunk.checksum());
@@ -156,8 +156,8 @@ public final class ChunkCaller implements AutoCloseable {
   }
 
   /// By the generated code: the node's own marshaller must take it.
-  public static SealedBlocks message(EncryptedRun run) {
-    return SealedBlocks.newBuilder()
+  public static EncryptedBlockBatch message(EncryptedRun run) {
+    return EncryptedBlockBatch.newBuilder()
         .setFirstBlock(run.firstBlock())
         .addAllChecksums(run.checksums())
         .setPayload(ByteString.copyFrom(run.payload().duplicate()))
@@ -219,7 +219,7 @@ public final class ChunkCaller implements AutoCloseable {
       return this;
     }
 
-    public OpenWrite send(SealedBlocks blocks) {
+    public OpenWrite send(EncryptedBlockBatch blocks) {
       frames.onNext(WriteFrame.newBuilder().setBlocks(blocks).build());
       return this;
     }

@@ -165,7 +165,7 @@ public final class MembershipDouble
             .setTimeMillis(System.currentTimeMillis() + aheadMillis)
             .setLeaseMillis(leaseMillis)
             .setFormatLevel(formatLevel)
-            .setCapabilityMillis(Integer.MAX_VALUE)
+            .setCapabilityTtlMillis(Integer.MAX_VALUE)
             .addMacKeys(
                 MacKey.newBuilder()
                     .setVersion(KEY_VERSION)
@@ -173,7 +173,7 @@ public final class MembershipDouble
                         ByteString.copyFrom(Macs.deriveNodeKey(SECRET, "capability", node)))
                     .setReceiptKey(ByteString.copyFrom(receiptKey(node))))
             .addGroups(GROUP)
-            .addAllRevoked(revoked)
+            .addAllRevocations(revoked)
             .build());
     response.onCompleted();
   }
@@ -187,7 +187,7 @@ public final class MembershipDouble
     reports.add(request);
     GroupHeartbeatReply reply =
         instructions.getOrDefault(request.getNode(), GroupHeartbeatReply.getDefaultInstance());
-    response.onNext(reply.toBuilder().setNextMillis(100).build());
+    response.onNext(reply.toBuilder().setNextHeartbeatMillis(100).build());
     response.onCompleted();
   }
 

@@ -74,7 +74,7 @@ public record SealedChunk(int length, int blockBytes, List<ByteBuffer> blocks) {
         ByteBuffer bytes = blocks.get(block);
         write.append(new EncryptedBlock(block, checksum(bytes), bytes.duplicate()));
       }
-      return write.encrypt(length, checksum()).join();
+      return write.commit(length, checksum()).join();
     }
   }
 }

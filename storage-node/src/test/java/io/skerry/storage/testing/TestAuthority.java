@@ -64,7 +64,7 @@ public final class TestAuthority {
     names.add(
         new GeneralName(
             GeneralName.uniformResourceIdentifier, new PeerIdentity(cluster, role, name).uri()));
-    if (role.server()) {
+    if (role.isServer()) {
       names.add(new GeneralName(GeneralName.dNSName, ServerNames.ofRole(role)));
       names.add(new GeneralName(GeneralName.dNSName, ServerNames.ofNode(role, name)));
     }
@@ -87,8 +87,7 @@ public final class TestAuthority {
     Files.setPosixFilePermissions(
         directory.resolve("key.pem"), PosixFilePermissions.fromString("rw-------"));
     Files.writeString(
-        directory.resolve("authority.pem"),
-        Pem.encode("CERTIFICATE", tls.authority().getEncoded()));
+        directory.resolve("authority.pem"), Pem.encode("CERTIFICATE", tls.ca().getEncoded()));
   }
 
   private static KeyPair keyPair() throws GeneralSecurityException {

@@ -21,12 +21,12 @@ final class StreamLimiterTest {
     timer.shutdownNow();
   }
 
-  private StreamLimiter.Entry enter(String name) {
+  private StreamLimiter.Permit enter(String name) {
     return enter(limit, "alice", name);
   }
 
-  private StreamLimiter.Entry enter(StreamLimiter at, String user, String name) {
-    return at.enter(user, () -> admitted.add(name), () -> admitted.add(name + " refused"));
+  private StreamLimiter.Permit enter(StreamLimiter at, String user, String name) {
+    return at.acquire(user, () -> admitted.add(name), () -> admitted.add(name + " refused"));
   }
 
   private void awaitAdmitted(String... names) {
@@ -35,21 +35,21 @@ final class StreamLimiterTest {
 
   @Test
   void slowStreamsLendTheirPlaces() {
-    StreamLimiter.Entry slow = enter("slow");
-    StreamLimiter.Entry second = enter("second");
-    StreamLimiter.Entry third = enter("third");
+    StreamLimiter.Permit slow = enter("slow");
+    StreamLimiter.Permit second = enter("second");
+    StreamLimiter.Permit third = enter("third");
     assertEquals(List.of("slow"), admitted);
-    slow.rest();
-    slow.rest();
+    slow.suspend();
+    slow.suspend();
     awaitAdmitted("slow", "second");
     slow.resume();
     assertEquals(2, limit.admitted());
-    second.leave();
+    second.release();
     assertEquals(1, limit.waiting(), "the slow one has its place again");
-    slow.leave();
+    slow.release();
     awaitAdmitted("slow", "second", "third");
-    third.rest();
-    third.leave();
+    third.suspend();
+    third.release();
     assertEquals(0, limit.admitted());
     var _ = enter("fourth");
     awaitAdmitted("slow", "second", "third", "fourth");
@@ -58,7 +58,7 @@ final class StreamLimiterTest {
   @Test
   void onlySoManyRest() {
     for (String name : List.of("a", "b", "c")) {
-      enter(name).rest();
+      enter(name).suspend();
     }
     var _ = enter("d");
     awaitAdmitted("a", "b", "c");
@@ -81,17 +81,17 @@ final class StreamLimiterTest {
 
   @Test
   void whoHasLessWaitsLess() {
-    StreamLimiter.Entry first = enter("alice 1");
+    StreamLimiter.Permit first = enter("alice 1");
     var _ = enter("alice 2");
     var _ = enter("alice 3");
-    StreamLimiter.Entry spare = enter(limit, "bob", "bob");
-    StreamLimiter.Entry carol = enter(limit, "carol", "carol");
+    StreamLimiter.Permit spare = enter(limit, "bob", "bob");
+    StreamLimiter.Permit carol = enter(limit, "carol", "carol");
     awaitAdmitted("alice 1", "bob", "alice 3 refused");
-    spare.leave();
+    spare.release();
     awaitAdmitted("alice 1", "bob", "alice 3 refused", "carol");
-    carol.leave();
+    carol.release();
     assertEquals(1, limit.waiting(), "the spare place is not for who has the others");
-    first.leave();
+    first.release();
     awaitAdmitted("alice 1", "bob", "alice 3 refused", "carol", "alice 2");
   }
 }

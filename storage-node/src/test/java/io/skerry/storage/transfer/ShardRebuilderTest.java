@@ -9,9 +9,9 @@ import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
+import io.skerry.proto.rpc.EncryptedBlockBatch;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
-import io.skerry.proto.rpc.SealedBlocks;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.Capability;
 import io.skerry.proto.types.ChunkId;
@@ -90,14 +90,16 @@ final class ShardRebuilderTest {
   }
 
   private List<ByteBuffer> made(int wanted) {
-    List<ReplicationTask.Fragment> others =
+    List<ReplicationTask.Shard> others =
         IntStream.range(0, CODING.shards())
             .filter(number -> number != wanted)
-            .mapToObj(number -> new ReplicationTask.Fragment(number, order(number)))
+            .mapToObj(number -> new ReplicationTask.Shard(number, order(number)))
             .toList();
     return new ShardRebuilder(
             peers, new StalledStreamMonitor(Duration.ofMinutes(1), System::nanoTime))
-        .make(order(wanted), new ReplicationTask.Rebuild(CODING, wanted, others)).blocks().stream()
+            .rebuild(order(wanted), new ReplicationTask.Rebuild(CODING, wanted, others))
+            .blocks()
+            .stream()
             .map(EncryptedBlock::bytes)
             .toList();
   }
@@ -156,7 +158,7 @@ final class ShardRebuilderTest {
         response.onError(Status.NOT_FOUND.asException());
         return;
       }
-      SealedBlocks.Builder run = SealedBlocks.newBuilder();
+      EncryptedBlockBatch.Builder run = EncryptedBlockBatch.newBuilder();
       for (byte[] block : shards.get(number)) {
         run.addChecksums(BlockLayout.checksum(block))
             .addLengths(block.length)

@@ -12,18 +12,18 @@ final class SourceLatenciesTest {
 
   @Test
   void theQuickestAnswerCountsOnceForEachWindow() {
-    distances.answered("s1", 300 * MILLI);
-    distances.answered("s1", 80 * MILLI);
-    distances.answered("s1", 200 * MILLI);
-    distances.answered("s2", MILLI);
-    assertEquals(80 * MILLI, distances.lineNanos("s1", 1));
-    assertEquals(320 * MILLI, distances.lineNanos("s1", 16 << 20));
-    assertEquals(0, distances.lineNanos("s2", 16 << 20));
+    distances.record("s1", 300 * MILLI);
+    distances.record("s1", 80 * MILLI);
+    distances.record("s1", 200 * MILLI);
+    distances.record("s2", MILLI);
+    assertEquals(80 * MILLI, distances.networkNanos("s1", 1));
+    assertEquals(320 * MILLI, distances.networkNanos("s1", 16 << 20));
+    assertEquals(0, distances.networkNanos("s2", 16 << 20));
   }
 
   @Test
   void aSourceThatTakesSecondsIsSlowRatherThanFar() {
-    distances.answered("s1", 9_000 * MILLI);
-    assertEquals(400 * MILLI, distances.lineNanos("s1", 1));
+    distances.record("s1", 9_000 * MILLI);
+    assertEquals(400 * MILLI, distances.networkNanos("s1", 1));
   }
 }

@@ -13,12 +13,12 @@ final class UnresponsiveSourcesTest {
 
   @Test
   void oneFetchAtATimeFindsOutWhetherASourceIsBack() {
-    sources.silent("s1");
-    assertEquals(GIVEN.reversed(), sources.last(GIVEN, it -> it));
+    sources.markUnresponsive("s1");
+    assertEquals(GIVEN.reversed(), sources.prioritize(GIVEN, it -> it));
     now += Duration.ofSeconds(30).toNanos();
-    assertEquals(GIVEN, sources.last(GIVEN, it -> it));
-    assertEquals(GIVEN.reversed(), sources.last(GIVEN, it -> it));
-    sources.answered("s1");
-    assertEquals(GIVEN, sources.last(GIVEN, it -> it));
+    assertEquals(GIVEN, sources.prioritize(GIVEN, it -> it));
+    assertEquals(GIVEN.reversed(), sources.prioritize(GIVEN, it -> it));
+    sources.markResponsive("s1");
+    assertEquals(GIVEN, sources.prioritize(GIVEN, it -> it));
   }
 }

@@ -28,67 +28,68 @@ final class AotCaches {
   private static final Logger LOG = LoggerFactory.getLogger(AotCaches.class);
 
   /// Set by the full build. For a single test, training takes longer than it saves.
-  private static final String WANTED = "skerry.test.startCaches";
+  private static final String ENABLED_PROPERTY = "skerry.test.startCaches";
 
   private static final Path DIR = Path.of("target", "start-caches").toAbsolutePath();
-  private static final Path MADE_FOR = DIR.resolve("made-for");
-  private static final Duration WRITING = Duration.ofMinutes(2);
+  private static final Path FINGERPRINT_FILE = DIR.resolve("made-for");
+  private static final Duration CACHE_WRITE_TIMEOUT = Duration.ofMinutes(2);
   private static final int SMALL_FILES = 40;
   private static final int SMALL_BYTES = 3_000;
   private static final int LARGE_BYTES = 4 << 20;
   private static final Map<String, String> NODES =
       Map.of(ServerRole.METADATA.mainClass(), "m1", ServerRole.STORAGE.mainClass(), "s1");
 
-  private static boolean asked;
+  private static boolean attempted;
 
   private AotCaches() {}
 
   /// Returns the JVM options for a main class. Checks that the cache is current, because the JVM
   /// would accept one built from older jars with the same names and run stale code.
   static List<String> options(String mainClass) {
-    Path cache = cache(DIR, TestJvm.isClient(mainClass) ? TestJvm.COMMAND_LINE : mainClass);
-    return fit() && Files.exists(cache)
+    Path cache = cache(DIR, TestJvm.isClient(mainClass) ? TestJvm.CLI_MAIN_CLASS : mainClass);
+    return isUpToDate() && Files.exists(cache)
         ? List.of("-XX:AOTCache=" + cache, "-Xlog:aot=off,cds=off,aot*=off,cds*=off")
         : List.of();
   }
 
   /// Builds the caches if they are enabled and missing or stale. Tries at most once per JVM.
-  static synchronized void make() {
-    if (asked || !Boolean.getBoolean(WANTED)) {
+  static synchronized void ensureBuilt() {
+    if (attempted || !Boolean.getBoolean(ENABLED_PROPERTY)) {
       return;
     }
-    asked = true;
+    attempted = true;
     try {
       Files.createDirectories(DIR);
       Path lock = DIR.resolve("lock");
       try (FileChannel file =
               FileChannel.open(lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
           FileLock _ = file.lock()) { // another test JVM may be building them
-        makeUnlessFit();
+        buildIfStale();
       }
     } catch (IOException | RuntimeException e) {
       LOG.warn("cannot build AOT caches; continuing without them", e);
     }
   }
 
-  private static void makeUnlessFit() throws IOException {
-    String jars = jars();
-    if (jars.isEmpty() || fit()) {
+  private static void buildIfStale() throws IOException {
+    String fingerprint = jarFingerprint();
+    if (fingerprint.isEmpty() || isUpToDate()) {
       return;
     }
-    Files.deleteIfExists(MADE_FOR);
-    Files.deleteIfExists(cache(DIR, TestJvm.COMMAND_LINE));
+    Files.deleteIfExists(FINGERPRINT_FILE);
+    Files.deleteIfExists(cache(DIR, TestJvm.CLI_MAIN_CLASS));
     for (String mainClass : NODES.keySet()) {
       Files.deleteIfExists(cache(DIR, mainClass));
     }
     record(Files.createTempDirectory(DIR, "cluster-"));
-    Files.writeString(MADE_FOR, jars);
+    Files.writeString(FINGERPRINT_FILE, fingerprint);
   }
 
   /// Returns whether the caches were built from the current jars.
-  private static boolean fit() {
+  private static boolean isUpToDate() {
     try {
-      return Files.exists(MADE_FOR) && Files.readString(MADE_FOR).equals(jars());
+      return Files.exists(FINGERPRINT_FILE)
+          && Files.readString(FINGERPRINT_FILE).equals(jarFingerprint());
     } catch (IOException e) {
       return false;
     }
@@ -98,12 +99,12 @@ final class AotCaches {
     Set<String> names = Set.copyOf(NODES.values());
     ClusterSpec spec = ClusterSpec.standard().withProcesses(String.join("|", names));
     try (LocalCluster cluster = LocalCluster.startRecording(spec, directory, names)) {
-      practise(cluster);
+      runTrainingWorkload(cluster);
       recordClient(cluster, directory);
-      names.parallelStream().forEach(name -> cluster.server(name).stop(WRITING));
+      names.parallelStream().forEach(name -> cluster.server(name).stop(CACHE_WRITE_TIMEOUT));
       for (Map.Entry<String, String> node : NODES.entrySet()) {
-        Path made = cluster.server(node.getValue()).recordedCache();
-        Files.move(made, cache(DIR, node.getKey()), StandardCopyOption.ATOMIC_MOVE);
+        Path recorded = cluster.server(node.getValue()).recordedCache();
+        Files.move(recorded, cache(DIR, node.getKey()), StandardCopyOption.ATOMIC_MOVE);
       }
     } finally {
       LocalLayout.delete(directory);
@@ -114,18 +115,18 @@ final class AotCaches {
   private static void recordClient(LocalCluster cluster, Path home) throws IOException {
     Path config = Files.createDirectories(home.resolve(".config/skerry")).resolve("config.yaml");
     Files.writeString(config, ClusterProcess.config(cluster, List.of()));
-    String output = "-XX:AOTCacheOutput=" + cache(DIR, TestJvm.COMMAND_LINE);
+    String output = "-XX:AOTCacheOutput=" + cache(DIR, TestJvm.CLI_MAIN_CLASS);
     List<String> command = new ArrayList<>(List.of("env", "-i"));
     command.addAll(
         TestJvm.command(
-            TestJvm.COMMAND_LINE, List.of(output, "-Xmx256m", "-Duser.home=" + home), List.of()));
+            TestJvm.CLI_MAIN_CLASS, List.of(output, "-Xmx256m", "-Duser.home=" + home), List.of()));
     command.addAll(List.of("cp", "/demo/copied", "/demo/copy"));
     Commands.run(command.toArray(String[]::new));
   }
 
-  private static void practise(LocalCluster cluster) throws IOException {
+  private static void runTrainingWorkload(LocalCluster cluster) throws IOException {
     try (Skerry alice = cluster.connect("alice")) {
-      alice.files().makeDirectory("/demo/practice", 0755);
+      alice.files().createDirectory("/demo/practice", 0755);
       for (int i = 0; i < SMALL_FILES; i++) {
         write(alice, "/demo/practice/" + i, SMALL_BYTES);
         alice.files().stat("/demo/practice/" + i);
@@ -146,9 +147,9 @@ final class AotCaches {
   }
 
   /// Returns the path, size and mtime of each jar, or an empty string if an entry is not a file.
-  private static String jars() throws IOException {
+  private static String jarFingerprint() throws IOException {
     StringBuilder text = new StringBuilder();
-    for (Path jar : Libraries.OF_TESTS.jars()) {
+    for (Path jar : Libraries.INSTANCE.jars()) {
       if (!Files.isRegularFile(jar)) {
         return "";
       }

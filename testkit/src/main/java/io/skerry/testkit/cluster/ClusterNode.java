@@ -64,7 +64,7 @@ public final class ClusterNode {
   }
 
   /// Sets additional environment variables for the next start.
-  public void environment(Map<String, String> variables) {
+  public void setEnvironment(Map<String, String> variables) {
     requireSeparate();
     environment = Map.copyOf(variables);
   }
@@ -79,8 +79,8 @@ public final class ClusterNode {
     return process.log();
   }
 
-  public boolean alive() {
-    return separate ? process.alive() : inProcess.filter(InProcessServer::alive).isPresent();
+  public boolean isAlive() {
+    return separate ? process.isAlive() : inProcess.filter(InProcessServer::isAlive).isPresent();
   }
 
   /// Makes the next process write an AOT cache when it exits gracefully.
@@ -94,7 +94,7 @@ public final class ClusterNode {
   }
 
   void start() {
-    if (alive()) {
+    if (isAlive()) {
       throw new IllegalStateException(name + " is already running");
     }
     if (separate) {
@@ -109,32 +109,33 @@ public final class ClusterNode {
   /// The result of a process that exited on its own.
   ///
   /// @param stderr the lines written to standard error
-  public record Ended(int exitCode, List<String> error) {
-    public Ended {
-      error = List.copyOf(error);
+  public record ExitResult(int exitCode, List<String> stderr) {
+    public ExitResult {
+      stderr = List.copyOf(stderr);
     }
   }
 
   /// Starts the server as a separate process that is expected to fail, and waits for it to exit.
   ///
   /// @throws IllegalStateException if it is still running after one minute
-  public Ended startRefused() {
-    if (alive()) {
+  public ExitResult startExpectingFailure() {
+    if (isAlive()) {
       throw new IllegalStateException(name + " is already running");
     }
-    Path error = directory.resolve("log").resolve("refusal.err");
+    Path stderr = directory.resolve("log").resolve("refusal.err");
     try {
-      Files.createDirectories(error.getParent());
+      Files.createDirectories(stderr.getParent());
       Process refused =
           builder()
               .redirectOutput(ProcessBuilder.Redirect.appendTo(process.log().toFile()))
-              .redirectError(error.toFile())
+              .redirectError(stderr.toFile())
               .start();
       if (!refused.waitFor(REFUSAL_DEADLINE.toSeconds(), TimeUnit.SECONDS)) {
         refused.destroyForcibly().waitFor();
-        throw new IllegalStateException(name + " was expected to exit but kept running: " + logTail());
+        throw new IllegalStateException(
+            name + " was expected to exit but kept running: " + logTail());
       }
-      return new Ended(refused.exitValue(), Files.readAllLines(error));
+      return new ExitResult(refused.exitValue(), Files.readAllLines(stderr));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {
@@ -157,7 +158,7 @@ public final class ClusterNode {
   }
 
   void stop(Duration deadline) {
-    if (!alive()) {
+    if (!isAlive()) {
       return;
     }
     if (!separate) {

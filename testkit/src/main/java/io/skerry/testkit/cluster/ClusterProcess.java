@@ -31,9 +31,9 @@ public final class ClusterProcess {
           admin.cluster().createNamespace(NamespaceSpec.of(namespace).withOwner("alice"));
         }
       }
-      Path draft = dir.resolve(CONFIG + ".new");
-      Files.writeString(draft, config(cluster, namespaces));
-      Files.move(draft, dir.resolve(CONFIG), StandardCopyOption.ATOMIC_MOVE);
+      Path temporary = dir.resolve(CONFIG + ".new");
+      Files.writeString(temporary, config(cluster, namespaces));
+      Files.move(temporary, dir.resolve(CONFIG), StandardCopyOption.ATOMIC_MOVE);
       while (System.in.read() >= 0) {
         // Discard input until end of file.
       }

@@ -23,7 +23,8 @@ public record ClusterSpec(
     String processes) {
   public ClusterSpec {
     if (metadata < 1 || storage < 0 || sites < 1) {
-      throw new IllegalArgumentException("invalid cluster size: metadata " + metadata + ", storage " + storage);
+      throw new IllegalArgumentException(
+          "invalid cluster size: metadata " + metadata + ", storage " + storage);
     }
     settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
   }
@@ -52,9 +53,9 @@ public record ClusterSpec(
 
   /// Returns a copy that overrides one setting of the metadata servers.
   public ClusterSpec withSetting(String key, String value) {
-    SortedMap<String, String> more = new TreeMap<>(settings);
-    more.put(key, value);
-    return new ClusterSpec(metadata, storage, sites, heap, more, capacityBytes, processes);
+    SortedMap<String, String> updated = new TreeMap<>(settings);
+    updated.put(key, value);
+    return new ClusterSpec(metadata, storage, sites, heap, updated, capacityBytes, processes);
   }
 
   /// Returns a copy that limits each storage node's capacity, so that nodes on a shared disk can be

@@ -22,22 +22,22 @@ public final class Commands {
   static void run(List<String> command, Duration timeout) {
     try {
       // Redirect to a file, because reading a pipe would block without a timeout.
-      Path said = Files.createTempFile("skerry-command", ".out");
+      Path output = Files.createTempFile("skerry-command", ".out");
       try {
         Process process =
             new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(said.toFile())
+                .redirectOutput(output.toFile())
                 .start();
         process.getOutputStream().close();
-        boolean ended = process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        if (!ended || process.exitValue() != 0) {
+        boolean exited = process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS);
+        if (!exited || process.exitValue() != 0) {
           process.destroyForcibly();
           throw new IllegalStateException(
-              command + (ended ? " failed: " : " timed out: ") + Files.readString(said));
+              command + (exited ? " failed: " : " timed out: ") + Files.readString(output));
         }
       } finally {
-        Files.delete(said);
+        Files.delete(output);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);

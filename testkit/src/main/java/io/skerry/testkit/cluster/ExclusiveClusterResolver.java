@@ -13,11 +13,11 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 final class ExclusiveClusterResolver implements ParameterResolver {
   /// Shortened because a new leader treats all files as open for this long, so that deleted files
   /// still count toward usage.
-  private static final int HOLD_MILLIS = 5_000;
+  private static final int OPEN_FILE_LEASE_MILLIS = 5_000;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
-  private static final ExtensionContext.Namespace OURS =
+  private static final ExtensionContext.Namespace STORE =
       ExtensionContext.Namespace.create(ExclusiveClusterResolver.class);
 
   @Override
@@ -29,19 +29,19 @@ final class ExclusiveClusterResolver implements ParameterResolver {
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     return context
         .getRoot()
-        .getStore(OURS)
+        .getStore(STORE)
         .computeIfAbsent(
-            Reused.class,
-            key -> new Reused(TemporaryCluster.start(spec().withProcesses())),
-            Reused.class)
-        .to(context.getRequiredTestClass());
+            ReusedCluster.class,
+            key -> new ReusedCluster(TemporaryCluster.start(spec().withProcesses())),
+            ReusedCluster.class)
+        .prepareFor(context.getRequiredTestClass());
   }
 
   static ClusterSpec spec() {
     return ClusterSpec.standard()
         .withStorage(ExclusiveCluster.STORAGE_NODES)
         .withSites(3)
-        .withSetting("openFileLease", HOLD_MILLIS + "ms");
+        .withSetting("openFileLease", OPEN_FILE_LEASE_MILLIS + "ms");
   }
 
   /// Waits until all servers are up. A server restarted by the previous test class may still be
@@ -63,19 +63,19 @@ final class ExclusiveClusterResolver implements ParameterResolver {
     }
   }
 
-  private static final class Reused implements AutoCloseable {
+  private static final class ReusedCluster implements AutoCloseable {
     private final TemporaryCluster running;
-    private Optional<Class<?>> borrower = Optional.empty();
+    private Optional<Class<?>> currentClass = Optional.empty();
 
-    Reused(TemporaryCluster running) {
+    ReusedCluster(TemporaryCluster running) {
       this.running = running;
     }
 
-    LocalCluster to(Class<?> tests) {
-      if (!borrower.equals(Optional.of(tests))) {
-        running.cluster().tidy();
+    LocalCluster prepareFor(Class<?> testClass) {
+      if (!currentClass.equals(Optional.of(testClass))) {
+        running.cluster().reset();
         awaitAllUp(running.cluster());
-        borrower = Optional.of(tests);
+        currentClass = Optional.of(testClass);
       }
       return running.cluster();
     }

@@ -21,17 +21,17 @@ public final class FreePorts implements AutoCloseable {
   private static final int RANGES = 12;
 
   /// The lock on this process's range, released when the process exits.
-  private static @Nullable FileLock claim;
+  private static @Nullable FileLock rangeLock;
 
-  private static final PortRange OF_PROCESS = claimRange();
+  private static final PortRange PROCESS_RANGE = claimRange();
 
-  private final List<Integer> all;
+  private final List<Integer> reserved;
   private final Iterator<Integer> ports;
 
   /// Reserves `count` ports.
   public FreePorts(int count) {
-    all = Stream.generate(OF_PROCESS::allocate).limit(count).toList();
-    ports = all.iterator();
+    reserved = Stream.generate(PROCESS_RANGE::allocate).limit(count).toList();
+    ports = reserved.iterator();
   }
 
   /// Returns the next unused port of this reservation.
@@ -42,7 +42,7 @@ public final class FreePorts implements AutoCloseable {
   /// Releases all ports of this reservation.
   @Override
   public void close() {
-    all.forEach(OF_PROCESS::release);
+    reserved.forEach(PROCESS_RANGE::release);
   }
 
   private static PortRange claimRange() {
@@ -57,8 +57,8 @@ public final class FreePorts implements AutoCloseable {
                 dir.resolve(Integer.toString(first)),
                 StandardOpenOption.CREATE,
                 StandardOpenOption.WRITE);
-        claim = file.tryLock();
-        if (claim != null) {
+        rangeLock = file.tryLock();
+        if (rangeLock != null) {
           return new PortRange(first, RANGE);
         }
         file.close();

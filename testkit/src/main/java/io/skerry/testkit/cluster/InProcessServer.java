@@ -77,7 +77,7 @@ final class InProcessServer {
     Thread.ofPlatform().daemon().start(() -> stop(/* graceful= */ true));
   }
 
-  boolean alive() {
+  boolean isAlive() {
     return alive;
   }
 

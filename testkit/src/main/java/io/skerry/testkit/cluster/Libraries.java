@@ -35,30 +35,30 @@ record Libraries(List<Path> jars, List<Path> dirs, Path natives) {
   private static final Pattern NATIVE =
       Pattern.compile("librocksdbjni-linux64[.]so|META-INF/native/libnetty_[^/]*x86_64[.]so");
 
-  static final Libraries OF_TESTS = prepare();
+  static final Libraries INSTANCE = prepare();
 
   private static Libraries prepare() {
-    List<Path> own = List.of(BUILD.resolve("classes"), BUILD.resolve("test-classes"));
-    String all =
+    List<Path> classDirs = List.of(BUILD.resolve("classes"), BUILD.resolve("test-classes"));
+    String classPath =
         System.getProperty("surefire.test.class.path", System.getProperty("java.class.path"));
     // Native library names have no version, so key the directory by the versioned jar names.
-    Path natives = DIR.resolve("native-" + Integer.toHexString(all.hashCode()));
+    Path natives = DIR.resolve("native-" + Integer.toHexString(classPath.hashCode()));
     List<Path> jars = new ArrayList<>();
     try {
       Files.createDirectories(natives);
-      for (String entry : Pattern.compile(File.pathSeparator).splitAsStream(all).toList()) {
+      for (String entry : Pattern.compile(File.pathSeparator).splitAsStream(classPath).toList()) {
         Path path = Path.of(entry).toAbsolutePath();
-        if (!own.contains(path)) {
-          jars.add(entry.endsWith(".jar") ? prepared(path, natives) : path);
+        if (!classDirs.contains(path)) {
+          jars.add(entry.endsWith(".jar") ? prepareJar(path, natives) : path);
         }
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return new Libraries(List.copyOf(jars), own, natives);
+    return new Libraries(List.copyOf(jars), classDirs, natives);
   }
 
-  private static Path prepared(Path jar, Path natives) throws IOException {
+  private static Path prepareJar(Path jar, Path natives) throws IOException {
     try (ZipFile zip = new ZipFile(jar.toFile())) {
       for (ZipEntry entry : matching(zip, NATIVE.asMatchPredicate())) {
         Path library = natives.resolve(Path.of(entry.getName()).getFileName());
@@ -98,10 +98,10 @@ record Libraries(List<Path> jars, List<Path> dirs, Path natives) {
     if (Files.exists(file)) {
       return;
     }
-    Path draft = DIR.resolve("draft-" + ProcessHandle.current().pid());
-    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(draft))) {
+    Path temporary = DIR.resolve("draft-" + ProcessHandle.current().pid());
+    try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(temporary))) {
       content.writeTo(out);
     }
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
   }
 }

@@ -13,7 +13,7 @@ import io.skerry.client.config.Identity;
 import io.skerry.client.error.SkerryException;
 import io.skerry.localcluster.LocalLayout;
 import io.skerry.localcluster.LocalNode;
-import io.skerry.localcluster.Members;
+import io.skerry.localcluster.Provisioner;
 import io.skerry.localcluster.ServerRole;
 import io.skerry.metadata.server.Main;
 import io.skerry.transport.security.MutualTls;
@@ -44,17 +44,17 @@ public final class LocalCluster implements AutoCloseable {
   private final ClusterSpec spec;
   private final LocalLayout layout;
   private final FreePorts ports;
-  private final List<LocalNode> founders;
+  private final List<LocalNode> initialServers;
   private final Map<String, ClusterNode> servers = new LinkedHashMap<>();
-  private final Consumer<ClusterNode> preparation;
+  private final Consumer<ClusterNode> beforeStart;
   private int storageNodes;
 
-  private LocalCluster(ClusterSpec spec, Path directory, Consumer<ClusterNode> preparation) {
+  private LocalCluster(ClusterSpec spec, Path directory, Consumer<ClusterNode> beforeStart) {
     this.spec = spec;
-    this.preparation = preparation;
+    this.beforeStart = beforeStart;
     this.layout = new LocalLayout(directory);
     this.ports = new FreePorts(3 * (spec.metadata() + 3) + 2 * (spec.storage() + 4));
-    this.founders =
+    this.initialServers =
         IntStream.range(0, spec.metadata())
             .mapToObj(i -> node(ServerRole.METADATA, "m" + (i + 1), spec.siteOf(i)))
             .toList();
@@ -69,9 +69,9 @@ public final class LocalCluster implements AutoCloseable {
   ///
   /// @param beforeStart called for each server before its first start
   public static LocalCluster start(
-      ClusterSpec spec, Path directory, Consumer<ClusterNode> preparation) {
-    AotCaches.make();
-    return start(new LocalCluster(spec, directory, preparation));
+      ClusterSpec spec, Path directory, Consumer<ClusterNode> beforeStart) {
+    AotCaches.ensureBuilt();
+    return start(new LocalCluster(spec, directory, beforeStart));
   }
 
   /// Starts a cluster in which the named servers write AOT caches when they stop.
@@ -111,7 +111,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Returns the host:port of each initial metadata server.
   public List<String> metadataServers() {
-    return founders.stream().map(LocalNode::address).toList();
+    return initialServers.stream().map(LocalNode::address).toList();
   }
 
   /// Returns the host:port of a metadata server's join port.
@@ -161,7 +161,7 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Kills all servers at once; see [#kill].
   public void killAll() {
-    servers.values().parallelStream().filter(ClusterNode::alive).forEach(ClusterNode::kill);
+    servers.values().parallelStream().filter(ClusterNode::isAlive).forEach(ClusterNode::kill);
   }
 
   /// Stops a server gracefully and waits for it to exit.
@@ -191,7 +191,8 @@ public final class LocalCluster implements AutoCloseable {
           .ignoreExceptions()
           .until(() -> upStorageNodes(admin.cluster().describe()) == count);
     } catch (ConditionTimeoutException e) {
-      throw new IllegalStateException("timed out waiting for " + count + " storage nodes to be up" + logTails(), e);
+      throw new IllegalStateException(
+          "timed out waiting for " + count + " storage nodes to be up" + logTails(), e);
     }
   }
 
@@ -221,7 +222,7 @@ public final class LocalCluster implements AutoCloseable {
   private ClusterNode add(ServerRole role, String name, String site) {
     ClusterNode server = new ClusterNode(layout, node(role, name, site), spec);
     try (Skerry admin = connect("admin")) {
-      unchecked(() -> new Members(layout, admin).join(server.node()));
+      unchecked(() -> new Provisioner(layout, admin).join(server.node()));
     }
     if (role == ServerRole.STORAGE) {
       server.configure("capacity", Long.toString(spec.capacityBytes()));
@@ -239,9 +240,9 @@ public final class LocalCluster implements AutoCloseable {
   ///
   /// @param extra YAML lines to append to the input of `init`
   private void initialize(String adminDir, String extra) throws IOException {
-    Path file = layout.writeInitSpec(founders, adminDir);
-    Main.makeCluster(Files.writeString(file, extra, StandardOpenOption.APPEND));
-    for (LocalNode node : founders) {
+    Path file = layout.writeInitSpec(initialServers, adminDir);
+    Main.createCluster(Files.writeString(file, extra, StandardOpenOption.APPEND));
+    for (LocalNode node : initialServers) {
       for (var setting : spec.settings().entrySet()) {
         layout.configure(node, setting.getKey(), setting.getValue());
       }
@@ -277,17 +278,17 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Restarts stopped servers, waits until files can be written, and empties `/demo`.
-  void tidy() {
-    List<ClusterNode> dead = servers().stream().filter(server -> !server.alive()).toList();
+  void reset() {
+    List<ClusterNode> dead = servers().stream().filter(server -> !server.isAlive()).toList();
     dead.forEach(ClusterNode::start);
     if (!dead.isEmpty()) {
       awaitLeader(0);
       awaitStorageNodesUp(storageNodes);
-      awaitFirstFile();
+      awaitWritable();
     }
     try (Skerry admin = connect("admin")) { // tests may have restricted permissions
       for (FileStatus file : admin.files().list("/demo")) {
-        admin.files().deleteTreeForGood("/demo/" + file.name());
+        admin.files().deleteTreePermanently("/demo/" + file.name());
       }
     } catch (SkerryException e) {
       throw new UncheckedIOException(e);
@@ -302,7 +303,7 @@ public final class LocalCluster implements AutoCloseable {
 
   private void startAll() {
     unchecked(() -> initialize("admin", ""));
-    founders.forEach(node -> launch(new ClusterNode(layout, node, spec)));
+    initialServers.forEach(node -> launch(new ClusterNode(layout, node, spec)));
     awaitLeader(0);
     for (int i = 0; i < spec.storage(); i++) {
       addStorageNode();
@@ -313,19 +314,20 @@ public final class LocalCluster implements AutoCloseable {
 
   private void launch(ClusterNode server) {
     servers.put(server.name(), server);
-    preparation.accept(server);
+    beforeStart.accept(server);
     server.start();
   }
 
   private void prepareUsers() {
     try (Skerry admin = connect("admin")) {
-      new Members(layout, admin).people(Members.REPLICAS); // tests may add storage nodes later
+      new Provisioner(layout, admin)
+          .createDemo(Provisioner.REPLICAS); // tests may add storage nodes later
       await()
           .atMost(START_DEADLINE)
           .pollInterval(POLL)
-          .until(() -> placed(admin.cluster().describe()));
-      if (spec.storage() >= Members.REPLICAS) {
-        awaitFirstFile();
+          .until(() -> isPlacementReady(admin.cluster().describe()));
+      if (spec.storage() >= Provisioner.REPLICAS) {
+        awaitWritable();
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -333,7 +335,7 @@ public final class LocalCluster implements AutoCloseable {
   }
 
   /// Waits until a write succeeds. Data groups learn of storage nodes shortly after the root group.
-  private void awaitFirstFile() {
+  private void awaitWritable() {
     try (Skerry alice = connect("alice")) {
       await()
           .atMost(START_DEADLINE)
@@ -353,21 +355,22 @@ public final class LocalCluster implements AutoCloseable {
 
   /// Returns whether all servers have reported their sites and a placement group has the full
   /// replica count. Smaller placement groups may be created while nodes are still joining.
-  private boolean placed(ClusterDescription description) {
-    int wanted = Math.min(Members.REPLICAS, spec.storage());
+  private boolean isPlacementReady(ClusterDescription description) {
+    int replicas = Math.min(Provisioner.REPLICAS, spec.storage());
     return (spec.sites() == 1 || description.nodes().stream().noneMatch(it -> it.site().isEmpty()))
-        && (wanted == 0
-            || description.placementGroups().stream().anyMatch(pg -> pg.nodes().size() >= wanted));
+        && (replicas == 0
+            || description.placementGroups().stream()
+                .anyMatch(pg -> pg.nodes().size() >= replicas));
   }
 
   private Optional<String> leaderOf(int group) throws SkerryException {
-    ClientConfig quick = config("admin", "a").withCallTimeout(Duration.ofSeconds(5));
-    try (Skerry admin = Skerry.connect(quick)) {
+    ClientConfig shortTimeout = config("admin", "a").withCallTimeout(Duration.ofSeconds(5));
+    try (Skerry admin = Skerry.connect(shortTimeout)) {
       return admin.cluster().describe().groups().stream()
           .filter(g -> g.group() == group)
           .findFirst()
           .flatMap(ClusterDescription.MetadataGroup::leader)
-          .filter(name -> servers.containsKey(name) && server(name).alive());
+          .filter(name -> servers.containsKey(name) && server(name).isAlive());
     }
   }
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 /// Injects a standard cluster that all test classes in a JVM share. It starts on first use and
 /// stops at the end of the run. Tests must not inject faults and must use unique paths.
 public final class SharedCluster implements ParameterResolver {
-  private static final ExtensionContext.Namespace OURS =
+  private static final ExtensionContext.Namespace STORE =
       ExtensionContext.Namespace.create(SharedCluster.class);
 
   @Override
@@ -19,7 +19,7 @@ public final class SharedCluster implements ParameterResolver {
   public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
     return context
         .getRoot()
-        .getStore(OURS)
+        .getStore(STORE)
         .computeIfAbsent(
             TemporaryCluster.class,
             key -> TemporaryCluster.start(ClusterSpec.standard()),

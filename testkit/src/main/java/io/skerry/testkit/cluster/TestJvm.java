@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /// Builds the command lines of test subprocesses. They are tuned for fast startup, because a test
 /// run starts hundreds of short-lived JVMs.
 public final class TestJvm {
-  static final String COMMAND_LINE = "io.skerry.cli.Main";
+  static final String CLI_MAIN_CLASS = "io.skerry.cli.Main";
 
   private static final List<String> FLAGS =
       List.of(
@@ -25,10 +25,10 @@ public final class TestJvm {
           "-XX:+UseTransparentHugePages",
           "-Xlog:pagesize=off");
 
-  private static final List<String> QUICK_COMPILER = List.of("-XX:TieredStopAtLevel=1");
+  private static final List<String> SERVER_JIT_FLAGS = List.of("-XX:TieredStopAtLevel=1");
 
   /// Compiles cipher code early with C2, the only compiler that uses the CPU's AES instructions.
-  private static final List<String> CIPHERS_FIRST =
+  private static final List<String> CLIENT_JIT_FLAGS =
       List.of(
           "-XX:Tier4InvocationThreshold=50000",
           "-XX:Tier4MinInvocationThreshold=6000",
@@ -46,7 +46,7 @@ public final class TestJvm {
   public static List<String> client(Class<?> main, String... options) {
     List<String> all = new ArrayList<>(AotCaches.options(main.getName()));
     all.addAll(List.of(options));
-    return command(main.getName(), all, Libraries.OF_TESTS.dirs());
+    return command(main.getName(), all, Libraries.INSTANCE.dirs());
   }
 
   /// Returns a mutable command line for any main class.
@@ -59,12 +59,12 @@ public final class TestJvm {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(FLAGS);
-    command.addAll(isClient(mainClass) ? CIPHERS_FIRST : QUICK_COMPILER);
+    command.addAll(isClient(mainClass) ? CLIENT_JIT_FLAGS : SERVER_JIT_FLAGS);
     command.addAll(options);
-    command.add("-Djava.library.path=" + Libraries.OF_TESTS.natives());
+    command.add("-Djava.library.path=" + Libraries.INSTANCE.natives());
     command.add("-cp");
     command.add(
-        Stream.concat(Libraries.OF_TESTS.jars().stream(), dirs.stream())
+        Stream.concat(Libraries.INSTANCE.jars().stream(), dirs.stream())
             .map(Path::toString)
             .collect(Collectors.joining(File.pathSeparator)));
     command.add(mainClass);

@@ -6,7 +6,7 @@ import java.util.Map;
 public interface AclAdapter {
   /// Replaces an ACL with one that grants full access to the owner, the given permissions to the
   /// named users, and nothing to others.
-  void setUsers(String path, Scope scope, Map<String, Integer> rights) throws AdapterException;
+  void setUsers(String path, Scope scope, Map<String, Integer> permissions) throws AdapterException;
 
   Map<String, Integer> users(String path, Scope scope) throws AdapterException;
 

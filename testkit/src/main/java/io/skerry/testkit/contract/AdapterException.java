@@ -6,19 +6,19 @@ import java.io.IOException;
 public final class AdapterException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  private final Trouble trouble;
+  private final Reason reason;
 
-  public AdapterException(Trouble trouble, Throwable cause) {
-    super(trouble + ": " + cause, cause);
-    this.trouble = trouble;
+  public AdapterException(Reason reason, Throwable cause) {
+    super(reason + ": " + cause, cause);
+    this.reason = reason;
   }
 
-  public Trouble trouble() {
-    return trouble;
+  public Reason reason() {
+    return reason;
   }
 
   /// The reason for a failure.
-  public enum Trouble {
+  public enum Reason {
     MISSING,
     EXISTS,
     NOT_A_DIRECTORY,

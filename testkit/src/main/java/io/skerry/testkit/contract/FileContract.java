@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.skerry.testkit.contract.AdapterException.Trouble;
+import io.skerry.testkit.contract.AdapterException.Reason;
 import io.skerry.testkit.contract.AttributeAdapter.Kind;
 import io.skerry.testkit.contract.AttributeAdapter.Status;
 import io.skerry.testkit.contract.FileSystemAdapter.Mode;
@@ -25,34 +25,35 @@ import org.junit.jupiter.api.function.Executable;
 
 /// Contract tests for file data and attributes, plus helpers shared by the other contract suites.
 public abstract class FileContract {
-  private static final Set<Trouble> STRAYED = EnumSet.of(Trouble.NOT_A_DIRECTORY, Trouble.MISSING);
+  private static final Set<Reason> NON_DIRECTORY_PARENT_ERRORS =
+      EnumSet.of(Reason.NOT_A_DIRECTORY, Reason.MISSING);
 
   private Optional<FileSystemAdapter> opened = Optional.empty();
 
   /// Creates an empty directory that all users can traverse and returns an adapter rooted at it.
-  protected abstract FileSystemAdapter make(String directory) throws Exception;
+  protected abstract FileSystemAdapter createAdapter(String directory) throws Exception;
 
   /// Returns whether file names may contain any Unicode character, regardless of the system locale.
-  protected boolean takesAllNames() {
+  protected boolean supportsUnicodeNames() {
     return true;
   }
 
   @BeforeEach
-  void makeDirectory(TestInfo test) throws Exception {
-    opened = Optional.of(make(directory(test)));
+  void createTestDirectory(TestInfo test) throws Exception {
+    opened = Optional.of(createAdapter(directory(test)));
   }
 
   static String directory(TestInfo test) {
     return test.getTestMethod().orElseThrow().getName();
   }
 
-  protected final FileSystemAdapter door() {
+  protected final FileSystemAdapter fs() {
     return opened.orElseThrow();
   }
 
-  static void refused(Trouble trouble, Executable call) {
-    AdapterException refused = assertThrows(AdapterException.class, call);
-    assertEquals(trouble, refused.trouble(), refused::toString);
+  static void assertFails(Reason reason, Executable call) {
+    AdapterException failure = assertThrows(AdapterException.class, call);
+    assertEquals(reason, failure.reason(), failure::toString);
   }
 
   static byte[] bytes(int length) {
@@ -62,13 +63,13 @@ public abstract class FileContract {
   }
 
   final void write(String path, byte[] content) throws AdapterException {
-    try (OpenFile file = door().open(path, Mode.REPLACE)) {
+    try (OpenFile file = fs().open(path, Mode.REPLACE)) {
       file.write(0, content);
     }
   }
 
   final byte[] read(String path) throws AdapterException {
-    return read(door(), path);
+    return read(fs(), path);
   }
 
   static byte[] read(FileSystemAdapter adapter, String path) throws AdapterException {
@@ -78,11 +79,11 @@ public abstract class FileContract {
   }
 
   final Status status(String path) throws AdapterException {
-    return door().attributes().status(path, /* follow= */ false);
+    return fs().attributes().status(path, /* follow= */ false);
   }
 
   @Test
-  void whatIsWrittenIsReadBack() throws Exception {
+  void readsBackWrittenData() throws Exception {
     for (int length : new int[] {0, 1, 65_537, 700_000}) {
       write("file", bytes(length));
       assertEquals(length, status("file").size());
@@ -93,57 +94,57 @@ public abstract class FileContract {
   }
 
   @Test
-  void aNewFileTakesNoOnesPlace() throws Exception {
-    door().open("file", Mode.CREATE_NEW).close();
+  void exclusiveCreateFailsIfNameExists() throws Exception {
+    fs().open("file", Mode.CREATE_NEW).close();
     assertEquals(0, status("file").size());
-    refused(Trouble.EXISTS, () -> door().open("file", Mode.CREATE_NEW));
-    door().makeDirectory("directory");
-    refused(Trouble.EXISTS, () -> door().open("directory", Mode.CREATE_NEW));
-    door().links().makeSymbolic("dangling", "nowhere");
-    refused(Trouble.EXISTS, () -> door().open("dangling", Mode.CREATE_NEW));
+    assertFails(Reason.EXISTS, () -> fs().open("file", Mode.CREATE_NEW));
+    fs().makeDirectory("directory");
+    assertFails(Reason.EXISTS, () -> fs().open("directory", Mode.CREATE_NEW));
+    fs().links().createSymbolic("dangling", "nowhere");
+    assertFails(Reason.EXISTS, () -> fs().open("dangling", Mode.CREATE_NEW));
   }
 
   @Test
-  void whatIsMissingIsNotOpened() throws Exception {
-    refused(Trouble.MISSING, () -> door().open("file", Mode.READ));
-    refused(Trouble.MISSING, () -> door().open("file", Mode.UPDATE));
-    refused(Trouble.MISSING, () -> door().open("no/file", Mode.CREATE));
-    refused(Trouble.MISSING, () -> door().open("no/file", Mode.CREATE_NEW));
-    refused(Trouble.MISSING, () -> status("file"));
-    assertEquals(0, door().list("").size());
+  void openFailsForMissingPath() throws Exception {
+    assertFails(Reason.MISSING, () -> fs().open("file", Mode.READ));
+    assertFails(Reason.MISSING, () -> fs().open("file", Mode.UPDATE));
+    assertFails(Reason.MISSING, () -> fs().open("no/file", Mode.CREATE));
+    assertFails(Reason.MISSING, () -> fs().open("no/file", Mode.CREATE_NEW));
+    assertFails(Reason.MISSING, () -> status("file"));
+    assertEquals(0, fs().list("").size());
   }
 
   @Test
-  void aFileIsNoDirectory() throws Exception {
+  void fileCannotBeUsedAsDirectory() throws Exception {
     write("file", bytes(1));
-    refused(Trouble.NOT_A_DIRECTORY, () -> read("file/below"));
-    AdapterException unknown = assertThrows(AdapterException.class, () -> status("file/below"));
+    assertFails(Reason.NOT_A_DIRECTORY, () -> read("file/below"));
+    AdapterException failure = assertThrows(AdapterException.class, () -> status("file/below"));
     // The JDK's provider reports either error, depending on its version.
-    assertTrue(STRAYED.contains(unknown.trouble()), unknown::toString);
-    refused(Trouble.NOT_A_DIRECTORY, () -> write("file/below", bytes(1)));
-    refused(Trouble.NOT_A_DIRECTORY, () -> door().makeDirectory("file/below"));
-    refused(Trouble.NOT_A_DIRECTORY, () -> door().list("file"));
+    assertTrue(NON_DIRECTORY_PARENT_ERRORS.contains(failure.reason()), failure::toString);
+    assertFails(Reason.NOT_A_DIRECTORY, () -> write("file/below", bytes(1)));
+    assertFails(Reason.NOT_A_DIRECTORY, () -> fs().makeDirectory("file/below"));
+    assertFails(Reason.NOT_A_DIRECTORY, () -> fs().list("file"));
   }
 
   @Test
-  void aDirectoryHasNoContent() throws Exception {
-    door().makeDirectory("directory");
-    refused(Trouble.IS_A_DIRECTORY, () -> door().open("directory", Mode.UPDATE));
-    refused(Trouble.IS_A_DIRECTORY, () -> door().open("directory", Mode.REPLACE));
-    refused(Trouble.IS_A_DIRECTORY, () -> door().open("directory", Mode.APPEND));
-    refused(Trouble.IS_A_DIRECTORY, () -> read("directory"));
+  void directoryCannotBeOpenedAsFile() throws Exception {
+    fs().makeDirectory("directory");
+    assertFails(Reason.IS_A_DIRECTORY, () -> fs().open("directory", Mode.UPDATE));
+    assertFails(Reason.IS_A_DIRECTORY, () -> fs().open("directory", Mode.REPLACE));
+    assertFails(Reason.IS_A_DIRECTORY, () -> fs().open("directory", Mode.APPEND));
+    assertFails(Reason.IS_A_DIRECTORY, () -> read("directory"));
   }
 
   @Test
-  void anOpenFileSeesWhatItHasWritten() throws Exception {
+  void handleReadsItsOwnWrites() throws Exception {
     byte[] expected = bytes(200_000);
     write("file", expected);
-    try (OpenFile file = door().open("file", Mode.UPDATE)) {
+    try (OpenFile file = fs().open("file", Mode.UPDATE)) {
       byte[] patch = bytes(100);
-      for (int at : new int[] {150_000, 0, 50, 150_050, 199_950}) {
-        file.write(at, patch);
-        expected = Arrays.copyOf(expected, Math.max(expected.length, at + patch.length));
-        System.arraycopy(patch, 0, expected, at, patch.length);
+      for (int offset : new int[] {150_000, 0, 50, 150_050, 199_950}) {
+        file.write(offset, patch);
+        expected = Arrays.copyOf(expected, Math.max(expected.length, offset + patch.length));
+        System.arraycopy(patch, 0, expected, offset, patch.length);
       }
       assertEquals(200_050, file.size());
       assertArrayEquals(expected, file.read(0, 300_000));
@@ -155,9 +156,9 @@ public abstract class FileContract {
   }
 
   @Test
-  void aReplacedFileIsEmptyForItsWriter() throws Exception {
+  void openWithReplaceTruncatesFile() throws Exception {
     write("file", bytes(1_000));
-    try (OpenFile file = door().open("file", Mode.REPLACE)) {
+    try (OpenFile file = fs().open("file", Mode.REPLACE)) {
       assertEquals(0, file.size());
       assertEquals(0, file.read(0, 10).length);
       file.write(5, bytes(5));
@@ -169,26 +170,26 @@ public abstract class FileContract {
   }
 
   @Test
-  void randomWritesEndAsInAnArray(TestReporter reporter) {
+  void randomWritesMatchInMemoryModel(TestReporter reporter) {
     long seed = Long.getLong("seed", System.nanoTime());
     reporter.publishEntry("seed", String.valueOf(seed));
     try {
       writeAtRandom(new Random(seed));
-    // let an adapter's assumption failures propagate
-    } catch (AssertionError | AdapterException e) { 
+      // let an adapter's assumption failures propagate
+    } catch (AssertionError | AdapterException e) {
       throw new AssertionError("-Dseed=" + seed + ": " + e.getMessage(), e);
     }
   }
 
   private void writeAtRandom(Random random) throws AdapterException {
     byte[] expected = new byte[0];
-    try (OpenFile file = door().open("file", Mode.CREATE)) {
+    try (OpenFile file = fs().open("file", Mode.CREATE)) {
       for (int i = 0; i < 40; i++) {
-        int at = random.nextInt(400_000);
-        byte[] piece = bytes(1 + random.nextInt(i % 8 == 0 ? 300_000 : 3_000));
-        file.write(at, piece);
-        expected = Arrays.copyOf(expected, Math.max(expected.length, at + piece.length));
-        System.arraycopy(piece, 0, expected, at, piece.length);
+        int offset = random.nextInt(400_000);
+        byte[] data = bytes(1 + random.nextInt(i % 8 == 0 ? 300_000 : 3_000));
+        file.write(offset, data);
+        expected = Arrays.copyOf(expected, Math.max(expected.length, offset + data.length));
+        System.arraycopy(data, 0, expected, offset, data.length);
         int from = random.nextInt(expected.length);
         int to = Math.min(expected.length, from + 20_000);
         assertArrayEquals(Arrays.copyOfRange(expected, from, to), file.read(from, to - from));
@@ -204,8 +205,8 @@ public abstract class FileContract {
   }
 
   @Test
-  void gapsReadAsZerosAndTheEndIsTheEnd() throws Exception {
-    try (OpenFile file = door().open("file", Mode.CREATE_NEW)) {
+  void holesReadAsZerosAndReadsStopAtEndOfFile() throws Exception {
+    try (OpenFile file = fs().open("file", Mode.CREATE_NEW)) {
       file.write(100_000, bytes(10));
       assertEquals(100_010, file.size());
       assertArrayEquals(new byte[100_000], file.read(0, 100_000));
@@ -216,10 +217,10 @@ public abstract class FileContract {
   }
 
   @Test
-  void aFileCanBeCut() throws Exception {
+  void truncateShortensFile() throws Exception {
     byte[] content = bytes(150_000);
     write("file", content);
-    try (OpenFile file = door().open("file", Mode.UPDATE)) {
+    try (OpenFile file = fs().open("file", Mode.UPDATE)) {
       file.write(0, content);
       file.truncate(70_000);
       assertEquals(70_000, file.size());
@@ -231,9 +232,9 @@ public abstract class FileContract {
   }
 
   @Test
-  void appendsFollowEachOther() throws Exception {
-    try (OpenFile one = door().open("log", Mode.APPEND);
-        OpenFile other = door().open("log", Mode.APPEND)) {
+  void appendsFromTwoHandlesDoNotOverlap() throws Exception {
+    try (OpenFile one = fs().open("log", Mode.APPEND);
+        OpenFile other = fs().open("log", Mode.APPEND)) {
       one.write(0, bytes(1_000));
       one.sync();
       other.write(0, bytes(500));
@@ -247,8 +248,8 @@ public abstract class FileContract {
   }
 
   @Test
-  void p2WhatWasSyncedIsThereForEverybody() throws Exception {
-    try (OpenFile file = door().open("file", Mode.CREATE_NEW)) {
+  void p2SyncedDataIsVisibleToOtherHandles() throws Exception {
+    try (OpenFile file = fs().open("file", Mode.CREATE_NEW)) {
       file.write(0, bytes(100_000));
       file.sync();
       assertArrayEquals(bytes(100_000), read("file"));
@@ -258,28 +259,28 @@ public abstract class FileContract {
   }
 
   @Test
-  void timesAndBitsAreKept() throws Exception {
+  void storesModificationTimeAndMode() throws Exception {
     write("file", bytes(5));
     Instant time = Instant.parse("2020-02-29T12:34:56.789Z");
-    door().attributes().setModified("file", time);
-    door().attributes().setMode("file", 0640);
+    fs().attributes().setModified("file", time);
+    fs().attributes().setMode("file", 0640);
     Status status = status("file");
     assertEquals(Kind.FILE, status.kind());
     assertEquals(time, status.modified());
     assertEquals(0640, status.mode());
     assertEquals(1, status.links());
-    refused(Trouble.MISSING, () -> door().attributes().setMode("none", 0600));
-    refused(Trouble.MISSING, () -> door().attributes().setModified("none", time));
+    assertFails(Reason.MISSING, () -> fs().attributes().setMode("none", 0600));
+    assertFails(Reason.MISSING, () -> fs().attributes().setModified("none", time));
   }
 
   @Test
-  void extendedAttributesAreKept() throws Exception {
+  void storesExtendedAttributes() throws Exception {
     write("file", bytes(5));
-    AttributeAdapter attributes = door().attributes();
+    AttributeAdapter attributes = fs().attributes();
     try {
       attributes.set("file", "colour", bytes(20));
     } catch (AdapterException e) {
-      assumeTrue(e.trouble() != Trouble.OTHER, "extended attributes are not supported: " + e);
+      assumeTrue(e.reason() != Reason.OTHER, "extended attributes are not supported: " + e);
       throw e;
     }
     attributes.set("file", "empty", new byte[0]);
@@ -289,7 +290,7 @@ public abstract class FileContract {
     assertArrayEquals(bytes(3), attributes.get("file", "colour"));
     attributes.remove("file", "empty");
     assertEquals("[colour]", new TreeSet<>(attributes.names("file")).toString());
-    refused(Trouble.NO_DATA, () -> attributes.get("file", "empty"));
-    refused(Trouble.NO_DATA, () -> attributes.remove("file", "empty"));
+    assertFails(Reason.NO_DATA, () -> attributes.get("file", "empty"));
+    assertFails(Reason.NO_DATA, () -> attributes.remove("file", "empty"));
   }
 }

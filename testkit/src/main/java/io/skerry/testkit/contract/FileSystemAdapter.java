@@ -19,7 +19,7 @@ public interface FileSystemAdapter {
   void rename(String source, String target, boolean replace) throws AdapterException;
 
   /// Renames atomically, replacing any existing target. Never falls back to copying.
-  void renameAtOnce(String source, String target) throws AdapterException;
+  void renameAtomically(String source, String target) throws AdapterException;
 
   /// Copies a file with its permission bits.
   void copy(String source, String target, boolean replace) throws AdapterException;

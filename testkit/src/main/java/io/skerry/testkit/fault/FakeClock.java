@@ -37,10 +37,10 @@ public final class FakeClock {
   }
 
   /// Sets the offset from real time, which may be negative. Takes effect within one second.
-  public void set(Duration ahead) {
+  public void set(Duration offset) {
     try {
       Path next = file.resolveSibling("clock-offset.next");
-      Files.writeString(next, (ahead.isNegative() ? "" : "+") + ahead.toSeconds() + "s\n");
+      Files.writeString(next, (offset.isNegative() ? "" : "+") + offset.toSeconds() + "s\n");
       Files.move(next, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -53,7 +53,10 @@ public final class FakeClock {
         LIBRARIES.stream()
             .filter(Files::exists)
             .findFirst()
-            .orElseThrow(() -> new IllegalStateException("install faketime: library not found at " + LIBRARIES));
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "install faketime: library not found at " + LIBRARIES));
     return Map.of(
         "LD_PRELOAD", library.toString(),
         "FAKETIME_TIMESTAMP_FILE", file.toString(),

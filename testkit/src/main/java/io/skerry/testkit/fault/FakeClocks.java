@@ -17,10 +17,10 @@ public final class FakeClocks {
   }
 
   /// Assigns a clock to a server that has not started yet.
-  public void give(ClusterNode server) {
+  public void install(ClusterNode server) {
     FakeClock clock = FakeClock.in(directory.resolve(server.name()));
     clocks.put(server.name(), clock);
-    server.environment(clock.environment());
+    server.setEnvironment(clock.environment());
   }
 
   /// Returns the clock of the named server.

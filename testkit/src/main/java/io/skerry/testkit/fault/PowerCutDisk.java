@@ -24,12 +24,12 @@ public final class PowerCutDisk implements AutoCloseable {
   private static final String FILL = "fallocate -l 1T \"$0\"; test -s \"$0\"";
 
   /// Servers ignore files in `lost+found`.
-  private static final String FILLING = "lost+found/filling";
+  private static final String FILLER_FILE = "lost+found/filling";
 
   private final Path directory;
   private final Path image;
   private boolean mounted;
-  private Optional<Process> hanging = Optional.empty();
+  private Optional<Process> freezeProcess = Optional.empty();
 
   private PowerCutDisk(Path directory, Path image) {
     this.directory = directory;
@@ -37,28 +37,28 @@ public final class PowerCutDisk implements AutoCloseable {
   }
 
   /// Mounts a new disk over a directory, preserving its files. The directory must not be in use.
-  public static PowerCutDisk under(Path directory, int mebibytes) {
+  public static PowerCutDisk mountOver(Path directory, int mebibytes) {
     Path image = directory.resolveSibling(directory.getFileName() + ".disk");
     try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
       file.setLength((long) mebibytes << 20);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    Path kept = directory.resolveSibling(directory.getFileName() + ".kept");
+    Path original = directory.resolveSibling(directory.getFileName() + ".kept");
     Commands.run("mkfs.ext4", "-q", "-F", image.toString());
     Commands.run("mkdir", "-p", directory.toString());
-    Commands.run("mv", directory.toString(), kept.toString());
+    Commands.run("mv", directory.toString(), original.toString());
     Commands.run("mkdir", directory.toString());
     PowerCutDisk disk = new PowerCutDisk(directory, image);
-    disk.plugIn();
-    Commands.run("cp", "-a", kept + "/.", directory.toString());
+    disk.powerOn();
+    Commands.run("cp", "-a", original + "/.", directory.toString());
     Commands.run("sync", "-f", directory.toString());
-    Commands.run("rm", "-r", kept.toString());
+    Commands.run("rm", "-r", original.toString());
     return disk;
   }
 
   /// Simulates a power failure. No further writes reach the disk, and I/O fails.
-  public void cut() {
+  public void cutPower() {
     Commands.run("perl", "-e", CUT, directory.toString());
   }
 
@@ -69,7 +69,7 @@ public final class PowerCutDisk implements AutoCloseable {
           new ProcessBuilder("bash", "-c", HANG, directory.toString())
               .redirectErrorStream(true)
               .start();
-      hanging = Optional.of(process);
+      freezeProcess = Optional.of(process);
       if (process.getInputStream().read() != 'h') {
         throw new IllegalStateException(directory + " cannot be frozen");
       }
@@ -79,8 +79,8 @@ public final class PowerCutDisk implements AutoCloseable {
   }
 
   /// Unblocks the writes blocked by [#hang].
-  public void goOn() {
-    hanging.ifPresent(
+  public void resume() {
+    freezeProcess.ifPresent(
         process -> {
           try {
             process.getOutputStream().close();
@@ -89,20 +89,20 @@ public final class PowerCutDisk implements AutoCloseable {
           }
           var _ = process.onExit().join();
         });
-    hanging = Optional.empty();
+    freezeProcess = Optional.empty();
   }
 
   /// Consumes all free space until {@link #free} is called.
   public void fill() {
-    Commands.run("bash", "-c", FILL, directory.resolve(FILLING).toString());
+    Commands.run("bash", "-c", FILL, directory.resolve(FILLER_FILE).toString());
   }
 
   public void free() {
-    Commands.run("rm", directory.resolve(FILLING).toString());
+    Commands.run("rm", directory.resolve(FILLER_FILE).toString());
   }
 
   /// Remounts the disk in its state at the power failure. It must not be in use.
-  public void plugIn() {
+  public void powerOn() {
     if (mounted) {
       Commands.run("umount", directory.toString());
     }
@@ -113,7 +113,7 @@ public final class PowerCutDisk implements AutoCloseable {
   /// Unmounts lazily, so that a process leaked by a failed test cannot block the cleanup.
   @Override
   public void close() {
-    goOn();
+    resume();
     Commands.run("umount", "-l", directory.toString());
   }
 }

@@ -12,9 +12,9 @@ import java.nio.file.StandardOpenOption;
 /// unmounts it even if files are still open.
 public final class SmallDisk implements AutoCloseable {
   /// Servers ignore files in `lost+found`.
-  private static final String FILLING = "lost+found/filling";
+  private static final String FILLER_FILE = "lost+found/filling";
 
-  private static final int PIECE_BYTES = 1 << 16;
+  private static final int BUFFER_BYTES = 1 << 16;
 
   private final Path directory;
 
@@ -44,15 +44,15 @@ public final class SmallDisk implements AutoCloseable {
   }
 
   /// Mounts a tmpfs over a directory, preserving its files. The directory must not be in use.
-  public static SmallDisk mountUnder(Path directory, int mebibytes) {
+  public static SmallDisk mountPreservingFiles(Path directory, int mebibytes) {
     if (!Files.exists(directory)) {
       return mount(directory, mebibytes);
     }
-    Path kept = directory.resolveSibling(directory.getFileName() + ".kept");
-    Commands.run("mv", directory.toString(), kept.toString());
+    Path original = directory.resolveSibling(directory.getFileName() + ".kept");
+    Commands.run("mv", directory.toString(), original.toString());
     SmallDisk disk = mount(directory, mebibytes);
-    Commands.run("cp", "-a", kept + "/.", directory.toString());
-    Commands.run("rm", "-r", kept.toString());
+    Commands.run("cp", "-a", original + "/.", directory.toString());
+    Commands.run("rm", "-r", original.toString());
     return disk;
   }
 
@@ -61,16 +61,16 @@ public final class SmallDisk implements AutoCloseable {
   }
 
   /// Grows a filler file until only `freeBytes` remain free.
-  public void fillUpTo(long leftBytes) {
+  public void fillUpTo(long freeBytes) {
     try (OutputStream out =
         Files.newOutputStream(
-            directory.resolve(FILLING), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
-      byte[] piece = new byte[PIECE_BYTES];
-      long left = usableBytes() - leftBytes;
-      while (left > 0) {
-        int bytes = (int) Math.min(left, piece.length);
-        out.write(piece, 0, bytes);
-        left = Math.min(left - bytes, usableBytes() - leftBytes);
+            directory.resolve(FILLER_FILE), StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+      byte[] buffer = new byte[BUFFER_BYTES];
+      long remaining = usableBytes() - freeBytes;
+      while (remaining > 0) {
+        int bytes = (int) Math.min(remaining, buffer.length);
+        out.write(buffer, 0, bytes);
+        remaining = Math.min(remaining - bytes, usableBytes() - freeBytes);
       }
     } catch (IOException e) {
       if (!String.valueOf(e.getMessage()).contains("No space left")) {
@@ -82,7 +82,7 @@ public final class SmallDisk implements AutoCloseable {
   /// Deletes the filler file.
   public void free() {
     try {
-      Files.deleteIfExists(directory.resolve(FILLING));
+      Files.deleteIfExists(directory.resolve(FILLER_FILE));
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -18,7 +18,7 @@ public final class ContentModel
     record Append(long number) implements Access {}
 
     /// Overwrites the record at a zero-based index.
-    record Overwrite(int place, long number) implements Access {}
+    record Overwrite(int index, long number) implements Access {}
 
     /// Reads the whole file.
     record Read() implements Access {}
@@ -53,9 +53,9 @@ public final class ContentModel
       case Access.Replace(long number) -> Optional.of(List.of(number));
       case Access.Append(long number) ->
           Optional.of(Stream.concat(state.stream(), Stream.of(number)).toList());
-      case Access.Overwrite(int place, long number) -> {
+      case Access.Overwrite(int index, long number) -> {
         List<Long> after = new ArrayList<>(state);
-        after.set(place, number);
+        after.set(index, number);
         yield Optional.of(List.copyOf(after));
       }
       case Access.Read() ->

@@ -11,7 +11,7 @@ import java.util.TreeMap;
 /// inode ID remains unknown until another operation observes it.
 public final class DirectoryModel
     implements SequentialModel<SortedMap<String, Long>, NameOperation, NameResult> {
-  private static final long NOT_SEEN_YET = 0;
+  private static final long UNKNOWN_INODE = 0;
 
   @Override
   public SortedMap<String, Long> initial() {
@@ -22,23 +22,23 @@ public final class DirectoryModel
   public Optional<SortedMap<String, Long>> step(
       SortedMap<String, Long> state, NameOperation operation, Optional<NameResult> result) {
     return switch (operation) {
-      case NameOperation.Make(String name) -> make(state, name, result);
+      case NameOperation.Create(String name) -> create(state, name, result);
       case NameOperation.Remove(String name) -> remove(state, name, result);
       case NameOperation.Move(String source, String target) -> move(state, source, target, result);
-      case NameOperation.Look(String name) ->
-          result.isEmpty() ? Optional.of(state) : look(state, name, result.get());
+      case NameOperation.Lookup(String name) ->
+          result.isEmpty() ? Optional.of(state) : lookup(state, name, result.get());
       case NameOperation.Enumerate() ->
           result.isEmpty() ? Optional.of(state) : list(state, result.get());
     };
   }
 
-  private static Optional<SortedMap<String, Long>> make(
+  private static Optional<SortedMap<String, Long>> create(
       SortedMap<String, Long> state, String name, Optional<NameResult> result) {
     if (state.containsKey(name)) {
-      return refused(state, ErrorCode.ALREADY_EXISTS, result);
+      return expectError(state, ErrorCode.ALREADY_EXISTS, result);
     }
     if (result.isEmpty()) {
-      return Optional.of(with(state, name, NOT_SEEN_YET));
+      return Optional.of(with(state, name, UNKNOWN_INODE));
     }
     return result.get() instanceof NameResult.Found(long inode) && !state.containsValue(inode)
         ? Optional.of(with(state, name, inode))
@@ -48,25 +48,25 @@ public final class DirectoryModel
   private static Optional<SortedMap<String, Long>> remove(
       SortedMap<String, Long> state, String name, Optional<NameResult> result) {
     return state.containsKey(name)
-        ? done(without(state, name), result)
-        : refused(state, ErrorCode.NOT_FOUND, result);
+        ? expectSuccess(without(state, name), result)
+        : expectError(state, ErrorCode.NOT_FOUND, result);
   }
 
   private static Optional<SortedMap<String, Long>> move(
       SortedMap<String, Long> state, String source, String target, Optional<NameResult> result) {
     Optional<Long> inode = Optional.ofNullable(state.get(source));
     if (inode.isEmpty()) {
-      return refused(state, ErrorCode.NOT_FOUND, result);
+      return expectError(state, ErrorCode.NOT_FOUND, result);
     }
     return state.containsKey(target)
-        ? refused(state, ErrorCode.ALREADY_EXISTS, result)
-        : done(with(without(state, source), target, inode.get()), result);
+        ? expectError(state, ErrorCode.ALREADY_EXISTS, result)
+        : expectSuccess(with(without(state, source), target, inode.get()), result);
   }
 
-  private static Optional<SortedMap<String, Long>> look(
+  private static Optional<SortedMap<String, Long>> lookup(
       SortedMap<String, Long> state, String name, NameResult result) {
     return switch (result) {
-      case NameResult.Found(long inode) -> seen(state, name, inode);
+      case NameResult.Found(long inode) -> observe(state, name, inode);
       case NameResult.Refused(ErrorCode code) ->
           code == ErrorCode.NOT_FOUND && !state.containsKey(name)
               ? Optional.of(state)
@@ -84,30 +84,30 @@ public final class DirectoryModel
     }
     Optional<SortedMap<String, Long>> next = Optional.of(state);
     for (Map.Entry<String, Long> entry : inodes.entrySet()) {
-      next = next.flatMap(s -> seen(s, entry.getKey(), entry.getValue()));
+      next = next.flatMap(s -> observe(s, entry.getKey(), entry.getValue()));
     }
     return next;
   }
 
-  private static Optional<SortedMap<String, Long>> seen(
+  private static Optional<SortedMap<String, Long>> observe(
       SortedMap<String, Long> state, String name, long inode) {
     long known = state.getOrDefault(name, -1L);
     if (known == inode) {
       return Optional.of(state);
     }
-    return known == NOT_SEEN_YET && !state.containsValue(inode)
+    return known == UNKNOWN_INODE && !state.containsValue(inode)
         ? Optional.of(with(state, name, inode))
         : Optional.empty();
   }
 
-  private static Optional<SortedMap<String, Long>> done(
+  private static Optional<SortedMap<String, Long>> expectSuccess(
       SortedMap<String, Long> after, Optional<NameResult> result) {
     return result.isEmpty() || result.get() instanceof NameResult.Done
         ? Optional.of(after)
         : Optional.empty();
   }
 
-  private static Optional<SortedMap<String, Long>> refused(
+  private static Optional<SortedMap<String, Long>> expectError(
       SortedMap<String, Long> state, ErrorCode code, Optional<NameResult> result) {
     return result.isEmpty() || result.get().equals(new NameResult.Refused(code))
         ? Optional.of(state)

@@ -9,22 +9,24 @@ import java.util.Optional;
 /// @param invoked invocation time in nanoseconds, on a clock shared by all clients
 /// @param completed response time on the same clock, or {@link #NEVER} if the outcome is unknown
 public record Event<O, R>(
-    int client, O operation, Optional<R> result, long invoked, long answered) {
+    int client, O operation, Optional<R> result, long invoked, long completed) {
   public static final long NEVER = Long.MAX_VALUE;
 
   public Event {
-    if (answered < invoked) {
-      throw new IllegalArgumentException("completed at " + answered + ", before its invocation at " + invoked);
+    if (completed < invoked) {
+      throw new IllegalArgumentException(
+          "completed at " + completed + ", before its invocation at " + invoked);
     }
-    if (result.isEmpty() != (answered == NEVER)) {
-      throw new IllegalArgumentException("an event must have both a result and a completion time, or neither");
+    if (result.isEmpty() != (completed == NEVER)) {
+      throw new IllegalArgumentException(
+          "an event must have both a result and a completion time, or neither");
     }
   }
 
   /// Creates a completed operation.
   public static <O, R> Event<O, R> of(
-      int client, O operation, R result, long invoked, long answered) {
-    return new Event<>(client, operation, Optional.of(result), invoked, answered);
+      int client, O operation, R result, long invoked, long completed) {
+    return new Event<>(client, operation, Optional.of(result), invoked, completed);
   }
 
   /// Creates an operation with an unknown outcome.

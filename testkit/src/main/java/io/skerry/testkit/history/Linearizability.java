@@ -54,7 +54,7 @@ public final class Linearizability<S, O, R> {
 
   /// A backtracking stack entry: a linearized call, the prior state and whether the call changed
   /// it.
-  private record Choice<S, O, R>(Point<O, R> call, S before, boolean change) {}
+  private record Choice<S, O, R>(Point<O, R> call, S before, boolean changedState) {}
 
   /// An invocation or response, as a node of a linked list in time order.
   private static final class Point<O, R> {
@@ -72,8 +72,8 @@ public final class Linearizability<S, O, R> {
     }
 
     long time() {
-      Event<O, R> of = event.orElseThrow();
-      return response ? of.answered() : of.invoked();
+      Event<O, R> source = event.orElseThrow();
+      return response ? source.completed() : source.invoked();
     }
 
     void unlink() {
@@ -89,20 +89,20 @@ public final class Linearizability<S, O, R> {
 
   private Optional<String> search() {
     link();
-    Optional<Point<O, R>> at = head.next;
+    Optional<Point<O, R>> cursor = head.next;
     while (responsesLeft > 0) {
-      Point<O, R> point = at.orElseThrow();
+      Point<O, R> point = cursor.orElseThrow();
       if (point.response) {
-        note(point);
-        while (!choices.isEmpty() && !choices.getFirst().change()) {
+        recordDeadEnd(point);
+        while (!choices.isEmpty() && !choices.getFirst().changedState()) {
           undo();
         }
         if (choices.isEmpty()) {
           return Optional.of(explanation());
         }
-        at = undo().next;
+        cursor = undo().next;
       } else {
-        at = choose(point) ? head.next : point.next;
+        cursor = choose(point) ? head.next : point.next;
       }
     }
     return Optional.empty();
@@ -114,7 +114,7 @@ public final class Linearizability<S, O, R> {
       Optional<Event<O, R>> event = Optional.of(events.get(i));
       Point<O, R> call = new Point<>(event, i, false);
       points.add(call);
-      if (event.get().answered() != Event.NEVER) {
+      if (event.get().completed() != Event.NEVER) {
         Point<O, R> response = new Point<>(event, i, true);
         call.end = Optional.of(response);
         points.add(response);
@@ -135,20 +135,20 @@ public final class Linearizability<S, O, R> {
   private boolean choose(Point<O, R> call) {
     Event<O, R> event = call.event.orElseThrow();
     Optional<S> after = model.step(state, event.operation(), event.result());
-    boolean change = after.isPresent() && !after.get().equals(state);
-    if (after.isEmpty() || (!change && event.result().isEmpty())) {
+    boolean changedState = after.isPresent() && !after.get().equals(state);
+    if (after.isEmpty() || (!changedState && event.result().isEmpty())) {
       return false;
     }
-    BitSet with = (BitSet) chosen.clone();
-    with.set(call.number);
-    if (!visited.add(new Configuration<>(with, after.get()))) {
+    BitSet extended = (BitSet) chosen.clone();
+    extended.set(call.number);
+    if (!visited.add(new Configuration<>(extended, after.get()))) {
       return false;
     }
     if (visited.size() > MAX_CONFIGURATIONS) {
       throw new IllegalStateException(
           "undecided after " + MAX_CONFIGURATIONS + " configurations: split the history");
     }
-    choices.push(new Choice<>(call, state, change));
+    choices.push(new Choice<>(call, state, changedState));
     chosen.set(call.number);
     state = after.get();
     call.unlink();
@@ -174,7 +174,7 @@ public final class Linearizability<S, O, R> {
     return call;
   }
 
-  private void note(Point<O, R> response) {
+  private void recordDeadEnd(Point<O, R> response) {
     if (chosen.cardinality() >= furthest.cardinality()) {
       furthest = (BitSet) chosen.clone();
       stuckAt = response.number;
@@ -188,7 +188,7 @@ public final class Linearizability<S, O, R> {
     StringBuilder text = new StringBuilder("history is not linearizable at ").append(stuck);
     for (int i = Math.max(0, stuckAt - 12); i < events.size(); i++) {
       Event<O, R> event = events.get(i);
-      if (event.invoked() > stuck.answered()) {
+      if (event.invoked() > stuck.completed()) {
         break;
       }
       text.append(furthest.get(i) ? "\n  linearized  " : "\n  pending     ").append(event);

@@ -14,7 +14,9 @@ public final class NameHistory {
   private NameHistory() {}
 
   public static String format(List<Event<NameOperation, NameResult>> events) {
-    return events.stream().map(NameHistory::line).collect(Collectors.joining("\n", "", "\n"));
+    return events.stream()
+        .map(NameHistory::formatEvent)
+        .collect(Collectors.joining("\n", "", "\n"));
   }
 
   /// @throws IllegalArgumentException if a line is malformed
@@ -23,31 +25,31 @@ public final class NameHistory {
     text.lines()
         .map(String::strip)
         .filter(line -> !line.isEmpty() && !line.startsWith("#"))
-        .forEach(line -> events.add(event(line)));
+        .forEach(line -> events.add(parseEvent(line)));
     return events;
   }
 
-  private static String line(Event<NameOperation, NameResult> event) {
+  private static String formatEvent(Event<NameOperation, NameResult> event) {
     return "%d %d %s %s -> %s"
         .formatted(
             event.client(),
             event.invoked(),
-            event.answered() == Event.NEVER ? "-" : Long.toString(event.answered()),
-            words(event.operation()),
-            event.result().map(NameHistory::words).orElse("unknown"));
+            event.completed() == Event.NEVER ? "-" : Long.toString(event.completed()),
+            toText(event.operation()),
+            event.result().map(NameHistory::toText).orElse("unknown"));
   }
 
-  private static String words(NameOperation operation) {
+  private static String toText(NameOperation operation) {
     return switch (operation) {
-      case NameOperation.Make(String name) -> "make " + name;
+      case NameOperation.Create(String name) -> "make " + name;
       case NameOperation.Remove(String name) -> "remove " + name;
       case NameOperation.Move(String source, String target) -> "move " + source + ' ' + target;
-      case NameOperation.Look(String name) -> "look " + name;
+      case NameOperation.Lookup(String name) -> "look " + name;
       case NameOperation.Enumerate() -> "list";
     };
   }
 
-  private static String words(NameResult result) {
+  private static String toText(NameResult result) {
     return switch (result) {
       case NameResult.Done() -> "done";
       case NameResult.Found(long inode) -> "inode " + inode;
@@ -60,48 +62,48 @@ public final class NameHistory {
     };
   }
 
-  private static Event<NameOperation, NameResult> event(String line) {
+  private static Event<NameOperation, NameResult> parseEvent(String line) {
     String[] halves = line.split(" -> ", -1);
-    String[] words = halves[0].split(" ", -1);
-    if (halves.length != 2 || words.length < 4) {
+    String[] tokens = halves[0].split(" ", -1);
+    if (halves.length != 2 || tokens.length < 4) {
       throw new IllegalArgumentException("not an event: " + line);
     }
-    Optional<NameResult> result = result(halves[1].split(" ", -1), line);
+    Optional<NameResult> result = parseResult(halves[1].split(" ", -1), line);
     return new Event<>(
-        Integer.parseInt(words[0]),
-        operation(words, line),
+        Integer.parseInt(tokens[0]),
+        parseOperation(tokens, line),
         result,
-        Long.parseLong(words[1]),
-        words[2].equals("-") ? Event.NEVER : Long.parseLong(words[2]));
+        Long.parseLong(tokens[1]),
+        tokens[2].equals("-") ? Event.NEVER : Long.parseLong(tokens[2]));
   }
 
-  private static NameOperation operation(String[] words, String line) {
-    return switch (words[3] + '/' + (words.length - 4)) {
-      case "make/1" -> new NameOperation.Make(words[4]);
-      case "remove/1" -> new NameOperation.Remove(words[4]);
-      case "move/2" -> new NameOperation.Move(words[4], words[5]);
-      case "look/1" -> new NameOperation.Look(words[4]);
+  private static NameOperation parseOperation(String[] tokens, String line) {
+    return switch (tokens[3] + '/' + (tokens.length - 4)) {
+      case "make/1" -> new NameOperation.Create(tokens[4]);
+      case "remove/1" -> new NameOperation.Remove(tokens[4]);
+      case "move/2" -> new NameOperation.Move(tokens[4], tokens[5]);
+      case "look/1" -> new NameOperation.Lookup(tokens[4]);
       case "list/0" -> new NameOperation.Enumerate();
       default -> throw new IllegalArgumentException("no such operation: " + line);
     };
   }
 
-  private static Optional<NameResult> result(String[] words, String line) {
-    return switch (words[0]) {
+  private static Optional<NameResult> parseResult(String[] tokens, String line) {
+    return switch (tokens[0]) {
       case "unknown" -> Optional.empty();
       case "done" -> Optional.of(new NameResult.Done());
-      case "inode" -> Optional.of(new NameResult.Found(Long.parseLong(words[1])));
-      case "refused" -> Optional.of(new NameResult.Refused(ErrorCode.valueOf(words[1])));
-      case "listed" -> Optional.of(listed(words));
+      case "inode" -> Optional.of(new NameResult.Found(Long.parseLong(tokens[1])));
+      case "refused" -> Optional.of(new NameResult.Refused(ErrorCode.valueOf(tokens[1])));
+      case "listed" -> Optional.of(parseListing(tokens));
       default -> throw new IllegalArgumentException("no such result: " + line);
     };
   }
 
-  private static NameResult listed(String[] words) {
+  private static NameResult parseListing(String[] tokens) {
     SortedMap<String, Long> inodes = new TreeMap<>();
-    for (int i = 1; i < words.length; i++) {
-      int equals = words[i].indexOf('=');
-      inodes.put(words[i].substring(0, equals), Long.parseLong(words[i].substring(equals + 1)));
+    for (int i = 1; i < tokens.length; i++) {
+      int equals = tokens[i].indexOf('=');
+      inodes.put(tokens[i].substring(0, equals), Long.parseLong(tokens[i].substring(equals + 1)));
     }
     return new NameResult.Listed(inodes);
   }

@@ -3,7 +3,7 @@ package io.skerry.testkit.history;
 /// An operation on the entries of one directory.
 public sealed interface NameOperation {
   /// Creates an empty directory.
-  record Make(String name) implements NameOperation {}
+  record Create(String name) implements NameOperation {}
 
   /// Removes an empty directory.
   record Remove(String name) implements NameOperation {}
@@ -18,7 +18,7 @@ public sealed interface NameOperation {
   }
 
   /// Looks up the inode ID of a name.
-  record Look(String name) implements NameOperation {}
+  record Lookup(String name) implements NameOperation {}
 
   /// Lists the directory.
   record Enumerate() implements NameOperation {}

@@ -53,7 +53,7 @@ final class BrokenLineTest {
       network.cutLines((caller, called) -> !caller.equals(bridge) && !called.equals(bridge));
       await().atMost(TIMEOUT).until(() -> leaders(cluster).equals(List.of(bridge, bridge)));
       await().atMost(TIMEOUT).until(() -> problems(admin).contains("line to " + home));
-      admin.files().makeDirectory("/demo/meanwhile", 0755);
+      admin.files().createDirectory("/demo/meanwhile", 0755);
 
       network.heal();
       await().atMost(TIMEOUT).until(() -> !problems(admin).contains("line to"));

@@ -59,7 +59,7 @@ class FailoverTest {
     MetadataJoins.bringBack(cluster, SERVERS);
     try (Skerry alice = cluster.connect("alice");
         Skerry admin = cluster.connect("admin")) {
-      alice.files().makeDirectory("/demo/clone", 0755);
+      alice.files().createDirectory("/demo/clone", 0755);
       for (int i = 0; i < FILES; i++) {
         Contents.write(alice.files(), "/demo/clone/" + i, Contents.of(i, 20_000));
       }
@@ -74,7 +74,7 @@ class FailoverTest {
             }
             told.add(finding.subject());
           };
-      admin.cluster().examineContents(List.of("s1", "s2", "s3", "s4"), found);
+      admin.cluster().fsckData(List.of("s1", "s2", "s3", "s4"), found);
 
       told.removeIf(path -> !path.startsWith("/demo/clone"));
       assertEquals(CLONES, told.size());
@@ -88,12 +88,12 @@ class FailoverTest {
   void withoutAMajorityEveryCallEndsWithinItsDeadlineAndWorkResumesAfterwards(LocalCluster cluster)
       throws Exception {
     List<String> most = List.of("m1", "m2");
-    most.stream().filter(name -> cluster.server(name).alive()).forEach(cluster::kill);
+    most.stream().filter(name -> cluster.server(name).isAlive()).forEach(cluster::kill);
     Duration limit = Duration.ofSeconds(6);
     try (Skerry alice = Skerry.connect(cluster.config("alice", "a").withCallTimeout(limit))) {
       Instant before = Instant.now();
       SkerryException refused =
-          assertThrows(SkerryException.class, () -> alice.files().makeDirectory("/demo/x", 0755));
+          assertThrows(SkerryException.class, () -> alice.files().createDirectory("/demo/x", 0755));
       assertTrue(Duration.between(before, Instant.now()).compareTo(limit.multipliedBy(2)) < 0);
       assertEquals(-1, String.valueOf(refused.getMessage()).indexOf('\n'));
 
@@ -103,7 +103,7 @@ class FailoverTest {
           .atMost(Duration.ofMinutes(1))
           .ignoreExceptions()
           .until(() -> alice.files().exists("/demo"));
-      alice.files().makeDirectory("/demo/y", 0755);
+      alice.files().createDirectory("/demo/y", 0755);
       assertTrue(alice.files().exists("/demo/y"));
     }
   }

@@ -147,7 +147,7 @@ class P1MetadataServersTest {
               () -> {
                 assertTrue(reader.files().exists("/demo"));
                 reader.files().exists("/demo/f" + reader.metadataCache().misses());
-                return reader.metadataCache().nearby() > 0;
+                return reader.metadataCache().followerReads() > 0;
               });
     }
   }
@@ -158,21 +158,21 @@ class P1MetadataServersTest {
       await()
           .atMost(TIMEOUT)
           .ignoreExceptions()
-          .until(() -> cluster.server(name).alive() && votersOf(admin).contains(name));
+          .until(() -> cluster.server(name).isAlive() && votersOf(admin).contains(name));
     }
   }
 
   private static void remove(LocalCluster cluster, CliRun cli, String name) {
     cli.succeed("node", "remove", name);
     ClusterNode gone = cluster.server(name);
-    await().atMost(TIMEOUT).until(() -> !gone.alive());
+    await().atMost(TIMEOUT).until(() -> !gone.isAlive());
     assertTrue(gone.logTail().contains("was removed from the cluster"), gone::logTail);
   }
 
   private static void doesNotStartAgain(ClusterNode gone) {
-    ClusterNode.Ended ended = gone.startRefused();
+    ClusterNode.ExitResult ended = gone.startExpectingFailure();
     assertEquals(1, ended.exitCode());
-    assertTrue(String.join("\n", ended.error()).contains("was removed from the cluster"));
+    assertTrue(String.join("\n", ended.stderr()).contains("was removed from the cluster"));
   }
 
   /// Those that vote in every group.
@@ -201,9 +201,9 @@ class P1MetadataServersTest {
   /// Every process ends and starts again, storage nodes with the configuration of the beginning.
   private static void everythingComesBack(LocalCluster cluster, Skerry alice) {
     List<String> names =
-        cluster.servers().stream().filter(ClusterNode::alive).map(ClusterNode::name).toList();
+        cluster.servers().stream().filter(ClusterNode::isAlive).map(ClusterNode::name).toList();
     cluster.killAll();
-    assertFalse(cluster.servers().stream().anyMatch(ClusterNode::alive));
+    assertFalse(cluster.servers().stream().anyMatch(ClusterNode::isAlive));
     names.forEach(cluster::restart);
     eventually(cluster, names, () -> alice.files().stat(WRITTEN));
     // An attempt that fails may have made the file.

@@ -44,7 +44,7 @@ class P1OwnGroupTest {
       String problems = admin.cluster().health().problems().toString();
       assertTrue(problems.contains("metadata server m3"), "known at once: " + problems);
       cluster.stop("s3");
-      cli.succeed("namespace", "create", "lake", "--own-group");
+      cli.succeed("namespace", "create", "lake", "--dedicated-group");
       Contents.write(admin.files(), "/lake/first", CONTENT);
       assertEquals(1, admin.cluster().createNamespace(NamespaceSpec.of("next")).metadataGroup());
       cluster.restart("m3");

@@ -67,7 +67,7 @@ final class ShortOutageTest {
           assertThrows(SkerryException.class, () -> write(hasty, "/demo/hasty"));
       cluster.restart("s1");
       assertEquals(BYTES.length, written.get());
-      assertEquals(ErrorCode.NOT_ENOUGH_COPIES, refused.errorCode());
+      assertEquals(ErrorCode.NOT_ENOUGH_REPLICAS, refused.errorCode());
     }
   }
 
@@ -85,8 +85,9 @@ final class ShortOutageTest {
           SessionServiceGrpc.newBlockingStub(
               channels.metadata(cluster.metadataServers().getFirst()).channel());
       OpenSessionRequest.Builder opening = OpenSessionRequest.newBuilder().setNamespace("demo");
-      OpenSessionReply patient = sessions.openSession(opening.setPatienceMillis(60_000).build());
-      OpenSessionReply hasty = sessions.openSession(opening.clearPatienceMillis().build());
+      OpenSessionReply patient =
+          sessions.openSession(opening.setRequestTimeoutMillis(60_000).build());
+      OpenSessionReply hasty = sessions.openSession(opening.clearRequestTimeoutMillis().build());
 
       await()
           .atMost(LEASE.multipliedBy(15))

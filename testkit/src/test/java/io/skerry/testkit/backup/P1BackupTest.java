@@ -62,7 +62,7 @@ class P1BackupTest {
         admin.files().delete("/lake/f");
         undo(alice);
         collectGarbage(cluster, alice);
-        assertTrue(admin.cluster().backups().heldBytes() > 0);
+        assertTrue(admin.cluster().backups().retainedBytes() > 0);
         examineBesideAWriter(cli, alice);
       }
       cluster.restoreMetadata(backup);
@@ -82,7 +82,7 @@ class P1BackupTest {
         assertSound(admin);
         assertTrue(subjects(admin).contains("restore"), () -> "health does not say it");
         writeAgain(alice);
-        admin.cluster().backups().acceptRestored();
+        admin.cluster().backups().finalizeRestore();
         await()
             .atMost(TIMEOUT)
             .pollInterval(Duration.ofSeconds(1))
@@ -122,7 +122,7 @@ class P1BackupTest {
     for (int i = 0; i < FILES; i++) {
       Contents.write(alice.files(), path(i), content(i));
     }
-    admin.cluster().createNamespace(NamespaceSpec.of("lake").withOwnGroup(true));
+    admin.cluster().createNamespace(NamespaceSpec.of("lake").withDedicatedGroup(true));
     Contents.write(admin.files(), "/lake/f", content(1));
   }
 
@@ -167,7 +167,7 @@ class P1BackupTest {
 
   private static void assertSound(Skerry admin) throws SkerryException {
     List<FsckFinding> findings = new ArrayList<>();
-    assertTrue(admin.cluster().examine(findings::add) > FILES);
+    assertTrue(admin.cluster().fsck(findings::add) > FILES);
     assertEquals(List.of(), findings);
   }
 

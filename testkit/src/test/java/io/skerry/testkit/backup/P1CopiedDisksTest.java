@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The volume of a metadata server is missing, or set back to a snapshot (ADR 0133).
+/// The volume of a metadata server is missing, or set back to a snapshot (ADR 0027).
 @Tag("e2e")
 class P1CopiedDisksTest {
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
@@ -64,7 +64,7 @@ class P1CopiedDisksTest {
     try (Skerry admin = cluster.connect("admin")) {
       Contents.write(admin.files(), "/demo/later", CONTENT);
       for (int i = 0; i < 200; i++) {
-        admin.files().makeDirectory("/demo/d" + i, 0755);
+        admin.files().createDirectory("/demo/d" + i, 0755);
       }
     }
     await()
@@ -74,7 +74,7 @@ class P1CopiedDisksTest {
   }
 
   private static void assertRefused(ClusterNode server, String reason) {
-    String said = server.startRefused().error().toString();
+    String said = server.startExpectingFailure().stderr().toString();
     assertTrue(said.contains(reason), said);
   }
 }

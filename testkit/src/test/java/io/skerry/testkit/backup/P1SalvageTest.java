@@ -70,13 +70,13 @@ class P1SalvageTest {
       }
       admin.files().rename("/demo/f0", "/demo/renamed", false);
       List<FsckFinding> findings = new ArrayList<>();
-      assertTrue(admin.cluster().examine(findings::add) > FILES);
+      assertTrue(admin.cluster().fsck(findings::add) > FILES);
       assertEquals(List.of(), findings);
     }
   }
 
   private List<String> salvage(LocalCluster cluster, String... servers) throws IOException {
-    return Main.salvage(
+    return Main.recoverFromQuorumLoss(
         directory.resolve("backup"),
         directory.resolve("cluster/keys/master.key"),
         Stream.of(servers).map(name -> data(cluster, name)).toList());

@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/// P2 with clients that answer from memory (ADR 0032): what somebody has changed with success is
+/// P2 with clients that answer from memory (ADR 0012): what somebody has changed with success is
 /// seen by everybody from then on, whatever has happened to those who had it in memory.
 @ExclusiveCluster
 class P2DelegationTest {
@@ -88,7 +88,7 @@ class P2DelegationTest {
   void whatOneChangesTheOtherSeesAtOnce() throws SkerryException {
     try (Skerry one = keeping();
         Skerry other = keeping()) {
-      one.files().makeDirectory("/demo/both", 0755);
+      one.files().createDirectory("/demo/both", 0755);
       create(one, "/demo/both/f");
       // Nothing is asked back from a client whose lease a stall has ended.
       for (int i = 0; i < 4 || !recalled(one) || !recalled(other); i++) {
@@ -117,20 +117,20 @@ class P2DelegationTest {
       create(other, path);
 
       awaitKept(one, () -> seen.list(path));
-      changed.set(path, "user.a", new byte[] {1}, FileAttributes.Existing.MUST_NOT_EXIST);
+      changed.set(path, "user.a", new byte[] {1}, FileAttributes.SetMode.MUST_NOT_EXIST);
       assertEquals(List.of("user.a"), seen.list(path));
 
       awaitKept(one, () -> seen.get(path, "user.a"));
-      changed.set(path, "user.a", new byte[] {2}, FileAttributes.Existing.MUST_EXIST);
+      changed.set(path, "user.a", new byte[] {2}, FileAttributes.SetMode.MUST_EXIST);
       assertArrayEquals(new byte[] {2}, seen.get(path, "user.a"));
 
       awaitKept(one, () -> seen.acl(path));
       other.files().setMode(path, 0400);
-      assertEquals(0400, seen.acl(path).modeAlone());
+      assertEquals(0400, seen.acl(path).modeWithoutAcl());
     }
   }
 
-  /// Who allows old answers gets them at his own site (ADR 0047), even when nobody else can answer.
+  /// Who allows old answers gets them at his own site (ADR 0005), even when nobody else can answer.
   /// A client gives that server one second only: silence is tried again, a wrong answer is not.
   @Test
   void aServerNearByAnswersWhatMayBeOldWithoutTheOthers() throws SkerryException {
@@ -141,7 +141,7 @@ class P2DelegationTest {
 
   private static boolean answersNearBy(String directory) throws SkerryException {
     try (Skerry writer = cluster.connect("alice")) {
-      writer.files().makeDirectory(directory, 0755); // the election after a try is over
+      writer.files().createDirectory(directory, 0755); // the election after a try is over
     }
     String near = cluster.awaitLeader(DATA_GROUP).equals("m1") ? "m2" : "m1";
     List<String> others = Stream.of("m1", "m2", "m3").filter(name -> !name.equals(near)).toList();
@@ -160,14 +160,14 @@ class P2DelegationTest {
               () -> {
                 assertTrue(reader.files().exists(directory + "/own"), "it has made it itself");
                 reader.files().exists(directory + '/' + reader.metadataCache().misses());
-                return reader.metadataCache().nearby() > 0
+                return reader.metadataCache().followerReads() > 0
                     || cluster.awaitLeader(DATA_GROUP).equals(near);
               });
-      long before = reader.metadataCache().nearby();
+      long before = reader.metadataCache().followerReads();
       others.forEach(cluster::pause);
       try {
         assertTrue(reader.files().exists(directory + "/f"));
-        return reader.metadataCache().nearby() > before;
+        return reader.metadataCache().followerReads() > before;
       } catch (SkerryException e) {
         assertEquals(ErrorCode.UNAVAILABLE, e.errorCode());
         return false;
@@ -181,7 +181,7 @@ class P2DelegationTest {
   void namesThatComeAndGoAndDirectoriesThatMoveAreSeenAtOnce() throws SkerryException {
     try (Skerry one = keeping();
         Skerry other = keeping()) {
-      one.files().makeDirectory("/demo/names", 0755);
+      one.files().createDirectory("/demo/names", 0755);
       awaitKept(one, "/demo/names/x");
       create(other, "/demo/names/x");
       assertTrue(one.files().exists("/demo/names/x"));
@@ -224,7 +224,7 @@ class P2DelegationTest {
   void whoCannotBeReachedIsWaitedForAndThenKnowsThatItsMemoryIsVoid() throws Exception {
     String leader = cluster.awaitLeader(DATA_GROUP);
     String address = address(leader);
-    try (FaultProxy proxy = FaultProxy.before(address);
+    try (FaultProxy proxy = FaultProxy.inFrontOf(address);
         Skerry lonely = Skerry.connect(behind(proxy, address));
         Skerry writer = cluster.connect("alice")) {
       create(writer, "/demo/lonely");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.function.Executable;
 
-/// P2 for what bob has from listings and opens ahead (ADR 0123), while alice changes it.
+/// P2 for what bob has from listings and opens ahead (ADR 0030), while alice changes it.
 @ExtendWith(SharedCluster.class)
 class P2KeptFilesTest {
   private static final List<String> NAMES = List.of("a", "b", "c", "d", "e", "stays");
@@ -37,7 +37,7 @@ class P2KeptFilesTest {
     bob = Skerry.connect(cluster.config("bob", "a").withMetadataCacheBytes(8 << 20));
     changing = alice.files();
     directory = "/demo/kept-" + UUID.randomUUID();
-    changing.makeDirectory(directory, 0755);
+    changing.createDirectory(directory, 0755);
     for (String name : NAMES) {
       changing.create(at(name), CreateOptions.defaults().withMode(0644)).close();
     }
@@ -59,7 +59,7 @@ class P2KeptFilesTest {
   }
 
   private boolean known(String name) throws SkerryException {
-    return CachedFiles.of(bob.files()).stat(at(name)).isPresent();
+    return CachedFiles.of(bob.files()).cachedStatus(at(name)).isPresent();
   }
 
   private boolean listedAndKnown(String name) throws SkerryException {
@@ -68,11 +68,11 @@ class P2KeptFilesTest {
 
   /// Neither the entry nor the open outlasts the change.
   private void ends(String name, Executable change) throws Throwable {
-    AtomicReference<CachedFiles.OpenedAhead> opened = new AtomicReference<>();
+    AtomicReference<CachedFiles.PrefetchedFile> opened = new AtomicReference<>();
     eventually(
         () -> {
-          CachedFiles.OpenedAhead ahead =
-              CachedFiles.of(bob.files()).openAhead(at(name)).orElseThrow();
+          CachedFiles.PrefetchedFile ahead =
+              CachedFiles.of(bob.files()).prefetchFile(at(name)).orElseThrow();
           ahead.reader().close();
           opened.set(ahead);
           return listedAndKnown(name) && ahead.current().getAsBoolean();
@@ -86,7 +86,7 @@ class P2KeptFilesTest {
   void entriesAreFetchedAheadFromAnyName() throws Exception {
     eventually(
         () -> {
-          CachedFiles.of(bob.files()).listAhead(directory, "b", 2);
+          CachedFiles.of(bob.files()).prefetchListing(directory, "b", 2);
           return known("c") && known("d");
         });
     assertFalse(known("b") || known("e"));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// P2 for clients that are not asked back for their own changes (ADR 0087).
+/// P2 for clients that are not asked back for their own changes (ADR 0012).
 @ExtendWith(SharedCluster.class)
 class P2OwnChangesTest {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -51,7 +51,7 @@ class P2OwnChangesTest {
 
   private static boolean found(Skerry client, String path) throws SkerryException {
     try {
-      return CachedFiles.of(client.files()).find(path).status().links() > 0;
+      return CachedFiles.of(client.files()).lookup(path).status().links() > 0;
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_FOUND) {
         throw e;
@@ -85,7 +85,7 @@ class P2OwnChangesTest {
   @Test
   void whoKnowsAllNamesSeesEveryNewOneHoweverItComes() throws SkerryException {
     String directory = "/demo/own-names";
-    one.files().makeDirectory(directory, 0755);
+    one.files().createDirectory(directory, 0755);
     one.files().createSymbolicLink(directory + "/link", "behind");
 
     awaitKnown(directory);
@@ -104,7 +104,7 @@ class P2OwnChangesTest {
 
   @Test
   void whatIsRemovedIsGivenBackWithTheRequest() throws SkerryException {
-    one.files().makeDirectory("/demo/own-removals", 0755);
+    one.files().createDirectory("/demo/own-removals", 0755);
     await()
         .atMost(TIMEOUT)
         .until(
@@ -115,7 +115,7 @@ class P2OwnChangesTest {
                   .atMost(TIMEOUT)
                   .until(
                       () ->
-                          CachedFiles.of(one.files()).find(path).untilNanos() - System.nanoTime()
+                          CachedFiles.of(one.files()).lookup(path).untilNanos() - System.nanoTime()
                               > 0);
               long recalls = one.metadataCache().recalls();
               one.files().delete(path);
@@ -129,7 +129,7 @@ class P2OwnChangesTest {
   @ValueSource(booleans = {false, true})
   void soIsWhatWasFollowedOrOpened(boolean opened) throws SkerryException {
     String directory = "/demo/own-followed-" + opened;
-    one.files().makeDirectory(directory, 0755);
+    one.files().createDirectory(directory, 0755);
     await()
         .atMost(TIMEOUT)
         .until(
@@ -157,8 +157,8 @@ class P2OwnChangesTest {
   @Test
   void threadsOfTwoClientsFindAllThatAnyHasMade() throws Exception {
     String directory = "/demo/own-threads";
-    one.files().makeDirectory(directory, 0755);
-    one.files().makeDirectory(directory + "-beside", 0755);
+    one.files().createDirectory(directory, 0755);
+    one.files().createDirectory(directory + "-beside", 0755);
     awaitKnown(directory);
     List<Callable<Void>> makers = new ArrayList<>();
     for (int thread = 0; thread < 6; thread++) {

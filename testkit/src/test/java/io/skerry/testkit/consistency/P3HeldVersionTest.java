@@ -112,7 +112,7 @@ class P3HeldVersionTest {
       throws IOException {
     FileWriter late =
         files.create(
-            "/demo/replaced", CreateOptions.defaults().appearingAtCommit().withAllReceipts());
+            "/demo/replaced", CreateOptions.defaults().creatingOnCommit().waitingForAllReplicas());
     late.write(Contents.of(3, LENGTH));
     assertEquals(
         ErrorCode.ALREADY_EXISTS, assertThrows(SkerryException.class, late::close).errorCode());

@@ -14,9 +14,9 @@ import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
 import io.skerry.client.config.LeaderHints;
 import io.skerry.localcluster.proxy.FaultProxy;
+import io.skerry.proto.rpc.CreateDirectoryRequest;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.FileRef;
-import io.skerry.proto.rpc.MakeDirectoryRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.OpenSessionRequest;
 import io.skerry.proto.rpc.RequestId;
@@ -54,17 +54,17 @@ class P8ExactlyOnceTest {
   void retryAfterLostReplyAndDeadLeaderGetsTheFirstOutcome() throws Exception {
     String leader = cluster.awaitLeader(1);
     String address = address(leader);
-    try (FaultProxy proxy = FaultProxy.before(address);
+    try (FaultProxy proxy = FaultProxy.inFrontOf(address);
         Skerry observer = cluster.connect("alice");
         Skerry alice = Skerry.connect(behind(proxy, address))) {
-      alice.files().makeDirectory("/demo/first", 0755);
+      alice.files().createDirectory("/demo/first", 0755);
 
       proxy.dropReplies();
       CompletableFuture<FileStatus> made =
           CompletableFuture.supplyAsync(
               () -> {
                 try {
-                  return alice.files().makeDirectory("/demo/second", 0755);
+                  return alice.files().createDirectory("/demo/second", 0755);
                 } catch (Exception e) {
                   throw new IllegalStateException(e);
                 }
@@ -111,7 +111,7 @@ class P8ExactlyOnceTest {
     return RequestId.newBuilder()
         .setSession(session)
         .setNumber(number)
-        .setAnsweredBelow(answeredBelow)
+        .setAcknowledgedBelow(answeredBelow)
         .build();
   }
 
@@ -126,8 +126,8 @@ class P8ExactlyOnceTest {
   private static long make(ManagedChannel channel, RequestId id, String name) {
     return NamespaceServiceGrpc.newBlockingStub(channel)
         .withDeadlineAfter(5, TimeUnit.SECONDS)
-        .makeDirectory(
-            MakeDirectoryRequest.newBuilder()
+        .createDirectory(
+            CreateDirectoryRequest.newBuilder()
                 .setId(id)
                 .setDirectory(FileRef.newBuilder().setNamespace("demo").addNames(name))
                 .setMode(0755)

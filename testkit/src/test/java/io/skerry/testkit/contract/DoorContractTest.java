@@ -43,8 +43,8 @@ class DoorContractTest {
     bobPaths = paths(shared, "bob");
     admin = shared.connect("admin");
     admin.cluster().createNamespace(NamespaceSpec.of("doors").withOwner("alice"));
-    alice.files().makeDirectories("/demo/doors/library", 0755);
-    alice.files().makeDirectory("/demo/doors/nio", 0755);
+    alice.files().createDirectories("/demo/doors/library", 0755);
+    alice.files().createDirectory("/demo/doors/nio", 0755);
   }
 
   private static FileSystem paths(LocalCluster cluster, String user) throws Exception {
@@ -66,23 +66,23 @@ class DoorContractTest {
   @Nested
   class Library extends MultiUserContract {
     @Override
-    protected FileSystemAdapter make(String directory) throws Exception {
-      alice.files().makeDirectory("/demo/doors/library/" + directory, 0755);
+    protected FileSystemAdapter createAdapter(String directory) throws Exception {
+      alice.files().createDirectory("/demo/doors/library/" + directory, 0755);
       return new LibraryDoor(alice.files(), "/demo/doors/library/" + directory);
     }
 
     @Override
-    protected FileSystemAdapter stranger(String directory) {
+    protected FileSystemAdapter asOtherUser(String directory) {
       return new LibraryDoor(bob.files(), "/demo/doors/library/" + directory);
     }
 
     @Override
-    protected void limit(String directory, long bytes, long inodes) throws Exception {
+    protected void setQuota(String directory, long bytes, long inodes) throws Exception {
       admin.files().quotas().set("/demo/doors/library/" + directory, bytes, inodes);
     }
 
     @Override
-    protected String elsewhere() {
+    protected String directoryInOtherNamespace() {
       return "/doors";
     }
   }
@@ -91,22 +91,22 @@ class DoorContractTest {
   @Nested
   class Nio extends MultiUserContract {
     @Override
-    protected FileSystemAdapter make(String directory) throws Exception {
+    protected FileSystemAdapter createAdapter(String directory) throws Exception {
       return new PathDoor(Files.createDirectory(alicePaths.getPath("/demo/doors/nio", directory)));
     }
 
     @Override
-    protected FileSystemAdapter stranger(String directory) {
+    protected FileSystemAdapter asOtherUser(String directory) {
       return new PathDoor(bobPaths.getPath("/demo/doors/nio", directory));
     }
 
     @Override
-    protected void limit(String directory, long bytes, long inodes) throws Exception {
+    protected void setQuota(String directory, long bytes, long inodes) throws Exception {
       admin.files().quotas().set("/demo/doors/nio/" + directory, bytes, inodes);
     }
 
     @Override
-    protected String elsewhere() {
+    protected String directoryInOtherNamespace() {
       return "/doors";
     }
   }
@@ -142,12 +142,12 @@ class DoorContractTest {
     private Path disk = Path.of("");
 
     @Override
-    protected FileSystemAdapter make(String directory) throws Exception {
+    protected FileSystemAdapter createAdapter(String directory) throws Exception {
       return new PathDoor(Files.createDirectory(disk.resolve(directory)));
     }
 
     @Override
-    protected boolean takesAllNames() {
+    protected boolean supportsUnicodeNames() {
       return System.getProperty("sun.jnu.encoding", "").equals("UTF-8");
     }
   }

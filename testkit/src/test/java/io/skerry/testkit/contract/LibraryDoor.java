@@ -4,7 +4,7 @@ import io.skerry.client.AclEntry;
 import io.skerry.client.AclEntry.Tag;
 import io.skerry.client.CreateOptions;
 import io.skerry.client.FileAcls;
-import io.skerry.client.FileAttributes.Existing;
+import io.skerry.client.FileAttributes.SetMode;
 import io.skerry.client.FileEditor;
 import io.skerry.client.FileLock;
 import io.skerry.client.FileReader;
@@ -14,7 +14,7 @@ import io.skerry.client.LinkPolicy;
 import io.skerry.client.LockSpec;
 import io.skerry.client.error.SkerryException;
 import io.skerry.proto.types.ErrorCode;
-import io.skerry.testkit.contract.AdapterException.Trouble;
+import io.skerry.testkit.contract.AdapterException.Reason;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -42,7 +42,7 @@ record LibraryDoor(FileSystem files, String root)
     } catch (SkerryException e) {
       throw new AdapterException(trouble(e.errorCode()), e);
     } catch (IOException e) {
-      throw new AdapterException(Trouble.OTHER, e);
+      throw new AdapterException(Reason.OTHER, e);
     }
   }
 
@@ -59,22 +59,22 @@ record LibraryDoor(FileSystem files, String root)
             });
   }
 
-  private static Trouble trouble(ErrorCode code) {
+  private static Reason trouble(ErrorCode code) {
     return switch (code) {
-      case NOT_FOUND -> Trouble.MISSING;
-      case ALREADY_EXISTS -> Trouble.EXISTS;
-      case NOT_A_DIRECTORY -> Trouble.NOT_A_DIRECTORY;
-      case IS_A_DIRECTORY -> Trouble.IS_A_DIRECTORY;
-      case DIRECTORY_NOT_EMPTY -> Trouble.NOT_EMPTY;
-      case PERMISSION_DENIED -> Trouble.DENIED;
-      case NOT_PERMITTED -> Trouble.NOT_PERMITTED;
-      case SYMBOLIC_LINK_LOOP -> Trouble.LINK_LOOP;
-      case NAME_TOO_LONG -> Trouble.NAME_TOO_LONG;
-      case INVALID_ARGUMENT -> Trouble.INVALID;
-      case NO_DATA -> Trouble.NO_DATA;
-      case QUOTA_EXCEEDED -> Trouble.OVER_QUOTA;
-      case CROSS_NAMESPACE -> Trouble.OTHER_NAMESPACE;
-      default -> Trouble.OTHER;
+      case NOT_FOUND -> Reason.MISSING;
+      case ALREADY_EXISTS -> Reason.EXISTS;
+      case NOT_A_DIRECTORY -> Reason.NOT_A_DIRECTORY;
+      case IS_A_DIRECTORY -> Reason.IS_A_DIRECTORY;
+      case DIRECTORY_NOT_EMPTY -> Reason.NOT_EMPTY;
+      case PERMISSION_DENIED -> Reason.DENIED;
+      case NOT_PERMITTED -> Reason.NOT_PERMITTED;
+      case SYMBOLIC_LINK_LOOP -> Reason.LINK_LOOP;
+      case NAME_TOO_LONG -> Reason.NAME_TOO_LONG;
+      case INVALID_ARGUMENT -> Reason.INVALID;
+      case NO_DATA -> Reason.NO_DATA;
+      case QUOTA_EXCEEDED -> Reason.OVER_QUOTA;
+      case CROSS_NAMESPACE -> Reason.OTHER_NAMESPACE;
+      default -> Reason.OTHER;
     };
   }
 
@@ -184,7 +184,7 @@ record LibraryDoor(FileSystem files, String root)
         throw new AdapterException(trouble(e.errorCode()), e);
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw new AdapterException(Trouble.OTHER, e);
+        throw new AdapterException(Reason.OTHER, e);
       }
     }
 
@@ -200,7 +200,7 @@ record LibraryDoor(FileSystem files, String root)
 
   @Override
   public void makeDirectory(String path) throws AdapterException {
-    doing(() -> files.makeDirectory(at(path), 0755));
+    doing(() -> files.createDirectory(at(path), 0755));
   }
 
   @Override
@@ -227,7 +227,7 @@ record LibraryDoor(FileSystem files, String root)
   }
 
   @Override
-  public void renameAtOnce(String source, String target) throws AdapterException {
+  public void renameAtomically(String source, String target) throws AdapterException {
     rename(source, target, /* replace= */ true);
   }
 
@@ -256,7 +256,7 @@ record LibraryDoor(FileSystem files, String root)
   }
 
   @Override
-  public void makeSymbolic(String link, String target) throws AdapterException {
+  public void createSymbolic(String link, String target) throws AdapterException {
     doing(() -> files.createSymbolicLink(at(link), target));
   }
 
@@ -266,18 +266,18 @@ record LibraryDoor(FileSystem files, String root)
     return status
         .linkTarget()
         .orElseThrow(
-            () -> new AdapterException(Trouble.NOT_A_LINK, new IllegalArgumentException(link)));
+            () -> new AdapterException(Reason.NOT_A_LINK, new IllegalArgumentException(link)));
   }
 
   @Override
-  public void makeHard(String link, String existing) throws AdapterException {
+  public void createHard(String link, String existing) throws AdapterException {
     doing(() -> files.createLink(at(link), at(existing)));
   }
 
   @Override
   public Status status(String path, boolean follow) throws AdapterException {
     FileStatus found =
-        call(() -> files.stat(at(path), follow ? LinkPolicy.FOLLOW : LinkPolicy.KEEP));
+        call(() -> files.stat(at(path), follow ? LinkPolicy.FOLLOW : LinkPolicy.NO_FOLLOW));
     Kind kind =
         switch (found.type()) {
           case REGULAR -> Kind.FILE;
@@ -322,7 +322,7 @@ record LibraryDoor(FileSystem files, String root)
 
   @Override
   public void set(String path, String name, byte[] value) throws AdapterException {
-    doing(() -> files.attributes().set(at(path), "user." + name, value, Existing.ANY));
+    doing(() -> files.attributes().set(at(path), "user." + name, value, SetMode.ANY));
   }
 
   @Override
@@ -359,6 +359,6 @@ record LibraryDoor(FileSystem files, String root)
     List<AclEntry> list = scope == Scope.ACCESS ? lists.access() : lists.defaults();
     return list.stream()
         .filter(entry -> entry.tag() == Tag.USER)
-        .collect(Collectors.toMap(AclEntry::name, AclEntry::rights));
+        .collect(Collectors.toMap(AclEntry::name, AclEntry::permissions));
   }
 }

@@ -34,7 +34,7 @@ class MountContractTest {
   @BeforeAll
   void mount(LocalCluster cluster, @TempDir Path directory) throws Exception {
     try (Skerry skerry = cluster.connect("alice")) {
-      skerry.files().makeDirectory("/demo/mounted", 0755);
+      skerry.files().createDirectory("/demo/mounted", 0755);
     }
     admin = Optional.of(cluster.connect("admin"));
     admin.get().cluster().createNamespace(NamespaceSpec.of("mounted").withOwner("alice"));
@@ -64,13 +64,13 @@ class MountContractTest {
   @Nested
   class Mounted extends MultiUserContract {
     @Override
-    protected FileSystemAdapter make(String name) throws Exception {
+    protected FileSystemAdapter createAdapter(String name) throws Exception {
       Path made = alice.orElseThrow().dir().resolve(name);
       return at(Files.createDirectory(made));
     }
 
     @Override
-    protected FileSystemAdapter stranger(String name) {
+    protected FileSystemAdapter asOtherUser(String name) {
       return at(bob.orElseThrow().dir().resolve(name));
     }
 
@@ -79,17 +79,17 @@ class MountContractTest {
     }
 
     @Override
-    protected String elsewhere() {
+    protected String directoryInOtherNamespace() {
       return other.orElseThrow().dir().toString();
     }
 
     @Override
-    protected void limit(String name, long bytes, long inodes) throws Exception {
+    protected void setQuota(String name, long bytes, long inodes) throws Exception {
       admin.orElseThrow().files().quotas().set("/demo/mounted/" + name, bytes, inodes);
     }
 
     @Override
-    protected boolean takesAllNames() {
+    protected boolean supportsUnicodeNames() {
       return System.getProperty("sun.jnu.encoding", "").equals("UTF-8");
     }
   }

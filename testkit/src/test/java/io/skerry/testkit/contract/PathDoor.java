@@ -1,6 +1,6 @@
 package io.skerry.testkit.contract;
 
-import io.skerry.testkit.contract.AdapterException.Trouble;
+import io.skerry.testkit.contract.AdapterException.Reason;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -43,21 +43,21 @@ record PathDoor(Path root, AclAdapter acls)
   private static final CopyOption[] PLAIN = {};
 
   /// What failures say that have no class of their own.
-  private static final Map<String, Trouble> WORDS =
+  private static final Map<String, Reason> WORDS =
       Map.ofEntries(
-          Map.entry("Not a directory", Trouble.NOT_A_DIRECTORY),
-          Map.entry("Is a directory", Trouble.IS_A_DIRECTORY),
-          Map.entry("symbolic links", Trouble.LINK_LOOP),
-          Map.entry("File name too long", Trouble.NAME_TOO_LONG),
-          Map.entry("Invalid argument", Trouble.INVALID),
-          Map.entry("Operation not permitted", Trouble.NOT_PERMITTED),
-          Map.entry("Permission denied", Trouble.DENIED),
-          Map.entry("No data available", Trouble.NO_DATA),
-          Map.entry("Disk quota exceeded", Trouble.OVER_QUOTA),
-          Map.entry(" may hold ", Trouble.OVER_QUOTA),
-          Map.entry("No such file", Trouble.MISSING),
-          Map.entry("cross-device", Trouble.OTHER_NAMESPACE),
-          Map.entry(" are apart", Trouble.OTHER_NAMESPACE));
+          Map.entry("Not a directory", Reason.NOT_A_DIRECTORY),
+          Map.entry("Is a directory", Reason.IS_A_DIRECTORY),
+          Map.entry("symbolic links", Reason.LINK_LOOP),
+          Map.entry("File name too long", Reason.NAME_TOO_LONG),
+          Map.entry("Invalid argument", Reason.INVALID),
+          Map.entry("Operation not permitted", Reason.NOT_PERMITTED),
+          Map.entry("Permission denied", Reason.DENIED),
+          Map.entry("No data available", Reason.NO_DATA),
+          Map.entry("Disk quota exceeded", Reason.OVER_QUOTA),
+          Map.entry(" may hold ", Reason.OVER_QUOTA),
+          Map.entry("No such file", Reason.MISSING),
+          Map.entry("cross-device", Reason.OTHER_NAMESPACE),
+          Map.entry(" are apart", Reason.OTHER_NAMESPACE));
 
   PathDoor(Path root) {
     this(root, new ViewAcls(root));
@@ -67,7 +67,7 @@ record PathDoor(Path root, AclAdapter acls)
     try {
       return path.isEmpty() ? root : root.resolve(path);
     } catch (InvalidPathException e) {
-      throw new AdapterException(Trouble.INVALID, e);
+      throw new AdapterException(Reason.INVALID, e);
     }
   }
 
@@ -98,22 +98,22 @@ record PathDoor(Path root, AclAdapter acls)
             });
   }
 
-  private static Trouble trouble(IOException failure) {
+  private static Reason trouble(IOException failure) {
     return switch (failure) {
-      case NoSuchFileException e -> Trouble.MISSING;
-      case FileAlreadyExistsException e -> Trouble.EXISTS;
-      case DirectoryNotEmptyException e -> Trouble.NOT_EMPTY;
-      case NotDirectoryException e -> Trouble.NOT_A_DIRECTORY;
-      case AccessDeniedException e -> Trouble.DENIED;
-      case NotLinkException e -> Trouble.NOT_A_LINK;
-      case AtomicMoveNotSupportedException e -> Trouble.OTHER_NAMESPACE;
+      case NoSuchFileException e -> Reason.MISSING;
+      case FileAlreadyExistsException e -> Reason.EXISTS;
+      case DirectoryNotEmptyException e -> Reason.NOT_EMPTY;
+      case NotDirectoryException e -> Reason.NOT_A_DIRECTORY;
+      case AccessDeniedException e -> Reason.DENIED;
+      case NotLinkException e -> Reason.NOT_A_LINK;
+      case AtomicMoveNotSupportedException e -> Reason.OTHER_NAMESPACE;
       default -> {
         String message = String.valueOf(failure.getMessage());
         yield WORDS.entrySet().stream()
             .filter(word -> message.contains(word.getKey()))
             .map(Map.Entry::getValue)
             .findFirst()
-            .orElse(Trouble.OTHER);
+            .orElse(Reason.OTHER);
       }
     };
   }
@@ -229,7 +229,7 @@ record PathDoor(Path root, AclAdapter acls)
   }
 
   @Override
-  public void renameAtOnce(String source, String target) throws AdapterException {
+  public void renameAtomically(String source, String target) throws AdapterException {
     doing(() -> Files.move(at(source), at(target), StandardCopyOption.ATOMIC_MOVE));
   }
 
@@ -249,7 +249,7 @@ record PathDoor(Path root, AclAdapter acls)
   }
 
   @Override
-  public void makeSymbolic(String link, String target) throws AdapterException {
+  public void createSymbolic(String link, String target) throws AdapterException {
     Path to = root.getFileSystem().getPath(target);
     doing(() -> Files.createSymbolicLink(at(link), to));
   }
@@ -260,7 +260,7 @@ record PathDoor(Path root, AclAdapter acls)
   }
 
   @Override
-  public void makeHard(String link, String existing) throws AdapterException {
+  public void createHard(String link, String existing) throws AdapterException {
     doing(() -> Files.createLink(at(link), at(existing)));
   }
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/// Two programs use the same files and names without locks, and neither fails for it (ADR 0141).
+/// Two programs use the same files and names without locks, and neither fails for it (ADR 0015).
 @ExtendWith(SharedCluster.class)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SharedFilesTest {
@@ -144,7 +144,7 @@ class SharedFilesTest {
     byte[] content = inPieces("far");
     byte[] end = new byte[200 * STEP];
     int from = content.length - end.length;
-    try (FileReader file = alice.files().openHeld(DIR + "far", from, end.length)) {
+    try (FileReader file = alice.files().openWithLease(DIR + "far", from, end.length)) {
       commit("far");
       assertEquals(end.length, file.read(from, end, 0, end.length));
     }
@@ -182,10 +182,10 @@ class SharedFilesTest {
   void directoriesAreMadeThoughTheirTopIsRemovedMeanwhile() throws Exception {
     for (int round = 0; round < ROUNDS; round++) {
       String top = DIR + "top-" + round;
-      alice.files().makeDirectory(top, 0755);
+      alice.files().createDirectory(top, 0755);
       together(
           () -> {
-            alice.files().makeDirectories(top + "/a/b/c", 0755);
+            alice.files().createDirectories(top + "/a/b/c", 0755);
             return true;
           },
           () -> {

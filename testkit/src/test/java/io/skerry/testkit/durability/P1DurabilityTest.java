@@ -56,7 +56,7 @@ class P1DurabilityTest {
       assertFalse(writer.isAlive(), "the writer did not notice that the cluster is gone");
     }
     for (ClusterNode server : cluster.servers()) {
-      assertFalse(server.alive());
+      assertFalse(server.isAlive());
     }
     return acknowledged;
   }

@@ -61,7 +61,7 @@ class P1PowerCutTest {
 
   private void onItsOwnDisk(ClusterNode server) {
     int mebibytes = server.name().startsWith("m") ? METADATA_MEBIBYTES : STORAGE_MEBIBYTES;
-    disks.put(server.name(), PowerCutDisk.under(server.directory().resolve("data"), mebibytes));
+    disks.put(server.name(), PowerCutDisk.mountOver(server.directory().resolve("data"), mebibytes));
   }
 
   @Test
@@ -77,7 +77,7 @@ class P1PowerCutTest {
       othersGoOnWithoutADiskThatFails(cluster, cluster.awaitLeader(1));
       for (int round = 0; round < CUTS; round++) {
         writeUntilThePowerFails(cluster, round);
-        disks.values().forEach(PowerCutDisk::plugIn);
+        disks.values().forEach(PowerCutDisk::powerOn);
         cluster.servers().forEach(server -> cluster.restart(server.name()));
         cluster.awaitLeader(1);
         cluster.awaitStorageNodesUp(ClusterSpec.standard().storage());
@@ -89,7 +89,7 @@ class P1PowerCutTest {
             assertArrayEquals(expected, there, file.getKey() + ", round " + round);
           }
           List<FsckFinding> findings = new ArrayList<>();
-          assertTrue(admin.cluster().examine(findings::add) > 0);
+          assertTrue(admin.cluster().fsck(findings::add) > 0);
           assertEquals(List.of(), findings);
         }
       }
@@ -108,7 +108,7 @@ class P1PowerCutTest {
           acknowledged.put("/demo/hung-" + name + i, i);
         }
       } finally {
-        disk.goOn();
+        disk.resume();
       }
       await()
           .atMost(TIMEOUT)
@@ -121,7 +121,7 @@ class P1PowerCutTest {
   private void othersGoOnWithoutADiskThatFails(LocalCluster cluster, String name) throws Exception {
     PowerCutDisk disk = Optional.ofNullable(disks.get(name)).orElseThrow();
     try (Skerry alice = cluster.connect("alice")) {
-      disk.cut();
+      disk.cutPower();
       for (int i = 0; i < 10; i++) {
         Contents.write(alice.files(), "/demo/" + name + i, Contents.of(i, lengthOf(i)));
         acknowledged.put("/demo/" + name + i, i);
@@ -130,10 +130,10 @@ class P1PowerCutTest {
     try (Skerry admin = cluster.connect("admin")) {
       await().atMost(TIMEOUT).ignoreExceptions().until(() -> down(admin, name));
     }
-    if (cluster.server(name).alive()) {
+    if (cluster.server(name).isAlive()) {
       cluster.kill(name); // it stays away by itself until somebody has looked at the disk
     }
-    disk.plugIn();
+    disk.powerOn();
     cluster.restart(name);
     cluster.awaitStorageNodesUp(ClusterSpec.standard().storage());
   }
@@ -154,7 +154,7 @@ class P1PowerCutTest {
         writers.add(Thread.ofPlatform().start(() -> write(alice, first, enough, failed)));
       }
       assertTrue(enough.await(TIMEOUT.toSeconds(), TimeUnit.SECONDS), "the writers have halted");
-      disks.values().parallelStream().forEach(PowerCutDisk::cut);
+      disks.values().parallelStream().forEach(PowerCutDisk::cutPower);
       failed.set(true);
       cluster.killAll();
       for (Thread writer : writers) {

@@ -82,7 +82,7 @@ class ClockSkewTest {
                 server -> withFakeClock(server, "m"));
         Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
-      alice.files().makeDirectory("/demo/before", 0755);
+      alice.files().createDirectory("/demo/before", 0755);
       for (int hours : List.of(2, -2)) {
         String wrong = cluster.awaitLeader(0);
         clock(wrong).set(Duration.ofHours(hours));
@@ -91,7 +91,7 @@ class ClockSkewTest {
             admin,
             "metadata server " + wrong,
             "(1 h 59|2 h 0) min " + (hours > 0 ? "ahead" : "behind"));
-        alice.files().makeDirectory("/demo/while" + hours, 0755);
+        alice.files().createDirectory("/demo/while" + hours, 0755);
         assertTrue(alice.files().stat("/demo/before").isDirectory());
         clock(wrong).set(Duration.ZERO);
         await().atMost(TIMEOUT).until(() -> clocksNamed(admin) == 0);
@@ -109,14 +109,14 @@ class ClockSkewTest {
 
   private static long clocksNamed(Skerry admin) throws Exception {
     return admin.cluster().health().problems().stream()
-        .filter(problem -> problem.what().contains("clock"))
+        .filter(problem -> problem.description().contains("clock"))
         .count();
   }
 
   /// Gives a server that has not started yet a clock of its own, if its name begins so.
   private void withFakeClock(ClusterNode server, String begins) {
     if (server.name().startsWith(begins)) {
-      clocks.give(server);
+      clocks.install(server);
     }
   }
 
@@ -124,7 +124,7 @@ class ClockSkewTest {
     return clocks.of(name);
   }
 
-  /// ADR 0048, when most of a year is over.
+  /// ADR 0006, when most of a year is over.
   private void getsItsNextCertificate(LocalCluster cluster, String name, String file)
       throws Exception {
     Path certificate = cluster.server(name).directory().resolve(file);
@@ -138,11 +138,11 @@ class ClockSkewTest {
 
   private static void refusesToStart(LocalCluster cluster) {
     cluster.stop("s1");
-    ClusterNode.Ended ended = cluster.server("s1").startRefused();
+    ClusterNode.ExitResult ended = cluster.server("s1").startExpectingFailure();
     assertEquals(1, ended.exitCode());
-    assertEquals(1, ended.error().size(), ended.toString());
-    assertTrue(ended.error().getFirst().contains("clock says"), ended.toString());
-    assertTrue(ended.error().getFirst().contains("the metadata leader's"), ended.toString());
+    assertEquals(1, ended.stderr().size(), ended.toString());
+    assertTrue(ended.stderr().getFirst().contains("clock says"), ended.toString());
+    assertTrue(ended.stderr().getFirst().contains("the metadata leader's"), ended.toString());
   }
 
   /// Measuring takes time, so that an amount shows as it is or a little less.
@@ -154,7 +154,7 @@ class ClockSkewTest {
             () ->
                 admin.cluster().health().problems().stream()
                     .filter(problem -> problem.subject().equals(subject))
-                    .map(HealthReport.Problem::what)
+                    .map(HealthReport.Problem::description)
                     .anyMatch(what -> what.matches(".*its clock is " + amount + ".*")));
   }
 }

@@ -1,7 +1,7 @@
 package io.skerry.testkit.fault;
 
-import io.skerry.localcluster.proxy.Cuts;
 import io.skerry.localcluster.proxy.FaultProxy;
+import io.skerry.localcluster.proxy.Partitions;
 import io.skerry.testkit.cluster.ClusterNode;
 import io.skerry.testkit.cluster.FreePorts;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 /// A network between servers that can be cut while clients reach them all: each stands behind a
 /// relay that knows who calls, as `skerry dev partition` has it.
 public final class CutNetwork implements AutoCloseable {
-  private final Cuts cuts = new Cuts();
+  private final Partitions cuts = new Partitions();
   private final List<ClusterNode> servers = new CopyOnWriteArrayList<>();
   private final List<FaultProxy> relays = new ArrayList<>();
   private final FreePorts ports;
@@ -41,16 +41,16 @@ public final class CutNetwork implements AutoCloseable {
 
   /// Nothing passes between this server and the others any more.
   public void cutOff(String server) {
-    cuts.set(Set.of(server));
+    cuts.setIsolated(Set.of(server));
   }
 
   /// Nothing passes on some connections any more, by the names of who calls and who is called.
   public void cutLines(BiPredicate<String, String> broken) {
-    cuts.setLines(broken);
+    cuts.setBlockedLinks(broken);
   }
 
   public void heal() {
-    cuts.set(Set.of());
+    cuts.setIsolated(Set.of());
   }
 
   @Override
@@ -62,7 +62,7 @@ public final class CutNetwork implements AutoCloseable {
 
   private Map<String, Long> processes() {
     return servers.stream()
-        .filter(ClusterNode::alive)
+        .filter(ClusterNode::isAlive)
         .collect(Collectors.toMap(ClusterNode::name, ClusterNode::pid));
   }
 }

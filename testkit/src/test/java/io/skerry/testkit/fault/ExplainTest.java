@@ -99,7 +99,7 @@ class ExplainTest {
 
   /// While s1 is down.
   private static void namesFilesOutOfReach(CliRun cli) {
-    CliRun.Result now = fsck(cli, "--contents");
+    CliRun.Result now = fsck(cli, "--data");
     assertTrue(now.out().contains(" rows examined"), now.err());
     assertFalse(now.out().contains(FILE), now.out());
 
@@ -107,7 +107,7 @@ class ExplainTest {
     assertEquals(1, foreseen.exitCode(), foreseen.err());
     assertTrue(foreseen.out().contains(FILE + ": 100000 bytes are out of reach"), foreseen.out());
     assertTrue(fsck(cli, "--without", "m1").err().contains("m1 is no storage node"));
-    CliRun.Result denied = cli.run(List.of("--as", "alice", "fsck", "--contents"));
+    CliRun.Result denied = cli.run(List.of("--as", "alice", "fsck", "--data"));
     assertEquals("", denied.out());
     assertEquals(1, denied.errorLines().size(), denied.err());
   }
@@ -140,7 +140,7 @@ class ExplainTest {
 
   private static List<String> subjects(Skerry admin) throws Exception {
     return admin.cluster().health().problems().stream()
-        .filter(it -> it.what().startsWith("down"))
+        .filter(it -> it.description().startsWith("down"))
         .map(HealthReport.Problem::subject)
         .toList();
   }
@@ -158,8 +158,8 @@ class ExplainTest {
     for (HealthReport.Problem problem : report.problems()) {
       CliRun.Result result = cli.run(List.of("explain", problem.subject()));
       assertEquals(0, result.exitCode(), result.err());
-      assertFalse(problem.todo().isEmpty(), problem.toString());
-      assertTrue(result.out().contains("you: " + problem.todo()), result.out());
+      assertFalse(problem.operatorAction().isEmpty(), problem.toString());
+      assertTrue(result.out().contains("you: " + problem.operatorAction()), result.out());
     }
   }
 }

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
-/// Connections without a certificate take no server's descriptors (ADR 0135).
+/// Connections without a certificate take no server's descriptors (ADR 0027).
 @ExclusiveCluster
 @EnabledOnOs(OS.LINUX)
 final class FloodTest {

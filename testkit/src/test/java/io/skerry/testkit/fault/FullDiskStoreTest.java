@@ -77,13 +77,13 @@ class FullDiskStoreTest {
     assertHolds(acknowledged);
     assertTrue(store().find(key(refused)).isEmpty(), "a refused chunk is not there");
     refused = refusedAfter(2_000, SMALL_BLOCKS, acknowledged);
-    assertTrue(store().outOfSpace());
+    assertTrue(store().isOutOfSpace());
     assertHolds(acknowledged);
     assertTrue(store().find(key(refused)).isEmpty(), "a refused chunk is not there");
     assertTrue(store().failure().isEmpty(), "a full disk is no broken disk");
 
     disk.free();
-    await().atMost(TIMEOUT).until(() -> !store().outOfSpace());
+    await().atMost(TIMEOUT).until(() -> !store().isOutOfSpace());
     write(key(500), SMALL_BLOCKS);
     write(key(501), LARGE_BLOCKS);
     acknowledged.add(key(500));
@@ -120,7 +120,7 @@ class FullDiskStoreTest {
         .until(
             () -> {
               measured();
-              return !store().outOfSpace();
+              return !store().isOutOfSpace();
             });
     long before = disk.usableBytes();
     store().delete(key(1)).join();
@@ -158,7 +158,7 @@ class FullDiskStoreTest {
   }
 
   private void measured() throws Exception {
-    var _ = data.orElseThrow().disk(total -> RESERVE_BYTES);
+    var _ = data.orElseThrow().fileSystemStats(total -> RESERVE_BYTES);
   }
 
   private void reopen() throws Exception {
@@ -200,7 +200,7 @@ class FullDiskStoreTest {
       for (EncryptedBlock block : blocks(key, blocks)) {
         write.append(block);
       }
-      var _ = write.encrypt(blocks * BLOCK_BYTES, 7).join();
+      var _ = write.commit(blocks * BLOCK_BYTES, 7).join();
     }
   }
 

@@ -71,7 +71,7 @@ class FullDiskTest {
       assertEquals("degraded", report.status());
       Contents.write(alice.files(), "/demo/while", WHILE);
       await().atMost(TIMEOUT).until(() -> admin.cluster().health().missingReplicas() > 0);
-      assertTrue(cluster.server("s2").alive());
+      assertTrue(cluster.server("s2").isAlive());
       readsFromTheFullOneAlone(cluster, alice);
 
       disks.get(0).fillUpTo(0);
@@ -98,7 +98,7 @@ class FullDiskTest {
                 server -> onSmallDisk(server, "m", METADATA_MEBIBYTES));
         Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
-      alice.files().makeDirectory("/demo/before", 0755);
+      alice.files().createDirectory("/demo/before", 0755);
       String full = cluster.awaitLeader(1);
       disk(full).fillUpTo(LOW_BYTES);
       awaitProblem(admin, "the disk of " + full + " is full");
@@ -106,14 +106,14 @@ class FullDiskTest {
           .atMost(TIMEOUT)
           .until(
               () -> !cluster.awaitLeader(1).equals(full) && !cluster.awaitLeader(0).equals(full));
-      alice.files().makeDirectory("/demo/led-by-another", 0755);
+      alice.files().createDirectory("/demo/led-by-another", 0755);
 
       String ending = aFollower(cluster, all, full);
       disk(ending).fillUpTo(0);
-      await().atMost(TIMEOUT).until(() -> !cluster.server(ending).alive());
+      await().atMost(TIMEOUT).until(() -> !cluster.server(ending).isAlive());
       String last = cluster.server(ending).logTail();
       assertTrue(last.contains("skerry metadata: the disk of"), last);
-      alice.files().makeDirectory("/demo/without-one", 0755);
+      alice.files().createDirectory("/demo/without-one", 0755);
       disk(ending).fillUpTo(0); // its end has given some back
       refusesToStart(cluster.server(ending));
 
@@ -135,7 +135,7 @@ class FullDiskTest {
       await()
           .atMost(TIMEOUT)
           .ignoreException(SkerryException.class)
-          .until(() -> alice.files().makeDirectory("/demo/after", 0755).isDirectory());
+          .until(() -> alice.files().createDirectory("/demo/after", 0755).isDirectory());
       assertEquals(List.of("after", "led-by-another", "without-one"), namesInDemo(cluster));
     }
   }
@@ -152,7 +152,8 @@ class FullDiskTest {
   }
 
   private static void rightsAreTakenAway(Skerry admin) throws Exception {
-    assertEquals(List.of(), admin.cluster().setActing("bob", List.of()).actsFor());
+    assertEquals(
+        List.of(), admin.cluster().setImpersonation("bob", List.of()).impersonationRanges());
     assertTrue(admin.cluster().revokeUser("bob").revokedAt().isPresent());
   }
 
@@ -177,10 +178,10 @@ class FullDiskTest {
   }
 
   private static void refusesToStart(ClusterNode server) throws Exception {
-    ClusterNode.Ended refused = server.startRefused();
+    ClusterNode.ExitResult refused = server.startExpectingFailure();
     assertEquals(1, refused.exitCode());
-    assertEquals(1, refused.error().size(), refused.toString());
-    assertTrue(refused.error().getFirst().contains("free space there"), refused.toString());
+    assertEquals(1, refused.stderr().size(), refused.toString());
+    assertTrue(refused.stderr().getFirst().contains("free space there"), refused.toString());
   }
 
   private static String aFollower(LocalCluster cluster, List<String> all, String butNot) {
@@ -194,7 +195,7 @@ class FullDiskTest {
   /// Puts the data of a server that has not started yet on a small disk, if its name begins so.
   private void onSmallDisk(ClusterNode server, String begins, int mebibytes) {
     if (server.name().startsWith(begins)) {
-      disks.add(SmallDisk.mountUnder(server.directory().resolve("data"), mebibytes));
+      disks.add(SmallDisk.mountPreservingFiles(server.directory().resolve("data"), mebibytes));
     }
   }
 
@@ -228,12 +229,13 @@ class FullDiskTest {
 
   private static long fullDisks(Skerry admin) throws Exception {
     return admin.cluster().health().problems().stream()
-        .filter(problem -> problem.what().startsWith("the disk of"))
+        .filter(problem -> problem.description().startsWith("the disk of"))
         .count();
   }
 
   private static boolean names(HealthReport report, String what) {
     return report.problems().stream()
-        .anyMatch(problem -> problem.what().contains(what) && !problem.todo().isEmpty());
+        .anyMatch(
+            problem -> problem.description().contains(what) && !problem.operatorAction().isEmpty());
   }
 }

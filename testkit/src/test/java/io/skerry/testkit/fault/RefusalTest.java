@@ -235,9 +235,9 @@ class RefusalTest {
 
   /// The one line with which a server ends that is started.
   private static String refusal(String name) {
-    ClusterNode.Ended ended = cluster.server(name).startRefused();
+    ClusterNode.ExitResult ended = cluster.server(name).startExpectingFailure();
     assertEquals(1, ended.exitCode(), ended.toString());
-    List<String> said = ended.error().stream().filter(line -> !line.isBlank()).toList();
+    List<String> said = ended.stderr().stream().filter(line -> !line.isBlank()).toList();
     assertEquals(1, said.size(), ended.toString());
     return said.getFirst();
   }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// A node is waited for while its line is at work, though one frame takes longer than a node may be
-/// silent. Many calls on a better line come to the same: `deploy/checks/thin-line`.
+/// silent. Many calls on a better line come to the same: `deploy/checks/low-bandwidth`.
 class ThinLineTest {
   @Test
   void aFrameMayTakeLongerThanASilence(@TempDir Path directory) throws Exception {
@@ -51,7 +51,7 @@ class ThinLineTest {
   }
 
   private static FaultProxy before(LocalCluster cluster, String node) {
-    FaultProxy line = FaultProxy.before(cluster.server(node).node().address());
+    FaultProxy line = FaultProxy.inFrontOf(cluster.server(node).node().address());
     cluster.awaitStorageNodesUp(1);
     cluster.stop(node);
     cluster.server(node).configure("advertise", line.address());

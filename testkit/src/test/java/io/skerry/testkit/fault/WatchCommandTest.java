@@ -72,9 +72,9 @@ class WatchCommandTest {
   @Test
   void aScriptTakesAPlaceAndGoesOnFromIt(LocalCluster shared) throws Exception {
     try (Skerry alice = shared.connect("alice")) {
-      alice.files().makeDirectory("/demo/script", 0755);
-      String place = output(start("--place", "/demo/script")).get(0);
-      alice.files().makeDirectory("/demo/script/a", 0755);
+      alice.files().createDirectory("/demo/script", 0755);
+      String place = output(start("--cursor", "/demo/script")).get(0);
+      alice.files().createDirectory("/demo/script/a", 0755);
       alice.files().rename("/demo/script/a", "/demo/script/b", false);
 
       List<String> lines = output(start("--from", place, "--until-idle", "1", "/demo/script"));
@@ -92,12 +92,12 @@ class WatchCommandTest {
   @Test
   void itPrintsAtOnceAndEndsWhenItIsToldTo(LocalCluster shared) throws Exception {
     try (Skerry alice = shared.connect("alice")) {
-      alice.files().makeDirectory("/demo/live-script", 0755);
-      String place = output(start("--place", "/demo/live-script")).get(0);
+      alice.files().createDirectory("/demo/live-script", 0755);
+      String place = output(start("--cursor", "/demo/live-script")).get(0);
       Process watch = start("--from", place, "/demo/live-script");
       try (BufferedReader lines = watch.inputReader()) {
         for (int i = 0; i < 3; i++) {
-          alice.files().makeDirectory("/demo/live-script/d" + i, 0755);
+          alice.files().createDirectory("/demo/live-script/d" + i, 0755);
           String line = lines.readLine();
           assertTrue(line.endsWith("/demo/live-script/d" + i), line);
         }
@@ -114,12 +114,12 @@ class WatchCommandTest {
   @Test
   void itEndsWhenNobodyReadsItAnyMore(LocalCluster shared) throws Exception {
     try (Skerry alice = shared.connect("alice")) {
-      alice.files().makeDirectory("/demo/closed-pipe", 0755);
-      String place = output(start("--place", "/demo/closed-pipe")).get(0);
+      alice.files().createDirectory("/demo/closed-pipe", 0755);
+      String place = output(start("--cursor", "/demo/closed-pipe")).get(0);
       Process watch = start("--from", place, "/demo/closed-pipe");
       try {
         watch.getInputStream().close();
-        alice.files().makeDirectory("/demo/closed-pipe/d", 0755);
+        alice.files().createDirectory("/demo/closed-pipe/d", 0755);
         assertTrue(watch.waitFor(20, TimeUnit.SECONDS));
         assertEquals(List.of(), complaints());
       } finally {

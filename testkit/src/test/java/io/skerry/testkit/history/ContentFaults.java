@@ -144,7 +144,7 @@ record ContentFaults(LocalCluster cluster, CutNetwork network, PowerCutDisk disk
       case DISK_SLOW -> slow();
       case DISK_HANGS -> {
         disk.hang();
-        yield disk::goOn;
+        yield disk::resume;
       }
       case DISK_FAILS -> fail(server);
       case DISK_FULL -> fill(server);
@@ -157,22 +157,22 @@ record ContentFaults(LocalCluster cluster, CutNetwork network, PowerCutDisk disk
     disk.hang();
     Runnable breath =
         () -> {
-          disk.goOn();
+          disk.resume();
           disk.hang();
         };
     var _ = timer.scheduleWithFixedDelay(breath, STALL_MILLIS, STALL_MILLIS, TimeUnit.MILLISECONDS);
     return () -> {
       timer.close();
-      disk.goOn();
+      disk.resume();
     };
   }
 
   private Runnable fail(String node) {
-    disk.cut();
+    disk.cutPower();
     awaitDown(node);
     return () -> {
       cluster.kill(node);
-      disk.plugIn();
+      disk.powerOn();
       cluster.restart(node);
     };
   }
@@ -182,7 +182,8 @@ record ContentFaults(LocalCluster cluster, CutNetwork network, PowerCutDisk disk
         admin -> {
           disk.fill(); // again and again: garbage goes meanwhile
           return admin.health().problems().stream()
-              .anyMatch(problem -> problem.what().contains("the disk of " + node + " is full"));
+              .anyMatch(
+                  problem -> problem.description().contains("the disk of " + node + " is full"));
         });
     return disk::free;
   }

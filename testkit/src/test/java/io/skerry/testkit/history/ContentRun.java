@@ -280,8 +280,8 @@ final class ContentRun implements AutoCloseable {
 
   private static void overwrite(
       int client, FileSystem files, History history, Access.Overwrite access) throws IOException {
-    long position = LENGTHS.stream().limit(access.place()).mapToLong(length -> length).sum();
-    byte[] bytes = Pieces.of(access.number(), LENGTHS.get(access.place()));
+    long position = LENGTHS.stream().limit(access.index()).mapToLong(length -> length).sum();
+    byte[] bytes = Pieces.of(access.number(), LENGTHS.get(access.index()));
     CreateOptions options = CreateOptions.defaults().withoutCreating().updating();
     long invoked = System.nanoTime();
     try (FileEditor editor = files.edit(history.path(), options)) {

@@ -74,9 +74,9 @@ class HistoryUnderPartitionsTest {
               network.enter(server);
               if (server.name().equals(ContentFaults.AILING)) {
                 Path data = server.directory().resolve("data");
-                disk = Optional.of(PowerCutDisk.under(data, DISK_MEBIBYTES));
+                disk = Optional.of(PowerCutDisk.mountOver(data, DISK_MEBIBYTES));
               } else if (!ContentFaults.NODES.contains(server.name())) {
-                clocks.give(server);
+                clocks.install(server);
               }
             });
   }

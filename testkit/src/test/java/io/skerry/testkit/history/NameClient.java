@@ -46,7 +46,7 @@ final class NameClient {
         return Optional.of(Event.of(number, operation, refused, invoked, System.nanoTime()));
       }
       boolean question =
-          operation instanceof NameOperation.Look || operation instanceof NameOperation.Enumerate;
+          operation instanceof NameOperation.Lookup || operation instanceof NameOperation.Enumerate;
       return question ? Optional.empty() : Optional.of(Event.unknown(number, operation, invoked));
     }
   }
@@ -54,11 +54,13 @@ final class NameClient {
   private NameOperation draw() {
     String name = name(random.nextInt(NAMES));
     if (random.nextInt(1_000) >= changesPerMille) {
-      return random.nextInt(4) == 0 ? new NameOperation.Enumerate() : new NameOperation.Look(name);
+      return random.nextInt(4) == 0
+          ? new NameOperation.Enumerate()
+          : new NameOperation.Lookup(name);
     }
     int lot = random.nextInt(4);
     if (lot < 2) {
-      return new NameOperation.Make(name);
+      return new NameOperation.Create(name);
     }
     if (lot < 3) {
       return new NameOperation.Remove(name);
@@ -74,13 +76,13 @@ final class NameClient {
 
   private NameResult perform(String directory, NameOperation operation) throws SkerryException {
     switch (operation) {
-      case NameOperation.Make(String name) -> {
-        return new NameResult.Found(files.makeDirectory(directory + '/' + name, 0755).inode());
+      case NameOperation.Create(String name) -> {
+        return new NameResult.Found(files.createDirectory(directory + '/' + name, 0755).inode());
       }
       case NameOperation.Remove(String name) -> files.removeDirectory(directory + '/' + name);
       case NameOperation.Move(String source, String target) ->
           files.rename(directory + '/' + source, directory + '/' + target, false);
-      case NameOperation.Look(String name) -> {
+      case NameOperation.Lookup(String name) -> {
         return new NameResult.Found(files.stat(directory + '/' + name).inode());
       }
       case NameOperation.Enumerate() -> {

@@ -198,7 +198,7 @@ final class NameRun {
   private void makeDirectories() throws SkerryException {
     try (Skerry alice = cluster.connect("alice")) {
       for (int i = 0; i < histories.size(); i++) {
-        alice.files().makeDirectory(directory(i), 0755);
+        alice.files().createDirectory(directory(i), 0755);
       }
     }
   }
@@ -242,7 +242,7 @@ final class NameRun {
         event.ifPresent(e -> add(histories.get(at), e));
         LockSupport.parkNanos(mix.pauseNanos());
       }
-      fromFollowers.add(skerry.metadataCache().nearby());
+      fromFollowers.add(skerry.metadataCache().followerReads());
       fromMemory.add(skerry.metadataCache().hits());
     }
   }

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/// Copies within a mount share content where they can (ADR 0044), and are right where they cannot.
+/// Copies within a mount share content where they can (ADR 0015), and are right where they cannot.
 /// {@link MountUnderFaultsTest} has one that is made without storage nodes.
 class MountCopyTest extends MountScene {
   private static final int LARGE = 64 << 20;

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// A mount whose metadata server lies behind a long line (ADR 0123). Small files come with their
+/// A mount whose metadata server lies behind a long line (ADR 0030). Small files come with their
 /// opens, so the bytes on the line say how many were opened. What saves time may fail on a busy
 /// machine and is tried again; what is read must be right each time.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -80,7 +80,7 @@ class MountFarTest {
           .cluster()
           .createNamespace(NamespaceSpec.of("far").withOwner("alice").withReplicas(1, 1));
     }
-    line = FaultProxy.before(cluster.metadataServers().getFirst());
+    line = FaultProxy.inFrontOf(cluster.metadataServers().getFirst());
     started.push(line);
     line.delayMillis(4);
     alice = cluster.connect("alice");
@@ -106,7 +106,7 @@ class MountFarTest {
   }
 
   private Path filled(String name, IntUnaryOperator size) throws IOException {
-    alice.files().makeDirectories("/far/" + name, 0755);
+    alice.files().createDirectories("/far/" + name, 0755);
     for (int i = 0; i < FILES; i++) {
       Contents.write(
           alice.files(), "/far/" + name + "/" + name(i), Contents.of(i, size.applyAsInt(i)));
@@ -168,7 +168,7 @@ class MountFarTest {
 
   @Test
   void aWriterCanStillGiveUpHisNewFile() throws IOException {
-    alice.files().makeDirectory("/far/given-up", 0755);
+    alice.files().createDirectory("/far/given-up", 0755);
     FileWriter writer = alice.files().create("/far/given-up/05-new", CreateOptions.defaults());
     Path dir = filled("given-up", _ -> SMALL);
     assertTrue(Files.exists(dir.resolve("05-new")));
@@ -189,7 +189,7 @@ class MountFarTest {
     try (ScheduledExecutorService other = Executors.newSingleThreadScheduledExecutor()) {
       for (int millis = 0; millis < 40; millis++) {
         String directory = "race-" + link + millis;
-        files.makeDirectory("/far/" + directory, 0777, 0);
+        files.createDirectory("/far/" + directory, 0777, 0);
         String name = "/far/" + directory + "/x";
         Callable<?> naming =
             () -> link ? files.createSymbolicLink(name, victim) : files.createLink(name, victim);
@@ -227,7 +227,7 @@ class MountFarTest {
     alice
         .files()
         .attributes()
-        .set("/far/attributes/05", "user.a", new byte[0], FileAttributes.Existing.ANY);
+        .set("/far/attributes/05", "user.a", new byte[0], FileAttributes.SetMode.ANY);
     assertEquals(List.of("a"), view.list());
     awaitUsed(filled("later", _ -> SMALL));
     assertEquals(List.of("a"), view.list());
@@ -247,12 +247,12 @@ class MountFarTest {
                   .withLeaderHints(LeaderHints.inMemory());
           try (Skerry bob = Skerry.connect(far.withMetadataCacheBytes(8 << 20))) {
             CachedFiles kept = CachedFiles.of(bob.files());
-            eventually(() -> bob.files().exists("/far") && kept.far("/far"));
+            eventually(() -> bob.files().exists("/far") && kept.isHighLatency("/far"));
             for (String path : List.of("unlisted/00", "unlisted/01", "names/00", "names/01")) {
               assertEquals(0, bob.files().stat("/far/" + path).size());
             }
-            assertFalse(kept.stat("/far/unlisted/19").isPresent());
-            return kept.stat("/far/names/19").isPresent();
+            assertFalse(kept.cachedStatus("/far/unlisted/19").isPresent());
+            return kept.cachedStatus("/far/names/19").isPresent();
           }
         });
   }

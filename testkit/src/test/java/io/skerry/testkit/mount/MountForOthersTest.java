@@ -68,7 +68,7 @@ class MountForOthersTest {
     alice = Optional.of(cluster.connect("alice"));
     alicesNumber = alice.get().cluster().whoAmI().uid();
     remote = "/demo/others-" + test.getTestMethod().orElseThrow().getName();
-    alice.get().files().makeDirectory(remote, 0777);
+    alice.get().files().createDirectory(remote, 0777);
     alice.get().files().setMode(remote, 0777);
   }
 
@@ -76,14 +76,14 @@ class MountForOthersTest {
   void unmount() throws Exception {
     mounts.forEach(MountProcess::close);
     if (admin.isPresent()) {
-      admin.get().cluster().setActing("bob", List.of());
+      admin.get().cluster().setImpersonation("bob", List.of());
       admin.get().close();
     }
     alice.ifPresent(Skerry::close);
   }
 
   private void allow(IdRange... ranges) throws Exception {
-    admin.orElseThrow().cluster().setActing("bob", List.of(ranges));
+    admin.orElseThrow().cluster().setImpersonation("bob", List.of(ranges));
   }
 
   private Path mount(String user) throws IOException {
@@ -153,7 +153,7 @@ class MountForOthersTest {
     refused("Operation not permitted", run(dir, 0, "", "chown 0 common"));
   }
 
-  /// The kernel would let him, if it kept names here as it does for a single user (ADR 0146).
+  /// The kernel would let him, if it kept names here as it does for a single user (ADR 0030).
   @Test
   void nobodyFollowsAnotherThroughAClosedDirectory() throws Exception {
     String script =
@@ -350,6 +350,6 @@ class MountForOthersTest {
                     Files.createDirectory(directory.resolve("folder")).toString()));
     assertEquals(1, result.exitCode());
     assertEquals(1, result.errorLines().size(), result.err());
-    assertTrue(result.err().contains("skerry user act-for alice"), result.err());
+    assertTrue(result.err().contains("skerry user impersonate alice"), result.err());
   }
 }

@@ -52,7 +52,7 @@ class MountPosixTest extends MountScene {
   void whatAnotherClientMovesStaysTheSameForThoseWhoHaveItOpen() throws Exception {
     Path dir = dir("one");
     Files.write(dir.resolve("file"), bytes(5_000));
-    files().makeDirectory(remote + "/inner", 0755);
+    files().createDirectory(remote + "/inner", 0755);
     try (FileChannel open = FileChannel.open(dir.resolve("file"), READ, WRITE)) {
       files().rename(remote + "/file", remote + "/inner/moved", /* replace= */ true);
       open.write(ByteBuffer.wrap(bytes(300)), 5_000);
@@ -242,7 +242,7 @@ class MountPosixTest extends MountScene {
 
   @Test
   void allocatingChecksTheRoomAndExtendsByAHole() throws Exception {
-    files().makeDirectory(remote + "/limited", 0755);
+    files().createDirectory(remote + "/limited", 0755);
     try (Skerry admin = cluster.orElseThrow().connect("admin")) {
       admin.files().quotas().set(remote + "/limited", 1_000, 10);
     }

@@ -66,7 +66,7 @@ abstract class MountScene {
     alice = Optional.of(given.connect("alice"));
     remote =
         "/demo/" + getClass().getSimpleName() + '-' + test.getTestMethod().orElseThrow().getName();
-    files().makeDirectory(remote, 0755);
+    files().createDirectory(remote, 0755);
   }
 
   @AfterEach

@@ -224,7 +224,7 @@ class MountTest extends MountScene {
     IntStream.range(0, count)
         .parallel()
         .forEach(
-            i -> assertDoesNotThrow(() -> files().makeDirectory(remote + "/entry-" + i, 0755)));
+            i -> assertDoesNotThrow(() -> files().createDirectory(remote + "/entry-" + i, 0755)));
     assertEquals(
         IntStream.range(0, count).mapToObj(i -> "entry-" + i).sorted().toList(), names(dir));
     try (Stream<Path> entries = Files.list(dir)) {

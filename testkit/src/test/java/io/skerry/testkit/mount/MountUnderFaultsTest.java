@@ -87,7 +87,7 @@ class MountUnderFaultsTest {
   }
 
   /// The kernel holds pages of a file while it waits for them. That must not keep the mount from
-  /// taking back what it lets the kernel say of the same file (ADR 0039).
+  /// taking back what it lets the kernel say of the same file (ADR 0030).
   @Test
   @Order(1)
   void p2WhatTheKernelKeepsIsTakenBackWhileAReadOfTheSameFileHangs() throws Exception {
@@ -152,7 +152,7 @@ class MountUnderFaultsTest {
     }
   }
 
-  /// Past the kernel's pages, so that nobody but the mount can have fetched ahead (ADR 0116).
+  /// Past the kernel's pages, so that nobody but the mount can have fetched ahead (ADR 0029).
   @Test
   @Order(1)
   void aFileIsFetchedAheadAndReadOnAfterItsStreamHasFailed(@TempDir Path home) throws Exception {

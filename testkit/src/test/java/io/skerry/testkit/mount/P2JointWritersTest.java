@@ -17,8 +17,8 @@ import java.time.Duration;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/// P2 for programs that use one file together through two mounts (ADR 0139), as far as a test can
-/// set the order of their steps. The races are in `deploy/checks/joint-writers`.
+/// P2 for programs that use one file together through two mounts (ADR 0029), as far as a test can
+/// set the order of their steps. The races are in `deploy/checks/concurrent-writers`.
 class P2JointWritersTest extends MountScene {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 

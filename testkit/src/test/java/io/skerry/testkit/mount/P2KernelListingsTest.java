@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 
-/// P2 and P5 while the kernel answers for entries of a listing (ADR 0147). It does so for a moment
+/// P2 and P5 while the kernel answers for entries of a listing (ADR 0030). It does so for a moment
 /// only, so a change that does not wait for its end is seen in some rounds, not in all.
 class P2KernelListingsTest extends MountScene {
   private static final int ROUNDS = 3;
@@ -34,7 +34,7 @@ class P2KernelListingsTest extends MountScene {
 
   @BeforeEach
   void makeFiles() throws IOException {
-    files().makeDirectory(remote + "/d", 0755);
+    files().createDirectory(remote + "/d", 0755);
     for (int i = 0; i < FILES; i++) {
       names.add((1_000 + i) + "x".repeat(i % 252)); // answers end at every kind of place
       files().create(at(names.getLast()), CreateOptions.defaults()).close();

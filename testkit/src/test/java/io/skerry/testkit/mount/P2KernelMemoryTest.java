@@ -19,7 +19,7 @@ import java.util.concurrent.Callable;
 import org.junit.jupiter.api.Test;
 
 /// P2 through two mounts whose kernels answer by themselves as long as nobody has changed anything
-/// (ADR 0039): what one changes the other sees at once.
+/// (ADR 0030): what one changes the other sees at once.
 class P2KernelMemoryTest extends MountScene {
   private static final Duration TIMEOUT = Duration.ofSeconds(40);
 

@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 
-/// P2 and P5 while the kernel goes through directories without asking (ADR 0146). It does so for a
+/// P2 and P5 while the kernel goes through directories without asking (ADR 0030). It does so for a
 /// moment only, so a program keeps walking while the change is on its way.
 class P2KernelNamesTest extends MountScene {
   private static final int ROUNDS = 4;
@@ -35,7 +35,7 @@ class P2KernelNamesTest extends MountScene {
       assertEnds(moved, () -> files().rename(at(moved + "/b"), at(moved + "/c"), false));
 
       String swapped = make("swapped" + round);
-      files().makeDirectory(at(swapped + "/c"), 0755);
+      files().createDirectory(at(swapped + "/c"), 0755);
       assertEnds(swapped, () -> files().exchange(at(swapped + "/c"), at(swapped + "/b")));
 
       String closed = make("closed" + round);
@@ -70,8 +70,8 @@ class P2KernelNamesTest extends MountScene {
   }
 
   private String make(String top) throws IOException {
-    files().makeDirectory(at(top), 0755);
-    files().makeDirectory(at(top + "/b"), 0755);
+    files().createDirectory(at(top), 0755);
+    files().createDirectory(at(top + "/b"), 0755);
     Contents.overwrite(files(), at(top + "/b/file"), bytes(1));
     return top;
   }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
-/// The next leader knows nothing of the names that a kernel keeps (ADR 0146).
+/// The next leader knows nothing of the names that a kernel keeps (ADR 0030).
 @ExtendWith(PrivateCluster.class)
 @Tag("e2e")
 @Requires(Feature.FUSE)

@@ -76,7 +76,7 @@ class P10QuotaTest {
       admin
           .cluster()
           .updateNamespace("full", NamespaceUpdate.builder().quotaBytes(0).quotaInodes(1).build());
-      assertRefused(() -> alice.files().makeDirectory("/full/directory", 0755));
+      assertRefused(() -> alice.files().createDirectory("/full/directory", 0755));
       admin
           .cluster()
           .updateNamespace("full", NamespaceUpdate.builder().quotaBytes(0).quotaInodes(0).build());
@@ -89,8 +89,8 @@ class P10QuotaTest {
     try (Skerry admin = cluster.connect("admin")) {
       admin.cluster().pauseJob("recount", TIMEOUT.multipliedBy(5));
       FileSystem files = admin.files();
-      files.makeDirectory("/demo/grown", 0755);
-      files.makeDirectory("/demo/grown/0", 0755);
+      files.createDirectory("/demo/grown", 0755);
+      files.createDirectory("/demo/grown/0", 0755);
       for (int i = 0; i < 9; i++) {
         files.cloneTree("/demo/grown/0", "/demo/grown/twin", /* keepTimes= */ false);
         files.rename("/demo/grown/twin", "/demo/grown/0/" + i, /* replace= */ false);
@@ -106,9 +106,10 @@ class P10QuotaTest {
       DirectoryQuotaStatus counted =
           await()
               .atMost(TIMEOUT)
-              .until(() -> files.quotas().find("/demo/grown").orElseThrow(), it -> !it.counting());
+              .until(
+                  () -> files.quotas().lookup("/demo/grown").orElseThrow(), it -> !it.scanning());
       assertEquals(1 + 9 * 512, counted.inodes());
-      assertRefused(() -> files.makeDirectory("/demo/grown/8/8/more", 0755));
+      assertRefused(() -> files.createDirectory("/demo/grown/8/8/more", 0755));
       await().atMost(TIMEOUT).until(() -> !healthTellsOfACount(admin));
     }
   }
@@ -120,7 +121,7 @@ class P10QuotaTest {
 
   private static void aDirectoryIsHeldToItsShare(FileSystem files, FileSystem admin)
       throws IOException {
-    files.makeDirectory("/demo/d", 0755);
+    files.createDirectory("/demo/d", 0755);
     assertThrows(SkerryException.class, () -> files.quotas().set("/demo/d", 1, 0));
     admin.quotas().set("/demo/d", 2 * FILE_BYTES, 0);
     Contents.write(files, "/demo/d/one", Contents.shrinking(1, FILE_BYTES));
@@ -129,7 +130,7 @@ class P10QuotaTest {
     files.rename("/demo/d/one", "/demo/out", /* replace= */ false);
     Contents.write(files, "/demo/d/again", Contents.of(4, FILE_BYTES));
     assertRefused(() -> files.rename("/demo/out", "/demo/d/back", false));
-    DirectoryQuotaStatus status = files.quotas().find("/demo/d/two").orElseThrow();
+    DirectoryQuotaStatus status = files.quotas().lookup("/demo/d/two").orElseThrow();
     assertEquals("d", status.name());
     assertEquals(2 * FILE_BYTES, status.contentBytes());
     assertEquals(0, files.space("/demo/d").contentFreeBytes());

@@ -61,7 +61,7 @@ class P10TrashTest {
       FileSystem files = alice.files();
       create(admin, "attic");
       assertTrue(done("--as admin namespace set attic trash=2h").contains("trash=2h"));
-      files.makeDirectories("/attic/photos/2024", 0755);
+      files.createDirectories("/attic/photos/2024", 0755);
       Contents.write(files, "/attic/photos/2024/a", Contents.of(1, LENGTH));
 
       done("rm -r /attic/photos");
@@ -73,7 +73,7 @@ class P10TrashTest {
       assertArrayEquals(Contents.of(1, LENGTH), Contents.read(files, "/attic/photos/2024/a"));
 
       // As programs do it that know nothing of trees.
-      try (FileReader open = files.openHeld("/attic/photos/2024/a")) {
+      try (FileReader open = files.openWithLease("/attic/photos/2024/a")) {
         files.delete("/attic/photos/2024/a");
         files.removeDirectory("/attic/photos/2024");
         files.removeDirectory("/attic/photos");
@@ -142,7 +142,7 @@ class P10TrashTest {
           .cluster()
           .updateNamespace("paused", NamespaceUpdate.builder().trash(Duration.ofDays(1)).build());
       for (int i = 0; i < 100; i++) {
-        files.makeDirectory("/paused/d", 0755);
+        files.createDirectory("/paused/d", 0755);
         files.removeDirectory("/paused/d");
       }
       done("job pause reclaim 10m");

@@ -53,7 +53,7 @@ class PausedJobsTest {
       write(alice, "without");
       await().atMost(TIMEOUT).until(() -> admin.cluster().health().missingReplicas() > 0);
       cluster.restart(NODE);
-      alice.files().deleteTreeForGood("/demo/before");
+      alice.files().deleteTreePermanently("/demo/before");
       // Both travel with the same answers: it does what it is told, and is told of no copies.
       await().atMost(TIMEOUT).until(() -> metric(cluster, "deleted") > 0);
       assertEquals(0, metric(cluster, "fetched"));
@@ -75,7 +75,7 @@ class PausedJobsTest {
   }
 
   private static void write(Skerry alice, String name) throws IOException {
-    alice.files().makeDirectory("/demo/" + name, 0755);
+    alice.files().createDirectory("/demo/" + name, 0755);
     for (int i = 0; i < FILES; i++) {
       Contents.write(alice.files(), "/demo/" + name + "/f" + i, Contents.of(i, BYTES));
     }

@@ -57,13 +57,13 @@ class UpgradeTest {
       assertTrue(cli.run(List.of("upgrade")).out().contains("--finalize"));
       assertNoVoteWithoutALevel(cluster);
       assertEquals(0, cli.run(raise).exitCode());
-      assertEquals(FormatLevel.SYNTHETIC, admin.cluster().upgrade().formatLevel());
+      assertEquals(FormatLevel.SYNTHETIC, admin.cluster().upgradeStatus().formatLevel());
 
       for (String name : List.of("s1", "m1")) {
         cluster.kill(name);
-        cluster.server(name).environment(Map.of());
-        ClusterNode.Ended ended = cluster.server(name).startRefused();
-        assertTrue(ended.error().toString().contains("install a newer version"), ended::toString);
+        cluster.server(name).setEnvironment(Map.of());
+        ClusterNode.ExitResult ended = cluster.server(name).startExpectingFailure();
+        assertTrue(ended.stderr().toString().contains("install a newer version"), ended::toString);
       }
     }
   }
@@ -92,7 +92,7 @@ class UpgradeTest {
 
   private static void upgrade(LocalCluster cluster, String name) {
     cluster.stop(name);
-    cluster.server(name).environment(NEWER);
+    cluster.server(name).setEnvironment(NEWER);
     cluster.restart(name);
   }
 
@@ -101,7 +101,10 @@ class UpgradeTest {
         new UpgradeStatus(
             FormatLevel.NEWEST,
             Map.of("metadata/m1", FormatLevel.SYNTHETIC, "storage/s1", ofStorage));
-    await().atMost(TIMEOUT).ignoreExceptions().until(admin.cluster()::upgrade, expected::equals);
+    await()
+        .atMost(TIMEOUT)
+        .ignoreExceptions()
+        .until(admin.cluster()::upgradeStatus, expected::equals);
   }
 
   private static void assertRefused(CliRun.Result result, String words) {

@@ -72,7 +72,9 @@ class P6RecodingTest {
       admin.files().cloneFile("/old/text", "/old/clone", 0600);
       FileStatus before = admin.files().stat("/old/large");
       cluster.addWorker("w1");
-      await().atMost(TIMEOUT).until(() -> old(calls).codedBytes() == LARGE.length + TEXT.length);
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> old(calls).erasureCodedBytes() == LARGE.length + TEXT.length);
       awaitChunks(cluster, 2 * 4);
       assertThrows(SkerryException.class, () -> calls.drainNode("s4"));
 
@@ -88,7 +90,7 @@ class P6RecodingTest {
       cluster.kill("s1");
       assertEquals(LARGE.length + 2L * TEXT.length, calls.startTranscode("old"));
       await().atMost(TIMEOUT).until(() -> old(calls).transcodeBytes() == 0);
-      assertEquals(0, old(calls).codedBytes());
+      assertEquals(0, old(calls).erasureCodedBytes());
       cluster.restart("s1");
 
       awaitChunks(cluster, 5 * 2);
@@ -123,7 +125,9 @@ class P6RecodingTest {
     cluster.resume("w1");
 
     await().atMost(TIMEOUT).ignoreExceptions().until(() -> old(calls).transcodeBytes() == 0);
-    await().atMost(TIMEOUT).until(() -> old(calls).codedBytes() == LARGE.length + 2L * TEXT.length);
+    await()
+        .atMost(TIMEOUT)
+        .until(() -> old(calls).erasureCodedBytes() == LARGE.length + 2L * TEXT.length);
     // Three of the large file, and the clone has its own.
     awaitChunks(cluster, 5 * 3);
   }

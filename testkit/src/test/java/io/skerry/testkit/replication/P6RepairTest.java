@@ -167,7 +167,7 @@ class P6RepairTest {
 
   /// Begins a file whose first chunk is on each of the three nodes.
   private FileWriter upload(Skerry alice, String path) throws SkerryException {
-    CreateOptions options = CreateOptions.defaults().appearingAtCommit().withAllReceipts();
+    CreateOptions options = CreateOptions.defaults().creatingOnCommit().waitingForAllReplicas();
     FileWriter writer = alice.files().create(path, options);
     writer.write(content(UPLOAD));
     written.put(path, UPLOAD);

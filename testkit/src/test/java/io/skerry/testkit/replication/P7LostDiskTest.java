@@ -47,7 +47,7 @@ class P7LostDiskTest {
       return;
     }
     for (String name : List.of("one", "two", "three")) {
-      disks.add(PowerCutDisk.under(server.directory().resolve(name), DISK_MEBIBYTES));
+      disks.add(PowerCutDisk.mountOver(server.directory().resolve(name), DISK_MEBIBYTES));
     }
     server.configure("dataDir", "[one, two, three]");
     server.configure("diskTimeout", "12s");
@@ -68,11 +68,11 @@ class P7LostDiskTest {
         cluster.stop("s3");
         readAll(admin);
       } finally {
-        disks.get(0).goOn(); // no process ends while it waits for a disk
+        disks.get(0).resume(); // no process ends while it waits for a disk
       }
 
       cluster.kill("s1");
-      disks.get(1).plugIn();
+      disks.get(1).powerOn();
       cluster.restart("s1");
       awaitAllOnce(cluster, 3 * FILES);
       cluster.awaitStorageNodesUp(1);
@@ -82,7 +82,7 @@ class P7LostDiskTest {
   }
 
   private void loseTwo(LocalCluster cluster, Skerry admin) throws IOException {
-    disks.get(1).cut();
+    disks.get(1).cutPower();
     write(admin, FILES, 2 * FILES);
     await().atMost(TIMEOUT).until(() -> lostDisks(admin).contains("/two: "));
     assertEquals(1, StatusPages.metric(cluster, "s1", "skerry_storage_disks_failed"));
@@ -96,7 +96,7 @@ class P7LostDiskTest {
 
   private static String lostDisks(Skerry admin) throws SkerryException {
     return admin.cluster().health().problems().stream()
-        .map(problem -> problem.what())
+        .map(problem -> problem.description())
         .filter(what -> what.startsWith("not all of its disks"))
         .findFirst()
         .orElse("");

@@ -163,7 +163,7 @@ class P9ConvergenceTest {
               () -> {
                 assertThrows(IOException.class, () -> Contents.read(alice.files(), "/demo/rotten"));
                 return admin.cluster().health().problems().stream()
-                    .anyMatch(it -> it.what().contains("of 1 chunks no good copy is known"));
+                    .anyMatch(it -> it.description().contains("of 1 chunks no good copy is known"));
               });
       cluster.stop("s3");
       assertEquals(0, rot("s3", 1), "what has flipped twice is good");
@@ -305,7 +305,7 @@ class P9ConvergenceTest {
     assertFalse(report.status().equals("failed"), report.toString());
     return report.inconsistent() == 0
         && report.missingReplicas() == 0
-        && report.problems().stream().anyMatch(it -> it.doing().equals("they are kept"));
+        && report.problems().stream().anyMatch(it -> it.automaticAction().equals("they are kept"));
   }
 
   private static List<String> subjects(Skerry admin) throws Exception {

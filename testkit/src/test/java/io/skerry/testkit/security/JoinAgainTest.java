@@ -37,10 +37,10 @@ class JoinAgainTest {
     try (Skerry admin = cluster.connect("admin")) {
       admin.cluster().createUser("joiner", 0, List.of());
       String token =
-          admin.cluster().createToken("user", "joiner", "a", "r1", LONG.multipliedBy(10));
+          admin.cluster().createJoinToken("user", "joiner", "a", "r1", LONG.multipliedBy(10));
       String leader = cluster.awaitLeader(0);
       JoinKey key = JoinKey.create();
-      try (FaultProxy proxy = FaultProxy.before(cluster.joinAddress(leader))) {
+      try (FaultProxy proxy = FaultProxy.inFrontOf(cluster.joinAddress(leader))) {
         String behind = at(token, proxy.address());
         proxy.dropRepliesBeyond(bytesOfARefusal(proxy, behind) + 200);
         SkerryException lost =
@@ -52,11 +52,11 @@ class JoinAgainTest {
       JoinedIdentity first = JoinClient.join(token, key, List.of(), LONG);
 
       String access = admin.cluster().createAccessToken("joiner", "", LONG.multipliedBy(10)).text();
-      assertEquals("joiner", TokenLogin.begin(access, LONG).user());
+      assertEquals("joiner", TokenLogin.login(access, LONG).user());
 
       cluster.kill(leader);
       cluster.awaitLeader(0);
-      assertEquals("joiner", TokenLogin.begin(access, LONG).user(), "any leader exchanges it");
+      assertEquals("joiner", TokenLogin.login(access, LONG).user(), "any leader exchanges it");
       JoinedIdentity again = JoinClient.join(token, key, List.of(), LONG);
       assertEquals(serial(first), serial(again));
       assertRefused(token, JoinKey.create());
@@ -68,16 +68,14 @@ class JoinAgainTest {
   private static long bytesOfARefusal(FaultProxy proxy, String token) {
     JoinToken real = JoinToken.parse(token);
     String wrong = Base64.getUrlEncoder().withoutPadding().encodeToString(new byte[32]);
-    JoinToken unknown =
-        new JoinToken(real.cluster(), real.authorityFingerprint(), real.servers(), wrong);
+    JoinToken unknown = new JoinToken(real.cluster(), real.caFingerprint(), real.servers(), wrong);
     assertRefused(unknown.text(), JoinKey.create());
     return proxy.replyBytes();
   }
 
   private static String at(String token, String server) {
     JoinToken real = JoinToken.parse(token);
-    return new JoinToken(
-            real.cluster(), real.authorityFingerprint(), List.of(server), real.secret())
+    return new JoinToken(real.cluster(), real.caFingerprint(), List.of(server), real.secret())
         .text();
   }
 
@@ -96,7 +94,7 @@ class JoinAgainTest {
         new MutualTls(
             Pem.privateKey(identity.privateKey()),
             Pem.certificates(identity.certificateChain()),
-            Pem.certificates(identity.authority()).get(0));
+            Pem.certificates(identity.ca()).get(0));
     ClientConfig config = ClientConfig.of(identity.cluster(), cluster.metadataServers(), tls);
     try (Skerry joiner = Skerry.connect(config)) {
       return joiner.cluster().whoAmI().name();

@@ -48,7 +48,7 @@ class P5AccessTokenTest {
   private static final int LENGTH = 4_000_000;
 
   private static Skerry connect(String token) throws SkerryException {
-    return Skerry.connect(ClientConfig.ofToken(TokenLogin.begin(token, BOUND)));
+    return Skerry.connect(ClientConfig.ofToken(TokenLogin.login(token, BOUND)));
   }
 
   private static boolean open(String token) throws SkerryException {
@@ -129,16 +129,16 @@ class P5AccessTokenTest {
   void alteredAndForeignTokensOpenNothing(LocalCluster cluster) throws Exception {
     try (Skerry alice = cluster.connect("alice")) {
       AccessToken good = AccessToken.parse(token(alice, LIFE).text());
-      JoinToken place = good.place();
+      JoinToken place = good.joinToken();
       String secret = Base64.getUrlEncoder().withoutPadding().encodeToString(new byte[32]);
       String authority = "0".repeat(64);
       assertRefused(ErrorCode.TOKEN_REFUSED, () -> connect(new AccessToken("bob", place).text()));
       assertRefused(
           ErrorCode.TOKEN_REFUSED,
-          () -> connect(at(place.cluster(), place.authorityFingerprint(), place, secret)));
+          () -> connect(at(place.cluster(), place.caFingerprint(), place, secret)));
       assertRefused(
           ErrorCode.WRONG_CLUSTER,
-          () -> connect(at("other", place.authorityFingerprint(), place, place.secret())));
+          () -> connect(at("other", place.caFingerprint(), place, place.secret())));
       assertRefused(
           ErrorCode.UNAUTHENTICATED,
           () -> connect(at(place.cluster(), authority, place, place.secret())));
@@ -184,7 +184,7 @@ class P5AccessTokenTest {
     try (Skerry admin = cluster.connect("admin");
         Skerry alice = cluster.connect("alice")) {
       admin.cluster().createNamespace(NamespaceSpec.of("scoped").withOwner("alice"));
-      alice.files().makeDirectory("/scoped/d", 0755);
+      alice.files().createDirectory("/scoped/d", 0755);
       Contents.write(alice.files(), "/demo/for-readers", Contents.of(4, LENGTH));
       TokenScope scope = new TokenScope(/* readOnly= */ true, "demo");
       NewAccessToken made = alice.cluster().createAccessToken("", "reader", LIFE, scope);
@@ -192,7 +192,7 @@ class P5AccessTokenTest {
       try (Skerry program = connect(made.text())) {
         FileSystem files = program.files();
         assertArrayEquals(Contents.of(4, LENGTH), Contents.read(files, "/demo/for-readers"));
-        assertDenied(() -> files.makeDirectory("/demo/new", 0755));
+        assertDenied(() -> files.createDirectory("/demo/new", 0755));
         assertDenied(() -> files.create("/demo/new", CreateOptions.defaults()));
         assertDenied(() -> files.edit("/demo/for-readers", CreateOptions.defaults().overwriting()));
         assertDenied(() -> files.setMode("/demo/for-readers", 0777));
@@ -202,7 +202,7 @@ class P5AccessTokenTest {
       TokenScope writer = new TokenScope(/* readOnly= */ false, "scoped");
       try (Skerry program =
           connect(alice.cluster().createAccessToken("", "writer", LIFE, writer).text())) {
-        program.files().makeDirectory("/scoped/new", 0755);
+        program.files().createDirectory("/scoped/new", 0755);
         assertDenied(() -> program.files().stat("/demo/for-readers"));
       }
       assertRefused(

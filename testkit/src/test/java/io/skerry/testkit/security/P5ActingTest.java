@@ -76,8 +76,8 @@ class P5ActingTest {
   }
 
   private void allow(IdRange... ranges) throws SkerryException {
-    UserAccount set = admin.orElseThrow().cluster().setActing("bob", List.of(ranges));
-    assertEquals(List.of(ranges), set.actsFor());
+    UserAccount set = admin.orElseThrow().cluster().setImpersonation("bob", List.of(ranges));
+    assertEquals(List.of(ranges), set.impersonationRanges());
     boolean allowed = ranges.length > 0;
     // Each server reads its own replica of group 0, which is a moment behind the leader's.
     await().atMost(TIMEOUT).until(() -> acts() == allowed);
@@ -96,7 +96,7 @@ class P5ActingTest {
   }
 
   private FileSystem as(PosixUser user) {
-    return gateway.orElseThrow().files().actingFor(user);
+    return gateway.orElseThrow().files().impersonate(user);
   }
 
   private static void refused(ErrorCode expected, Callable<?> call) {
@@ -118,7 +118,7 @@ class P5ActingTest {
   private static List<Callable<?>> looks(FileSystem files, String directory) {
     return List.of(
         () -> files.list(directory),
-        () -> CachedFiles.of(files).find(directory + "/f"),
+        () -> CachedFiles.of(files).lookup(directory + "/f"),
         () -> files.exists(directory + "/missing"),
         () -> files.attributes().list(directory + "/f"),
         () -> files.attributes().acl(directory + "/f"),
@@ -131,7 +131,7 @@ class P5ActingTest {
         .until(
             () -> {
               long hits = client.metadataCache().hits();
-              List<Callable<?>> looks = looks(client.files().actingFor(user), directory);
+              List<Callable<?>> looks = looks(client.files().impersonate(user), directory);
               for (Callable<?> look : looks) {
                 look.call();
               }
@@ -143,21 +143,23 @@ class P5ActingTest {
   void whatIsKeptForAnotherIsHisAloneWithTheseGroups() throws Exception {
     String directory = "/demo/acting-group";
     FileSystem root = admin.orElseThrow().files();
-    root.makeDirectory(directory, 0750);
+    root.createDirectory(directory, 0750);
     root.setOwner(directory, Optional.empty(), Optional.of("47200"));
     write(root, directory + "/f", 0644);
     try (Skerry client = remembering()) {
       FileSystem own = client.files();
       PosixUser withoutGroup = new PosixUser(STRANGER, STRANGER, List.of());
-      for (FileSystem other : List.of(own, own.actingFor(aliceHere), own.actingFor(withoutGroup))) {
+      for (FileSystem other :
+          List.of(own, own.impersonate(aliceHere), own.impersonate(withoutGroup))) {
         awaitKept(client, stranger, directory);
-        assertEquals(Optional.empty(), CachedFiles.of(other).stat(directory + "/f"));
+        assertEquals(Optional.empty(), CachedFiles.of(other).cachedStatus(directory + "/f"));
         looks(other, directory).forEach(look -> refused(ErrorCode.PERMISSION_DENIED, look));
         refused(
-            ErrorCode.PERMISSION_DENIED, () -> CachedFiles.of(other).openAhead(directory + "/f"));
+            ErrorCode.PERMISSION_DENIED,
+            () -> CachedFiles.of(other).prefetchFile(directory + "/f"));
       }
       root.setMode(directory, 0700);
-      looks(own.actingFor(stranger), directory)
+      looks(own.impersonate(stranger), directory)
           .forEach(look -> refused(ErrorCode.PERMISSION_DENIED, look));
     }
   }
@@ -165,18 +167,18 @@ class P5ActingTest {
   @Test
   void whatIsKeptEndsWithTheRightToActAndNotByItsAge() throws Exception {
     String directory = "/demo/acting-ended";
-    alice.orElseThrow().files().makeDirectory(directory, 0755);
+    alice.orElseThrow().files().createDirectory(directory, 0755);
     write(alice.orElseThrow().files(), directory + "/f", 0644);
     try (Skerry client = remembering()) {
       awaitKept(client, stranger, directory);
       allow();
-      FileSystem his = client.files().actingFor(stranger);
+      FileSystem his = client.files().impersonate(stranger);
       await()
           .atMost(Duration.ofSeconds(12)) // an answer lives for 20
           .untilAsserted(
               () ->
                   refused(
-                      ErrorCode.NOT_PERMITTED, () -> CachedFiles.of(his).find(directory + "/f")));
+                      ErrorCode.NOT_PERMITTED, () -> CachedFiles.of(his).lookup(directory + "/f")));
     }
   }
 
@@ -200,7 +202,7 @@ class P5ActingTest {
 
   @Test
   void numbersThatAreNobodysOwnFilesToo() throws Exception {
-    alice.orElseThrow().files().makeDirectory("/demo/acting-open", 0777);
+    alice.orElseThrow().files().createDirectory("/demo/acting-open", 0777);
     alice.orElseThrow().files().setMode("/demo/acting-open", 0777);
     write(as(stranger), "/demo/acting-open/f", 0640);
     FileStatus made = as(stranger).stat("/demo/acting-open/f");
@@ -214,7 +216,7 @@ class P5ActingTest {
   @Test
   void onlyTheClusterSaysWhoIsInItsGroups() throws Exception {
     admin.orElseThrow().cluster().createGroup("acting-staff", 47_300);
-    alice.orElseThrow().files().makeDirectory("/demo/acting-staff", 0777);
+    alice.orElseThrow().files().createDirectory("/demo/acting-staff", 0777);
     alice.orElseThrow().files().setMode("/demo/acting-staff", 0777);
     write(admin.orElseThrow().files(), "/demo/acting-staff/f", 0640);
     admin
@@ -235,13 +237,14 @@ class P5ActingTest {
     refused(ErrorCode.NOT_PERMITTED, () -> as(new PosixUser(0, 0, List.of())).stat("/demo"));
     refused(
         ErrorCode.NOT_PERMITTED,
-        () -> alice.orElseThrow().files().actingFor(stranger).stat("/demo"));
-    FileSystem byAdmin = admin.orElseThrow().files().actingFor(stranger);
+        () -> alice.orElseThrow().files().impersonate(stranger).stat("/demo"));
+    FileSystem byAdmin = admin.orElseThrow().files().impersonate(stranger);
     write(alice.orElseThrow().files(), "/demo/acting-admin", 0600);
     refused(ErrorCode.PERMISSION_DENIED, () -> byAdmin.open("/demo/acting-admin"));
     refused(
         ErrorCode.NOT_PERMITTED,
-        () -> admin.orElseThrow().files().actingFor(new PosixUser(0, 0, List.of())).stat("/demo"));
+        () ->
+            admin.orElseThrow().files().impersonate(new PosixUser(0, 0, List.of())).stat("/demo"));
   }
 
   @Test
@@ -264,10 +267,13 @@ class P5ActingTest {
 
   @Test
   void whatIsKeptForTheClientsOwnUserIsNotToldToAnother() throws Exception {
-    alice.orElseThrow().files().makeDirectory("/demo/acting-kept", 0700);
+    alice.orElseThrow().files().createDirectory("/demo/acting-kept", 0700);
     write(alice.orElseThrow().files(), "/demo/acting-kept/f", 0600);
     ClientConfig config = cluster.config("alice", "a").withMetadataCacheBytes(16 << 20);
-    admin.orElseThrow().cluster().setActing("alice", List.of(new IdRange(STRANGER, STRANGER)));
+    admin
+        .orElseThrow()
+        .cluster()
+        .setImpersonation("alice", List.of(new IdRange(STRANGER, STRANGER)));
     try (Skerry keeping = Skerry.connect(config)) {
       await()
           .atMost(TIMEOUT)
@@ -276,7 +282,7 @@ class P5ActingTest {
                 keeping.files().stat("/demo/acting-kept/f");
                 return keeping.metadataCache().hits() > 0;
               });
-      FileSystem others = keeping.files().actingFor(stranger);
+      FileSystem others = keeping.files().impersonate(stranger);
       await()
           .atMost(TIMEOUT)
           .ignoreExceptionsMatching(P5ActingTest::notYet)
@@ -284,7 +290,7 @@ class P5ActingTest {
       refused(ErrorCode.PERMISSION_DENIED, () -> others.stat("/demo/acting-kept/f"));
       assertEquals(3, keeping.files().stat("/demo/acting-kept/f").size());
     } finally {
-      admin.orElseThrow().cluster().setActing("alice", List.of());
+      admin.orElseThrow().cluster().setImpersonation("alice", List.of());
     }
   }
 

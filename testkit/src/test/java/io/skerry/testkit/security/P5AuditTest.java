@@ -51,10 +51,10 @@ class P5AuditTest {
         Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {
       FileSystem files = alice.files();
-      long inode = files.makeDirectory("/demo/a b", 0700).inode();
+      long inode = files.createDirectory("/demo/a b", 0700).inode();
       files.rename("/demo/a b", "/demo/c", /* replace= */ false);
       byte[] value = "hidden".getBytes(StandardCharsets.UTF_8);
-      files.attributes().set("/demo/c", "user.note", value, FileAttributes.Existing.ANY);
+      files.attributes().set("/demo/c", "user.note", value, FileAttributes.SetMode.ANY);
       assertEquals(List.of(), files.list("/demo/c").toList());
       assertThrows(SkerryException.class, () -> files.delete("/demo/none"));
       assertThrows(SkerryException.class, () -> bob.files().list("/demo/c").toList());

@@ -12,10 +12,10 @@ import io.grpc.stub.BlockingClientCall;
 import io.grpc.stub.ClientCalls;
 import io.skerry.client.Skerry;
 import io.skerry.client.config.ClientConfig;
-import io.skerry.proto.rpc.AnswerBatch;
 import io.skerry.proto.rpc.Call;
-import io.skerry.proto.rpc.CallAnswer;
 import io.skerry.proto.rpc.CallBatch;
+import io.skerry.proto.rpc.CallReply;
+import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.rpc.ClusterServiceGrpc;
 import io.skerry.proto.rpc.FileRef;
@@ -59,8 +59,8 @@ class P5CallLineTest {
   void make() throws Exception {
     try (Skerry alice = cluster.connect("alice")) {
       if (!alice.files().exists("/demo/line-private")) {
-        alice.files().makeDirectory("/demo/line-private", 0700);
-        alice.files().makeDirectory("/demo/line-private/inner", 0700);
+        alice.files().createDirectory("/demo/line-private", 0700);
+        alice.files().createDirectory("/demo/line-private/inner", 0700);
       }
     }
   }
@@ -70,7 +70,7 @@ class P5CallLineTest {
     channels.forEach(ManagedChannel::shutdownNow);
   }
 
-  private BlockingClientCall<CallBatch, AnswerBatch> stream(String user, String server)
+  private BlockingClientCall<CallBatch, CallReplyBatch> stream(String user, String server)
       throws Exception {
     ClientConfig config = cluster.config(user, "a");
     ManagedChannel channel =
@@ -81,29 +81,29 @@ class P5CallLineTest {
     channels.add(channel);
     return ClientCalls.blockingBidiStreamingCall(
         channel,
-        CallServiceGrpc.getCallsMethod(),
+        CallServiceGrpc.getMultiplexMethod(),
         CallOptions.DEFAULT.withDeadlineAfter(TIMEOUT_SECONDS, TimeUnit.SECONDS));
   }
 
   /// Sends the calls as one message and waits for an answer to each.
-  private static Map<Long, CallAnswer> ask(
-      BlockingClientCall<CallBatch, AnswerBatch> stream, Call... calls) throws Exception {
+  private static Map<Long, CallReply> ask(
+      BlockingClientCall<CallBatch, CallReplyBatch> stream, Call... calls) throws Exception {
     stream.write(CallBatch.newBuilder().addAllCalls(List.of(calls)).build());
-    Map<Long, CallAnswer> responses = new TreeMap<>();
+    Map<Long, CallReply> responses = new TreeMap<>();
     while (responses.size() < calls.length) {
-      for (CallAnswer response : stream.read().getAnswersList()) {
-        assertEquals(null, responses.put(response.getNumber(), response), "answered twice");
+      for (CallReply response : stream.read().getRepliesList()) {
+        assertEquals(null, responses.put(response.getCallId(), response), "answered twice");
       }
     }
     return responses;
   }
 
   /// The same at the server that leads the group of /demo.
-  private Map<Long, CallAnswer> askLeader(String user, Call... calls) throws Exception {
+  private Map<Long, CallReply> askLeader(String user, Call... calls) throws Exception {
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (true) {
       for (String server : cluster.metadataServers()) {
-        Map<Long, CallAnswer> responses = ask(stream(user, server), calls);
+        Map<Long, CallReply> responses = ask(stream(user, server), calls);
         if (responses.values().stream()
             .noneMatch(it -> code(it).equals(Optional.of(ErrorCode.NOT_LEADER)))) {
           return responses;
@@ -115,11 +115,11 @@ class P5CallLineTest {
     }
   }
 
-  private static CallAnswer answer(Map<Long, CallAnswer> responses, long number) {
+  private static CallReply answer(Map<Long, CallReply> responses, long number) {
     return Optional.ofNullable(responses.get(number)).orElseThrow();
   }
 
-  private static Optional<ErrorCode> code(CallAnswer response) {
+  private static Optional<ErrorCode> code(CallReply response) {
     return response.hasError()
         ? Optional.of(ErrorCode.ofNumber(response.getError().getCode()))
         : Optional.empty();
@@ -127,9 +127,9 @@ class P5CallLineTest {
 
   private static Call call(long number, String method, ByteString request) {
     return Call.newBuilder()
-        .setNumber(number)
+        .setCallId(number)
         .setMethod(method)
-        .setPatienceMillis(5_000)
+        .setTimeoutMillis(5_000)
         .setRequest(request)
         .build();
   }
@@ -141,7 +141,7 @@ class P5CallLineTest {
 
   @Test
   void eachCallHasItsOwnAnswer() throws Exception {
-    Map<Long, CallAnswer> responses =
+    Map<Long, CallReply> responses =
         askLeader(
             "alice",
             stat(11, "line-private"),
@@ -163,10 +163,10 @@ class P5CallLineTest {
   void theCallersRightsDecideAndActingForOthersIsARight() throws Exception {
     byte[] claim = new Impersonation(47_111, 47_111, List.of()).bytes();
     Call forAnother =
-        stat(2, "line-private").toBuilder().setBehalf(ByteString.copyFrom(claim)).build();
+        stat(2, "line-private").toBuilder().setImpersonation(ByteString.copyFrom(claim)).build();
     Call forNobody =
-        stat(3, "line-private").toBuilder().setBehalf(ByteString.copyFromUtf8("x")).build();
-    Map<Long, CallAnswer> responses =
+        stat(3, "line-private").toBuilder().setImpersonation(ByteString.copyFromUtf8("x")).build();
+    Map<Long, CallReply> responses =
         askLeader("bob", stat(1, "line-private", "inner"), forAnother, forNobody);
     assertEquals(Optional.of(ErrorCode.PERMISSION_DENIED), code(answer(responses, 1)));
     assertEquals(Optional.of(ErrorCode.NOT_PERMITTED), code(answer(responses, 2)));
@@ -176,7 +176,7 @@ class P5CallLineTest {
   @Test
   void nothingButCallsOnNamesIsTakenAndNonsenseHarmsNoOtherCall() throws Exception {
     ByteString nonsense = ByteString.copyFrom(new byte[] {(byte) 0xff, 1, 2});
-    Map<Long, CallAnswer> responses =
+    Map<Long, CallReply> responses =
         askLeader(
             "alice",
             call(1, ClusterServiceGrpc.getDescribeClusterMethod().getFullMethodName(), nonsense),
@@ -191,7 +191,7 @@ class P5CallLineTest {
             Status.Code.UNIMPLEMENTED.value(),
             Status.Code.INVALID_ARGUMENT.value(),
             Status.Code.OK.value());
-    assertEquals(expected, responses.values().stream().map(CallAnswer::getStatus).toList());
+    assertEquals(expected, responses.values().stream().map(CallReply::getStatus).toList());
   }
 
   @Test
@@ -200,7 +200,7 @@ class P5CallLineTest {
     for (int i = 0; i < 4_001; i++) {
       tooMany.addCalls(stat(i, "line-private"));
     }
-    BlockingClientCall<CallBatch, AnswerBatch> stream =
+    BlockingClientCall<CallBatch, CallReplyBatch> stream =
         stream("alice", cluster.metadataServers().get(0));
     stream.write(tooMany.build());
     Exception refused = assertThrows(Exception.class, stream::read);

@@ -57,7 +57,7 @@ class P5HandMadeClientTest {
   private static final List<MethodDescriptor<?, ?>> SILENT =
       List.of(
           NamespaceServiceGrpc.getStatMethod(),
-          CallServiceGrpc.getCallsMethod(),
+          CallServiceGrpc.getMultiplexMethod(),
           SessionServiceGrpc.getDelegateMethod());
   private static final int CONNECTIONS = 4;
   private static final int LARGE_CALLS = 8;
@@ -95,7 +95,7 @@ class P5HandMadeClientTest {
   private MutualTls byToken(String user, TokenScope scope) throws IOException {
     try (Skerry admin = cluster.connect("admin")) {
       String token = admin.cluster().createAccessToken(user, "", Duration.ofHours(1), scope).text();
-      return ClientConfig.ofToken(TokenLogin.begin(token, TIMEOUT)).tls();
+      return ClientConfig.ofToken(TokenLogin.login(token, TIMEOUT)).tls();
     }
   }
 
@@ -131,7 +131,7 @@ class P5HandMadeClientTest {
     await().atMost(TIMEOUT).until(() -> refused.get() >= CALLS_OF_A_CONNECTION);
 
     try (Skerry alice = cluster.connect("alice")) {
-      alice.files().makeDirectory("/demo/beside-the-greedy", 0755);
+      alice.files().createDirectory("/demo/beside-the-greedy", 0755);
     }
   }
 
@@ -152,7 +152,7 @@ class P5HandMadeClientTest {
     String leader = leader();
     try (Skerry alice = cluster.connect("alice")) {
       String token = alice.cluster().createAccessToken("", "", Duration.ofSeconds(15)).text();
-      MutualTls tls = ClientConfig.ofToken(TokenLogin.begin(token, TIMEOUT)).tls();
+      MutualTls tls = ClientConfig.ofToken(TokenLogin.login(token, TIMEOUT)).tls();
 
       assertAllEnd(Status.Code.UNAVAILABLE, beginSilent(channel(tls, leader)));
     }
@@ -223,16 +223,16 @@ class P5HandMadeClientTest {
   void whatIsAnsweredCountsNoMore() throws Exception {
     ManagedChannel channel = channel(newUser("steady"), leader());
     ListRequest large = padded(2);
-    var line = CallServiceGrpc.newBlockingV2Stub(channel).calls();
+    var line = CallServiceGrpc.newBlockingV2Stub(channel).multiplex();
     for (int i = 0; i < LARGE_CALLS; i++) {
       assertAnswered(channel, large);
       Call.Builder call =
           Call.newBuilder()
-              .setNumber(i)
+              .setCallId(i)
               .setMethod(NamespaceServiceGrpc.getListMethod().getFullMethodName())
               .setRequest(large.toByteString());
       line.write(CallBatch.newBuilder().addCalls(call).build());
-      assertEquals(i, line.read(TIMEOUT.toSeconds(), TimeUnit.SECONDS).getAnswers(0).getNumber());
+      assertEquals(i, line.read(TIMEOUT.toSeconds(), TimeUnit.SECONDS).getReplies(0).getCallId());
     }
     assertEquals(Optional.empty(), refusal(channel, padded(6)), "too long to be looked at");
   }

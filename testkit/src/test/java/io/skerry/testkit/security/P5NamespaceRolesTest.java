@@ -111,7 +111,8 @@ class P5NamespaceRolesTest {
           .atMost(REVOCATION_BOUND)
           .until(
               () ->
-                  CachedFiles.of(keeping.files()).statKept(file).untilNanos() - System.nanoTime()
+                  CachedFiles.of(keeping.files()).statWithLease(file).untilNanos()
+                          - System.nanoTime()
                       > 0);
 
       alice.cluster().grantRole("roles-none", "everybody", NamespaceRole.NONE);
@@ -126,7 +127,7 @@ class P5NamespaceRolesTest {
     }
     UserAccount account = bob.cluster().whoAmI();
     PosixUser asBob = new PosixUser(account.uid(), account.uid(), List.of());
-    assertDenied(() -> admin.files().actingFor(asBob).stat(file));
+    assertDenied(() -> admin.files().impersonate(asBob).stat(file));
     List<String> seen = new ArrayList<>();
     bob.files().list("/").forEach(root -> seen.add(root.name()));
     assertTrue(seen.contains("demo") && !seen.contains("roles-none"), seen::toString);
@@ -146,9 +147,9 @@ class P5NamespaceRolesTest {
     alice.cluster().grantRole("roles-crew", "everybody", NamespaceRole.NONE);
     CliRun cli = CliRun.of(cluster, home, List.of("admin"));
     String token = admin.cluster().createAccessToken("hand", "", Duration.ofHours(1)).text();
-    ClientConfig config = ClientConfig.ofToken(TokenLogin.begin(token, REVOCATION_BOUND));
+    ClientConfig config = ClientConfig.ofToken(TokenLogin.login(token, REVOCATION_BOUND));
     // As a mount does for a process that still has the group.
-    FileSystem forHim = admin.files().actingFor(new PosixUser(hand.uid(), gid, List.of(gid)));
+    FileSystem forHim = admin.files().impersonate(new PosixUser(hand.uid(), gid, List.of(gid)));
     try (Skerry keeping = Skerry.connect(config.withMetadataCacheBytes(1 << 20))) {
       assertDenied(() -> keeping.files().stat(file));
 
@@ -159,7 +160,8 @@ class P5NamespaceRolesTest {
           .ignoreException(SkerryException.class)
           .until(
               () ->
-                  CachedFiles.of(keeping.files()).statKept(file).untilNanos() - System.nanoTime()
+                  CachedFiles.of(keeping.files()).statWithLease(file).untilNanos()
+                          - System.nanoTime()
                       > 0);
       assertArrayEquals(CONTENT, Contents.read(forHim, file));
 

@@ -61,9 +61,7 @@ class P5PermissionTest {
   @Test
   void everyPortButTheJoinPortRefusesACallerWithoutCertificate() throws Exception {
     SslContext anonymous =
-        GrpcSslContexts.forClient()
-            .trustManager(cluster.config("alice", "a").tls().authority())
-            .build();
+        GrpcSslContexts.forClient().trustManager(cluster.config("alice", "a").tls().ca()).build();
     for (String address : cluster.metadataServers()) {
       assertRefused(address, anonymous, ServerNames.ofRole(Role.METADATA));
     }
@@ -155,7 +153,7 @@ class P5PermissionTest {
       assertEquals(3, Contents.read(bob.files(), "/demo/readable").length);
       assertEquals(ErrorCode.PERMISSION_DENIED, denied(() -> bob.files().delete("/demo/readable")));
       assertEquals(
-          ErrorCode.PERMISSION_DENIED, denied(() -> bob.files().makeDirectory("/demo/d", 0755)));
+          ErrorCode.PERMISSION_DENIED, denied(() -> bob.files().createDirectory("/demo/d", 0755)));
       assertEquals(
           ErrorCode.PERMISSION_DENIED,
           denied(() -> Contents.overwrite(bob.files(), "/demo/readable", new byte[1])));
@@ -174,26 +172,26 @@ class P5PermissionTest {
   void behindAClosedDoorNoHandleFollowsFromAnother() throws Exception {
     try (Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {
-      alice.files().makeDirectory("/demo/door", 0755);
+      alice.files().createDirectory("/demo/door", 0755);
       Contents.write(alice.files(), "/demo/door/file", new byte[] {1, 2, 3});
       alice.files().setMode("/demo/door/file", 0666);
       FileSystem bobs = bob.files();
-      try (FileReader first = bobs.openHeld("/demo/door/file")) {
+      try (FileReader first = bobs.openWithLease("/demo/door/file")) {
         alice.files().setMode("/demo/door", 0700);
-        try (FileReader reader = bobs.open(first.byNumber());
+        try (FileReader reader = bobs.open(first.inodePath());
             FileEditor editor =
                 bobs.edit(
-                    first.byNumber(), CreateOptions.defaults().updating().withoutCreating())) {
-          assertEquals(ErrorCode.CAPABILITY_REFUSED, denied(() -> bobs.open(reader.byNumber())));
-          assertEquals(ErrorCode.CAPABILITY_REFUSED, denied(() -> bobs.open(editor.byNumber())));
+                    first.inodePath(), CreateOptions.defaults().updating().withoutCreating())) {
+          assertEquals(ErrorCode.CAPABILITY_REFUSED, denied(() -> bobs.open(reader.inodePath())));
+          assertEquals(ErrorCode.CAPABILITY_REFUSED, denied(() -> bobs.open(editor.inodePath())));
           assertEquals(
               ErrorCode.CAPABILITY_REFUSED,
-              denied(() -> bobs.createLink("/demo/round-the-door", reader.byNumber())));
+              denied(() -> bobs.createLink("/demo/round-the-door", reader.inodePath())));
           editor.write(3, new byte[] {4}, 0, 1);
           editor.sync();
 
           alice.files().rename("/demo/door/file", "/demo/before-the-door", false);
-          assertEquals(4, Contents.read(bobs, reader.byNumber()).length);
+          assertEquals(4, Contents.read(bobs, reader.inodePath()).length);
         }
       }
     }

@@ -33,7 +33,7 @@ class P5PinnedPathTest {
     var remembering = cluster.config("alice", "a").withMetadataCacheBytes(1 << 20);
     try (Skerry alice = Skerry.connect(remembering)) {
       FileSystem files = alice.files();
-      files.makeDirectory("/demo/pinned", 0755);
+      files.createDirectory("/demo/pinned", 0755);
       Contents.write(files, NAME, Contents.of(1, 100));
       Contents.write(files, VICTIM, Contents.of(2, 100));
       String pinned = PinnedPath.of(NAME, files.stat(NAME).inode());
@@ -60,11 +60,11 @@ class P5PinnedPathTest {
       FileSystem files = alice.files();
       String meant = "/demo/pinned-directory";
       String other = meant + "-other";
-      long directory = files.makeDirectory(meant, 0755).inode();
+      long directory = files.createDirectory(meant, 0755).inode();
       String fresh = PinnedPath.inDirectory(meant + "/fresh", directory);
       String taken = PinnedPath.inDirectory(meant + "/taken", directory);
       Contents.write(files, taken, Contents.of(1, 100));
-      files.makeDirectory(other, 0755);
+      files.createDirectory(other, 0755);
       Contents.write(files, other + "/taken", Contents.of(2, 100));
       files.rename(meant, meant + "-moved", false);
       files.createSymbolicLink(meant, other);
@@ -76,8 +76,8 @@ class P5PinnedPathTest {
               () -> Contents.overwrite(files, taken, Contents.of(3, 10)),
               () -> files.delete(taken),
               () -> files.create(fresh, CreateOptions.defaults()).close(),
-              () -> files.create(fresh, CreateOptions.defaults().appearingAtCommit()).close(),
-              () -> files.makeDirectory(fresh, 0755),
+              () -> files.create(fresh, CreateOptions.defaults().creatingOnCommit()).close(),
+              () -> files.createDirectory(fresh, 0755),
               () -> files.createSymbolicLink(fresh, "x"),
               () -> files.createSpecial(fresh, FileType.FIFO, 0644, 0),
               () -> files.cloneFile(other + "/taken", fresh, 0644),
@@ -98,8 +98,7 @@ class P5PinnedPathTest {
             () -> files.setMode(pinned, 0777),
             () -> files.touch(pinned),
             () -> files.truncate(pinned, 0),
-            () ->
-                files.attributes().set(pinned, "user.a", new byte[1], FileAttributes.Existing.ANY),
+            () -> files.attributes().set(pinned, "user.a", new byte[1], FileAttributes.SetMode.ANY),
             () -> files.createLink(NAME + 2, pinned),
             () -> files.rename(pinned, NAME + 2, false),
             () -> files.rename(MOVED, pinned, true),

@@ -105,13 +105,13 @@ class P5RevocationTest {
             .until(() -> dora.cluster().whoAmI().name().equals("dora"));
         X509Certificate next =
             Pem.certificates(Files.readString(dir.resolve("certificate.pem"))).getFirst();
-        assertEquals(next.getNotAfter().toInstant(), dora.accessEnds());
+        assertEquals(next.getNotAfter().toInstant(), dora.credentialsExpireAt());
       }
     }
   }
 
   private static JoinedIdentity joined(Skerry admin, String user) throws SkerryException {
-    String token = admin.cluster().createToken("user", user, "a", "r1", TOKEN_LIFE);
+    String token = admin.cluster().createJoinToken("user", user, "a", "r1", TOKEN_LIFE);
     return JoinClient.join(token, List.of(), BOUND);
   }
 
@@ -126,7 +126,7 @@ class P5RevocationTest {
   }
 
   private static String token(Skerry admin) throws SkerryException {
-    return admin.cluster().createToken("user", "carol", "a", "r1", TOKEN_LIFE);
+    return admin.cluster().createJoinToken("user", "carol", "a", "r1", TOKEN_LIFE);
   }
 
   private static ClientConfig join(LocalCluster cluster, String token)
@@ -136,7 +136,7 @@ class P5RevocationTest {
         new MutualTls(
             Pem.privateKey(joined.privateKey()),
             Pem.certificates(joined.certificateChain()),
-            Pem.certificates(joined.authority()).get(0));
+            Pem.certificates(joined.ca()).get(0));
     return ClientConfig.of(joined.cluster(), cluster.metadataServers(), tls);
   }
 

@@ -39,17 +39,18 @@ class P5RevokedNodeTest {
         Skerry alice = cluster.connect("alice")) {
       Contents.write(alice.files(), "/demo/f", CONTENT);
       ClusterDescription.Node node = node(admin, "s1");
-      var _ = admin.cluster().createToken("storage", "unused", "a", "r1", BOUND);
+      var _ = admin.cluster().createJoinToken("storage", "unused", "a", "r1", BOUND);
       assertEquals(NodeRevocation.TOKENS_ONLY, admin.cluster().revokeNode("unused"));
       assertEquals(NodeRevocation.CERTIFICATES, admin.cluster().revokeNode("s1"));
       await().atMost(BOUND).until(() -> node(admin, "s1").state().equals("down"));
       assertArrayEquals(CONTENT, Contents.read(alice.files(), "/demo/f"));
       ClusterNode server = cluster.server("s1");
       cluster.stop("s1");
-      ClusterNode.Ended ended = server.startRefused();
-      assertTrue(String.join(" ", ended.error()).contains("was revoked"), ended.toString());
+      ClusterNode.ExitResult ended = server.startExpectingFailure();
+      assertTrue(String.join(" ", ended.stderr()).contains("was revoked"), ended.toString());
 
-      String token = admin.cluster().createToken("storage", "s1", node.site(), node.rack(), BOUND);
+      String token =
+          admin.cluster().createJoinToken("storage", "s1", node.site(), node.rack(), BOUND);
       JoinedIdentity joined = JoinClient.join(token, List.of("127.0.0.1"), BOUND);
       Path conf = server.directory().resolve("conf/tls");
       Files.writeString(conf.resolve("certificate.pem"), joined.certificateChain());

@@ -132,7 +132,9 @@ class P5StolenNodeTest {
           ErrorCode.ROLE_REFUSED,
           denied(
               () ->
-                  skerry.cluster().createToken("user", "alice", "a", "r1", Duration.ofMinutes(1))));
+                  skerry
+                      .cluster()
+                      .createJoinToken("user", "alice", "a", "r1", Duration.ofMinutes(1))));
     }
   }
 
@@ -144,8 +146,7 @@ class P5StolenNodeTest {
         new PeerIdentity(cluster.config("admin", "a").cluster(), Role.ADMIN, "admin");
     X509Certificate forged = forger.issue(admin, pair.getPublic(), List.of(), Instant.now());
     MutualTls tls =
-        new MutualTls(
-            pair.getPrivate(), List.of(forged, stolen.chain().get(0)), stolen.authority());
+        new MutualTls(pair.getPrivate(), List.of(forged, stolen.chain().get(0)), stolen.ca());
     ManagedChannel metadata = toMetadata(tls);
     ManagedChannel peer = toNode(tls, node("s2"));
     try {
@@ -264,7 +265,7 @@ class P5StolenNodeTest {
             .setFormatLevel(FormatLevel.NEWEST)
             .setCluster(cluster.config("admin", "a").cluster())
             .setName(name)
-            .setRole(Role.STORAGE.word())
+            .setRole(Role.STORAGE.label())
             .setSite(node.site())
             .setRack("r1")
             .setAddress(node.address())

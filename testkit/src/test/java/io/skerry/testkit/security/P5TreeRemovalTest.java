@@ -27,14 +27,14 @@ class P5TreeRemovalTest {
         Skerry bob = cluster.connect("bob")) {
       admin.cluster().createNamespace(NamespaceSpec.of("trees").withOwner("bob").withMode(0777));
       FileSystem files = bob.files();
-      files.makeDirectory("/trees/t", 0777);
+      files.createDirectory("/trees/t", 0777);
       for (int i = 0; i < DOUBLINGS; i++) {
         files.cloneTree("/trees/t", "/trees/copy", /* keepTimes= */ false);
         files.rename("/trees/copy", "/trees/t/" + i, /* replace= */ false);
       }
       files.setMode("/trees/t/0", 0777);
-      alice.files().makeDirectory("/trees/t/0/private", 0700);
-      alice.files().makeDirectory("/trees/t/0/private/d", 0700);
+      alice.files().createDirectory("/trees/t/0/private", 0700);
+      alice.files().createDirectory("/trees/t/0/private/d", 0700);
 
       SkerryException refused =
           assertThrows(SkerryException.class, () -> files.deleteTree("/trees/t"));

@@ -34,15 +34,15 @@ class P5WriteRightTest {
     try (Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob");
         Skerry admin = cluster.connect("admin")) {
-      alice.files().makeDirectory(PATH, 0755);
+      alice.files().createDirectory(PATH, 0755);
       String givenAway = writeWhatIsGivenAway(alice.files(), admin.files());
       FileEditor first = edit(alice, bob, PATH + "/twice");
       FileEditor second = bob.files().edit(PATH + "/twice", UPDATING);
       FileEditor only = edit(alice, bob, PATH + "/once");
       alice.files().setMode(PATH + "/twice", 0644);
       alice.files().setMode(PATH + "/once", 0644);
-      String twice = second.byNumber();
-      String once = only.byNumber();
+      String twice = second.inodePath();
+      String once = only.inodePath();
       bob.files().truncate(once, 0);
 
       first.close();
@@ -69,7 +69,7 @@ class P5WriteRightTest {
     owner.setMode(shared, 0664);
     goesOn.write(0, content, 0, content.length);
     refused.write(content);
-    String opened = goesOn.byNumber();
+    String opened = goesOn.inodePath();
 
     admin.setOwner(shared, Optional.of("bob"), Optional.empty());
     admin.setOwner(own, Optional.of("bob"), Optional.empty());

@@ -34,7 +34,7 @@ class ClonedTreeTest {
     byte[] large = Contents.of(1, 200_000);
     try (Skerry alice = cluster.connect("alice")) {
       FileSystem files = alice.files();
-      files.makeDirectories("/demo/cloned/original/0/below", 0755);
+      files.createDirectories("/demo/cloned/original/0/below", 0755);
       Contents.write(files, "/demo/cloned/original/0/below/large", large);
       for (int i = 1; i < FILES; i++) {
         Contents.write(files, "/demo/cloned/original/0/" + i, Contents.of(i, i));
@@ -53,15 +53,15 @@ class ClonedTreeTest {
       assertEquals(0, copied.exitCode(), copied.err());
       assertTrue(copied.out().contains("\"files\":" + DIRECTORIES * FILES), copied.out());
       assertEquals(
-          files.usage("/demo/cloned/original", LinkPolicy.KEEP),
-          files.usage("/demo/again", LinkPolicy.KEEP));
+          files.usage("/demo/cloned/original", LinkPolicy.NO_FOLLOW),
+          files.usage("/demo/again", LinkPolicy.NO_FOLLOW));
 
       FileStatus before = files.stat("/demo/cloned/original/7/below");
-      files.deleteTreeForGood("/demo/cloned");
+      files.deleteTreePermanently("/demo/cloned");
       assertEquals(before.mtime(), files.stat("/demo/again/7/below").mtime());
       assertArrayEquals(large, Contents.read(files, "/demo/again/7/below/large"));
       assertArrayEquals(Contents.of(9, 9), Contents.read(files, "/demo/again/44/9"));
-      files.deleteTreeForGood("/demo/again");
+      files.deleteTreePermanently("/demo/again");
     }
   }
 }

@@ -41,7 +41,7 @@ class CreateAllTest {
     CreateOptions secret = CreateOptions.defaults().withMode(0600);
     try (Skerry alice = Skerry.connect(cluster.config("alice", "a").withMemoryBytes(4 << 20))) {
       FileSystem files = alice.files();
-      files.makeDirectory(DIR, 0755);
+      files.createDirectory(DIR, 0755);
       Contents.write(files, DIR + "/taken", new byte[3]);
       List<SmallFile> batch =
           List.of(

@@ -90,13 +90,13 @@ final class LocksTest {
       FileLock first = a.tryLock(LockSpec.exclusive(10, 10)).orElseThrow();
       assertTrue(b.tryLock(LockSpec.wholeFile(/* exclusive= */ true)).isPresent());
       FileLock beside = b.tryLock(LockSpec.exclusive(20, Long.MAX_VALUE)).orElseThrow();
-      assertTrue(beside.fence() > first.fence());
+      assertTrue(beside.fencingToken() > first.fencingToken());
       LockHolder holder =
-          other.files().locks().find(b.byNumber(), LockSpec.shared(0, 15)).orElseThrow();
+          other.files().locks().findConflict(b.inodePath(), LockSpec.shared(0, 15)).orElseThrow();
       assertEquals(10, holder.lock().start());
       assertEquals(19, holder.lock().end());
       assertEquals("user/alice", holder.principal());
-      assertFalse(holder.own());
+      assertFalse(holder.local());
     }
   }
 
@@ -132,7 +132,7 @@ final class LocksTest {
       cluster.kill(leader);
       first.close();
       FileLock second = got(response);
-      assertTrue(second.fence() > first.fence());
+      assertTrue(second.fencingToken() > first.fencingToken());
       assertTrue(a.tryLock(ALL).isEmpty());
       cluster.restart(leader);
     }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.client.CreateOptions;
-import io.skerry.client.FileAttributes.Existing;
+import io.skerry.client.FileAttributes.SetMode;
 import io.skerry.client.FileReader;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
@@ -87,13 +87,13 @@ class PosixSemanticsTest {
 
     assertEquals(1, bob.stat("/demo/hard-2").links());
     assertArrayEquals(content, read(bob, "/demo/hard-2"));
-    alice.makeDirectory("/demo/hard-dir", 0755);
+    alice.createDirectory("/demo/hard-dir", 0755);
     refused(ErrorCode.NOT_PERMITTED, () -> alice.createLink("/demo/hard-3", "/demo/hard-dir"));
   }
 
   @Test
   void linksInPathsLeadToTheSameFileForEverybody() throws Exception {
-    alice.makeDirectories("/demo/soft/deep/er", 0755);
+    alice.createDirectories("/demo/soft/deep/er", 0755);
     byte[] content = write(alice, "/demo/soft/file", 5_000);
     alice.createSymbolicLink("/demo/soft/deep/er/up", "../../file");
     alice.createSymbolicLink("/demo/shortcut", "/demo/soft/deep");
@@ -114,7 +114,7 @@ class PosixSemanticsTest {
 
   @Test
   void twoNamesChangePlaces() throws Exception {
-    alice.makeDirectory("/demo/current", 0755);
+    alice.createDirectory("/demo/current", 0755);
     write(alice, "/demo/current/old", 1);
     write(alice, "/demo/next", 2);
     alice.exchange("/demo/current", "/demo/next");
@@ -154,7 +154,7 @@ class PosixSemanticsTest {
   void attributesTravel() throws Exception {
     write(alice, "/demo/tagged", 1);
     byte[] value = {0, 1, -1};
-    alice.attributes().set("/demo/tagged", "user.colour", value, Existing.MUST_NOT_EXIST);
+    alice.attributes().set("/demo/tagged", "user.colour", value, SetMode.MUST_NOT_EXIST);
 
     assertEquals(List.of("user.colour"), bob.attributes().list("/demo/tagged"));
     assertArrayEquals(value, bob.attributes().get("/demo/tagged", "user.colour"));

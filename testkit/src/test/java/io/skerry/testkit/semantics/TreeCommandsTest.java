@@ -49,7 +49,7 @@ class TreeCommandsTest {
   }
 
   private void fill(String directory, int levels) throws IOException {
-    alice.files().makeDirectory(directory, 0755);
+    alice.files().createDirectory(directory, 0755);
     directories.add(directory);
     for (int i = 0; i < 3; i++) {
       String path = directory + "/" + i;

@@ -26,15 +26,17 @@ class TreeUsageTest {
   void aTreeIsSummedUpForWhoMayListIt(LocalCluster cluster) throws Exception {
     try (Skerry alice = cluster.connect("alice")) {
       FileSystem files = alice.files();
-      files.makeDirectories("/demo/summed/private", 0755);
+      files.createDirectories("/demo/summed/private", 0755);
       for (int i = 0; i < 5; i++) {
         Contents.write(files, "/demo/summed/f" + i, Contents.of(i, 1_000));
         Contents.write(files, "/demo/summed/private/f" + i, Contents.of(i, 100));
       }
       files.setMode("/demo/summed/private", 0700);
 
-      assertEquals(new TreeUsage(10, 2, 5_500, 0), files.usage("/demo/summed", LinkPolicy.KEEP));
-      assertEquals(new TreeUsage(1, 0, 1_000, 0), files.usage("/demo/summed/f1", LinkPolicy.KEEP));
+      assertEquals(
+          new TreeUsage(10, 2, 5_500, 0), files.usage("/demo/summed", LinkPolicy.NO_FOLLOW));
+      assertEquals(
+          new TreeUsage(1, 0, 1_000, 0), files.usage("/demo/summed/f1", LinkPolicy.NO_FOLLOW));
 
       CliRun cli = CliRun.of(cluster, home, List.of("alice", "bob"));
       assertEquals("5500\t/demo/summed\n", cli.run(List.of("du", "-sb", "/demo/summed")).out());

@@ -62,7 +62,7 @@ class WatchTest {
     List<String> expected = new ArrayList<>();
     for (int i = 0; i < ROUNDS; i++) {
       String name = home + "/d" + i;
-      files.makeDirectory(name, 0755);
+      files.createDirectory(name, 0755);
       files.rename(name, name + "x", false);
       files.removeDirectory(name + "x");
       expected.addAll(List.of("CREATED " + name, "MOVED " + name + "x", "REMOVED " + name + "x"));
@@ -75,9 +75,9 @@ class WatchTest {
     try (Skerry alice = cluster.connect("alice");
         Skerry reader = cluster.connect("alice");
         ExecutorService writers = Executors.newFixedThreadPool(WRITERS)) {
-      alice.files().makeDirectory("/demo/live", 0755);
+      alice.files().createDirectory("/demo/live", 0755);
       for (int i = 0; i < WRITERS; i++) {
-        alice.files().makeDirectory("/demo/live/w" + i, 0755);
+        alice.files().createDirectory("/demo/live/w" + i, 0755);
       }
       try (ChangeFeed feed = reader.files().watch("/demo/live")) {
         List<Future<List<String>>> written = new ArrayList<>();
@@ -108,7 +108,7 @@ class WatchTest {
           assertEquals(written.get(i).get(), told);
         }
         for (int i = 1; i < events.size(); i++) {
-          assertTrue(events.get(i - 1).number() < events.get(i).number());
+          assertTrue(events.get(i - 1).sequence() < events.get(i).sequence());
         }
         resumes(reader.files(), events);
       }
@@ -119,7 +119,7 @@ class WatchTest {
   private static void resumes(FileSystem files, List<ChangeEvent> events) throws Exception {
     int middle = events.size() / 2;
     List<ChangeEvent> again = new ArrayList<>();
-    try (ChangeFeed feed = files.watch("/demo/live", events.get(middle).place())) {
+    try (ChangeFeed feed = files.watch("/demo/live", events.get(middle).cursor())) {
       while (again.size() < events.size() - middle - 1) {
         again.addAll(feed.next(WAIT));
       }
@@ -131,7 +131,7 @@ class WatchTest {
   void whoComesTooLateIsToldAndHoldsNobodyUp() throws Exception {
     try (Skerry alice = cluster.connect("alice");
         ExecutorService writers = Executors.newFixedThreadPool(WRITERS)) {
-      alice.files().makeDirectory("/demo/busy", 0755);
+      alice.files().createDirectory("/demo/busy", 0755);
       try (ChangeFeed slow = alice.files().watch("/demo/busy")) {
         List<Future<?>> written = new ArrayList<>();
         for (int i = 0; i < WRITERS; i++) {
@@ -139,7 +139,7 @@ class WatchTest {
           written.add(
               writers.submit(
                   () -> {
-                    alice.files().makeDirectory(home, 0755);
+                    alice.files().createDirectory(home, 0755);
                     for (int j = 0; j < EVENTS_KEPT / WRITERS + 50; j++) {
                       alice.files().setMode(home, j % 2 == 0 ? 0755 : 0700);
                     }
@@ -149,11 +149,12 @@ class WatchTest {
         for (Future<?> one : written) {
           one.get();
         }
-        String place = slow.place();
+        String place = slow.cursor();
         await()
             .atMost(Duration.ofSeconds(60))
-            .until(() -> code(() -> alice.files().watch("/demo", place)) == ErrorCode.PLACE_LOST);
-        assertEquals(ErrorCode.PLACE_LOST, code(() -> slow.next(WAIT)));
+            .until(
+                () -> code(() -> alice.files().watch("/demo", place)) == ErrorCode.CURSOR_EXPIRED);
+        assertEquals(ErrorCode.CURSOR_EXPIRED, code(() -> slow.next(WAIT)));
       }
     }
   }
@@ -175,15 +176,15 @@ class WatchTest {
   void whoMayNotSeeADirectoryLearnsNothingOfIt() throws Exception {
     try (Skerry alice = cluster.connect("alice");
         Skerry bob = cluster.connect("bob")) {
-      alice.files().makeDirectory("/demo/private", 0700);
-      alice.files().makeDirectory("/demo/public", 0755);
+      alice.files().createDirectory("/demo/private", 0700);
+      alice.files().createDirectory("/demo/public", 0755);
       SkerryException refused =
           assertThrows(SkerryException.class, () -> bob.files().watch("/demo/private"));
       assertEquals(ErrorCode.PERMISSION_DENIED, refused.errorCode());
       try (ChangeFeed all = bob.files().watch("/demo");
           ChangeFeed part = bob.files().watch("/demo/public")) {
-        alice.files().makeDirectory("/demo/private/secret", 0755);
-        alice.files().makeDirectory("/demo/public/seen", 0755);
+        alice.files().createDirectory("/demo/private/secret", 0755);
+        alice.files().createDirectory("/demo/public/seen", 0755);
         alice.files().rename("/demo/private/secret", "/demo/public/told", false);
 
         List<String> told = List.of("CREATED /demo/public/seen", "CREATED /demo/public/told");
@@ -192,7 +193,7 @@ class WatchTest {
 
         // A right that is taken away ends it.
         alice.files().setMode("/demo/public", 0700);
-        alice.files().makeDirectory("/demo/public/later", 0755);
+        alice.files().createDirectory("/demo/public/later", 0755);
         assertEquals(List.of("ATTRIBUTES /demo/public"), read(all, 1));
         assertEquals(List.of(), all.next(Duration.ofSeconds(1)));
         assertEquals(ErrorCode.PERMISSION_DENIED, code(() -> part.next(WAIT)));
@@ -214,7 +215,7 @@ class WatchTest {
   void closingEndsAWaitAtOnce() throws Exception {
     try (Skerry alice = cluster.connect("alice");
         ExecutorService other = Executors.newSingleThreadExecutor()) {
-      alice.files().makeDirectory("/demo/quiet", 0755);
+      alice.files().createDirectory("/demo/quiet", 0755);
       ChangeFeed feed = alice.files().watch("/demo/quiet");
       Future<IllegalStateException> ended =
           other.submit(() -> assertThrows(IllegalStateException.class, () -> feed.next(WAIT)));

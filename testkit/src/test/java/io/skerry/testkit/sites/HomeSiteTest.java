@@ -51,12 +51,12 @@ class HomeSiteTest {
           admin
               .cluster()
               .updateNamespace("demo", NamespaceUpdate.builder().leaderSite(site).build())
-              .homeSite());
+              .leaderSite());
       await().atMost(TIMEOUT).until(() -> cluster.awaitLeader(GROUP).equals(home));
 
       cluster.kill(home);
       await().atMost(TIMEOUT).until(() -> !cluster.awaitLeader(GROUP).equals(home));
-      admin.files().makeDirectory("/demo/while-it-was-away", 0755);
+      admin.files().createDirectory("/demo/while-it-was-away", 0755);
       cluster.restart(home);
       await().atMost(TIMEOUT).until(() -> cluster.awaitLeader(GROUP).equals(home));
     } catch (SkerryException e) {

@@ -99,7 +99,7 @@ class RelayedWritesTest {
         Duration took = Duration.ofNanos(System.nanoTime() - before);
         assertTrue(took.compareTo(MAX_STALL) < 0, took.toString());
         assertArrayEquals(content, Contents.read(alice.files(), "/demo/through-trouble"));
-        if (cluster.server(victim[0]).alive()) {
+        if (cluster.server(victim[0]).isAlive()) {
           cluster.resume(victim[0]);
         } else {
           cluster.restart(victim[0]);

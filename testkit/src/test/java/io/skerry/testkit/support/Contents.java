@@ -35,7 +35,7 @@ public final class Contents {
 
   /// Waits for every copy: an ordinary writer leaves a node behind that stalls for a moment.
   public static void writeToAll(FileSystem files, String path, byte[] content) throws IOException {
-    try (FileWriter writer = files.create(path, CreateOptions.defaults().withAllReceipts())) {
+    try (FileWriter writer = files.create(path, CreateOptions.defaults().waitingForAllReplicas())) {
       writer.write(content);
     }
   }

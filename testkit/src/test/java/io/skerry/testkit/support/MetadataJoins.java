@@ -26,7 +26,7 @@ public final class MetadataJoins {
 
   /// Starts servers that are dead, and waits until every metadata server is heard from anew.
   public static void bringBack(LocalCluster cluster, List<String> names) {
-    names.stream().filter(name -> !cluster.server(name).alive()).forEach(cluster::restart);
+    names.stream().filter(name -> !cluster.server(name).isAlive()).forEach(cluster::restart);
     long since = System.nanoTime();
     try (Skerry admin = cluster.connect("admin")) {
       await()

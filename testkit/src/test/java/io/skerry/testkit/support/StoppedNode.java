@@ -50,7 +50,7 @@ public final class StoppedNode implements AutoCloseable {
     Path dir = cluster.server(name).directory().resolve("data");
     String id = cluster.config("admin", "a").cluster();
     StoppedNode node = new StoppedNode(DataDirectory.open(dir, id, name, Clock.systemUTC()));
-    await().atMost(TIMEOUT).until(() -> node.store().look(ChunkInventory::counted));
+    await().atMost(TIMEOUT).until(() -> node.store().withInventory(ChunkInventory::hasTotals));
     return node;
   }
 
@@ -61,7 +61,7 @@ public final class StoppedNode implements AutoCloseable {
   /// The chunks of one metadata group in the placement group that has most of them here.
   public List<ChunkRecord> fullest() {
     return store()
-        .look(
+        .withInventory(
             held ->
                 IntStream.range(1, GROUPS)
                     .boxed()
@@ -79,7 +79,7 @@ public final class StoppedNode implements AutoCloseable {
   /// The counters of all ids of a metadata group that are here.
   public Set<Long> counters(int group) {
     return store()
-        .look(
+        .withInventory(
             held ->
                 held.placementGroups(group).stream()
                     .flatMap(pg -> all(held, pg, group).stream())
@@ -89,7 +89,7 @@ public final class StoppedNode implements AutoCloseable {
 
   /// Chunks that are not what was written.
   public List<ChunkKey> damaged() {
-    return store().behind(new ChunkKey(0, new ChunkId(0, 0)), MAX_ROWS).stream()
+    return store().keysAfter(new ChunkKey(0, new ChunkId(0, 0)), MAX_ROWS).stream()
         .filter(this::isDamaged)
         .toList();
   }
@@ -146,7 +146,7 @@ public final class StoppedNode implements AutoCloseable {
     }
     try (ChunkWrite write = store().restore(key, BLOCK_BYTES, 1)) {
       encrypted.forEach(write::append);
-      var _ = write.encrypt(blocks * BLOCK_BYTES, Checksums.of(all)).join();
+      var _ = write.commit(blocks * BLOCK_BYTES, Checksums.of(all)).join();
     }
   }
 

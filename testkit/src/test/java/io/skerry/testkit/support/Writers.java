@@ -38,7 +38,7 @@ public final class Writers implements AutoCloseable {
   /// @param pause of each between two files
   public static Writers start(FileSystem files, String directory, int count, Duration pause)
       throws IOException {
-    files.makeDirectory(directory, 0755);
+    files.createDirectory(directory, 0755);
     Writers writers = new Writers(files, directory);
     writers.pause(pause);
     for (int i = 0; i < count; i++) {
@@ -56,7 +56,7 @@ public final class Writers implements AutoCloseable {
       while (!ended) {
         int i = begun.getAndIncrement();
         // A backup may be taken at any moment, and is to have no file that is still empty.
-        CreateOptions whole = CreateOptions.defaults().appearingAtCommit();
+        CreateOptions whole = CreateOptions.defaults().creatingOnCommit();
         try (FileWriter writer = files.create(directory + "/f" + i, whole)) {
           writer.write(content(i));
         }

@@ -1,7 +1,7 @@
 package io.skerry.cli.admin;
 
 import io.skerry.cli.admin.namespace.NamespaceSetting;
-import io.skerry.cli.admin.node.NodeUse;
+import io.skerry.cli.admin.node.NodeUsage;
 import io.skerry.cli.config.Connections;
 import io.skerry.cli.config.RemotePath;
 import io.skerry.cli.shell.CommandContext;
@@ -39,7 +39,8 @@ import picocli.CommandLine.Parameters;
     name = "explain",
     header = "Diagnose a server, namespace or file and suggest what to do.",
     description =
-        "Accepts any subject that skerry health reports (a server, metadata group, placement group or namespace), a file or a user.",
+        "Accepts any subject that skerry health reports (a server, metadata group, placement group"
+            + " or namespace), a file or a user.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry explain s1",
@@ -53,21 +54,25 @@ public final class ExplainCommand implements Callable<Integer> {
   private static final Pattern NUMBERED = Pattern.compile("(pg|(metadata )?group)[/ ][0-9]{1,9}");
   private static final String ANY_SERVER = "node ";
 
-  @Option(names = "--json", description = "Print a JSON object with the keys subject, lines and problems.")
+  @Option(
+      names = "--json",
+      description = "Print a JSON object with the keys subject, lines and problems.")
   private boolean json;
 
   @Parameters(
       paramLabel = "SUBJECT",
       arity = "1..*",
-      description = "A subject from skerry health, a name, a path, group/N (metadata group) or pg/N (placement group).")
+      description =
+          "A subject from skerry health, a name, a path, group/N (metadata group) or pg/N"
+              + " (placement group).")
   private List<String> words = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
   private final List<String> lines = new ArrayList<>();
   private final List<Object> problems = new ArrayList<>();
 
-  public ExplainCommand(CommandContext shell) {
-    this.shell = shell;
+  public ExplainCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
@@ -75,63 +80,64 @@ public final class ExplainCommand implements Callable<Integer> {
     String subject = String.join(" ", words).replaceFirst("^file (?=/|\\w+://)", "");
     boolean path = subject.startsWith("/") || subject.contains("://");
     List<RemotePath> paths = path ? List.of(RemotePath.parse(subject)) : List.of();
-    try (Skerry skerry = new Connections(shell).open(paths)) {
+    try (Skerry skerry = new Connections(context).open(paths)) {
       if (path) {
-        file(skerry, paths.getFirst());
+        explainFile(skerry, paths.getFirst());
       } else if (NUMBERED.matcher(subject).matches()) {
-        int number = Integer.parseInt(subject.substring(subject.length() - digits(subject)));
+        int id = Integer.parseInt(subject.substring(subject.length() - trailingDigits(subject)));
         if (subject.startsWith("pg")) {
-          group(skerry, number);
+          explainPlacementGroup(skerry, id);
         } else {
-          metadataGroup(skerry, number);
+          explainMetadataGroup(skerry, id);
         }
       } else {
-        named(skerry, subject);
+        explainName(skerry, subject);
       }
     }
     if (json) {
       Object all = Json.object("subject", subject, "lines", lines, "problems", problems);
-      shell.terminal().line(Json.text(all));
+      context.terminal().line(Json.text(all));
     }
     return ExitCode.DONE;
   }
 
-  private void say(String line) {
+  private void emit(String line) {
     if (json) {
       lines.add(line.strip());
     } else {
-      shell.terminal().line(line);
+      context.terminal().line(line);
     }
   }
 
-  private static int digits(String subject) {
+  private static int trailingDigits(String subject) {
     return subject.length() - 1 - Math.max(subject.lastIndexOf('/'), subject.lastIndexOf(' '));
   }
 
   /// Explains a name, optionally prefixed with its kind. Without a prefix, explains every server,
   /// namespace and user that has the name.
-  private void named(Skerry skerry, String subject) throws IOException {
+  private void explainName(Skerry skerry, String subject) throws IOException {
     Optional<Kind> kind =
-        Arrays.stream(Kind.values()).filter(k -> subject.startsWith(k.words + ' ')).findFirst();
-    String name = kind.map(k -> subject.substring(k.words.length() + 1)).orElse(subject);
+        Arrays.stream(Kind.values()).filter(k -> subject.startsWith(k.label + ' ')).findFirst();
+    String name = kind.map(k -> subject.substring(k.label.length() + 1)).orElse(subject);
     List<Kind> kinds = kind.map(List::of).orElse(List.of(Kind.values()));
     if (subject.startsWith(ANY_SERVER)) {
       name = subject.substring(ANY_SERVER.length());
       kinds = List.of(Kind.METADATA, Kind.STORAGE, Kind.WORKER);
     }
     boolean found = false;
-    for (Kind wanted : kinds) {
+    for (Kind candidate : kinds) {
       found |=
-          switch (wanted) {
-            case NAMESPACE -> namespace(skerry, name);
-            case USER -> user(skerry, name);
-            default -> node(skerry, wanted, name);
+          switch (candidate) {
+            case NAMESPACE -> explainNamespace(skerry, name);
+            case USER -> explainUser(skerry, name);
+            default -> explainNode(skerry, candidate, name);
           };
     }
-    if (!found && !printed(skerry, subject)) {
+    if (!found && !printProblems(skerry, subject)) {
       throw CommandException.of(
           subject
-              + ": not a known server, namespace or user, nor group/N, pg/N or a path; see: skerry node list");
+              + ": not a known server, namespace or user, nor group/N, pg/N or a path; see: skerry"
+              + " node list");
     }
   }
 
@@ -143,45 +149,47 @@ public final class ExplainCommand implements Callable<Integer> {
     NAMESPACE("namespace"),
     USER("user");
 
-    private final String words;
+    private final String label;
 
-    Kind(String words) {
-      this.words = words;
+    Kind(String label) {
+      this.label = label;
     }
   }
 
-  private boolean node(Skerry skerry, Kind kind, String name) throws IOException {
+  private boolean explainNode(Skerry skerry, Kind kind, String name) throws IOException {
     ClusterDescription description = skerry.cluster().describe();
-    Optional<ClusterDescription.Node> known =
+    Optional<ClusterDescription.Node> match =
         description.nodes().stream()
             .filter(node -> node.name().equals(name))
             .filter(node -> node.role().equals(kind.name().toLowerCase(Locale.ROOT)))
             .findFirst();
-    if (known.isEmpty()) {
+    if (match.isEmpty()) {
       return false;
     }
-    ClusterDescription.Node node = known.get();
-    String place = node.site().isEmpty() ? "" : " at site " + node.site() + ", rack " + node.rack();
+    ClusterDescription.Node node = match.get();
+    String location =
+        node.site().isEmpty() ? "" : " at site " + node.site() + ", rack " + node.rack();
     String address = node.address().isEmpty() ? "" : ", " + node.address();
-    say(name + ": " + kind.words + place + address + ", " + node.condition());
+    emit(name + ": " + kind.label + location + address + ", " + node.displayState());
     if (kind == Kind.STORAGE) {
-      say("  " + membership(description, node.id()));
-      new NodeUse(description, node).lines().forEach(line -> say("  " + line));
+      emit("  " + membership(description, node.id()));
+      new NodeUsage(description, node).lines().forEach(line -> emit("  " + line));
     } else if (kind == Kind.METADATA) {
       String votes =
           description.groups().stream()
               .filter(group -> group.members().contains(name))
               .map(group -> String.valueOf(group.group()))
               .collect(Collectors.joining(", "));
-      say(
-          node.duty().equals("learner")
+      emit(
+          node.adminState().equals("learner")
               ? "  learner (non-voting replica) in all metadata groups"
-              : "  voter in " + (votes.isEmpty() ? "no metadata group" : "metadata groups " + votes));
+              : "  voter in "
+                  + (votes.isEmpty() ? "no metadata group" : "metadata groups " + votes));
       description.groups().stream()
           .filter(group -> group.leader().filter(name::equals).isPresent())
-          .forEach(group -> say("  leader of metadata group " + group.group()));
+          .forEach(group -> emit("  leader of metadata group " + group.group()));
     }
-    problems(skerry, kind.words + ' ' + name, node.state().equals("up"));
+    printDiagnosis(skerry, kind.label + ' ' + name, node.state().equals("up"));
     return true;
   }
 
@@ -201,16 +209,16 @@ public final class ExplainCommand implements Callable<Integer> {
                 .collect(Collectors.joining(", ", ": ", ""));
   }
 
-  private boolean namespace(Skerry skerry, String name) throws IOException {
-    Optional<NamespaceStatus> known =
+  private boolean explainNamespace(Skerry skerry, String name) throws IOException {
+    Optional<NamespaceStatus> match =
         skerry.cluster().namespaces().stream()
             .filter(candidate -> candidate.name().equals(name))
             .findFirst();
-    if (known.isEmpty()) {
+    if (match.isEmpty()) {
       return false;
     }
-    NamespaceStatus namespace = known.get();
-    say(
+    NamespaceStatus namespace = match.get();
+    emit(
         String.format(
             "/%s: namespace, owner %s, replicas %d, min-replicas %d, metadata group %d",
             name,
@@ -219,86 +227,90 @@ public final class ExplainCommand implements Callable<Integer> {
             namespace.minReplicas(),
             namespace.metadataGroup()));
     if (namespace.trashSeconds() > 0) {
-      say("  " + NamespaceSetting.TRASH.line(namespace));
+      emit("  " + NamespaceSetting.TRASH.line(namespace));
     }
-    activities(skerry, name);
-    problems(skerry, "namespace " + name, true);
+    printActivities(skerry, name);
+    printDiagnosis(skerry, "namespace " + name, true);
     return true;
   }
 
   /// Prints the background activities that the health report lists for a namespace.
-  private void activities(Skerry skerry, String namespace) throws IOException {
+  private void printActivities(Skerry skerry, String namespace) throws IOException {
     skerry.cluster().health().activities().stream()
         .filter(line -> line.startsWith("/" + namespace + ' '))
-        .forEach(line -> say("  " + line));
+        .forEach(line -> emit("  " + line));
   }
 
-  private boolean user(Skerry skerry, String name) throws IOException {
-    Optional<UserAccount> known =
+  private boolean explainUser(Skerry skerry, String name) throws IOException {
+    Optional<UserAccount> match =
         skerry.cluster().users().stream().filter(user -> user.name().equals(name)).findFirst();
-    known.ifPresent(
-        user -> say(String.format("%s: user, uid %d, primary group %s", name, user.uid(), user.group())));
-    if (known.isPresent()) {
-      problems(skerry, "user " + name, true);
+    match.ifPresent(
+        user ->
+            emit(
+                String.format(
+                    "%s: user, uid %d, primary group %s", name, user.uid(), user.group())));
+    if (match.isPresent()) {
+      printDiagnosis(skerry, "user " + name, true);
     }
-    return known.isPresent();
+    return match.isPresent();
   }
 
-  private void metadataGroup(Skerry skerry, int number) throws IOException {
+  private void explainMetadataGroup(Skerry skerry, int id) throws IOException {
     ClusterDescription.MetadataGroup group =
         skerry.cluster().describe().groups().stream()
-            .filter(candidate -> candidate.group() == number)
+            .filter(candidate -> candidate.group() == id)
             .findFirst()
-            .orElseThrow(
-                () -> CommandException.of("group/" + number + ": no such metadata group"));
-    say(
+            .orElseThrow(() -> CommandException.of("group/" + id + ": no such metadata group"));
+    emit(
         "metadata group "
-            + number
+            + id
             + ": voters "
             + String.join(", ", group.members())
             + "; leader "
             + group.leader().orElse("none"));
-    problems(skerry, "metadata group " + number, group.leader().isPresent());
+    printDiagnosis(skerry, "metadata group " + id, group.leader().isPresent());
   }
 
-  private void group(Skerry skerry, int number) throws IOException {
+  private void explainPlacementGroup(Skerry skerry, int id) throws IOException {
     ClusterDescription description = skerry.cluster().describe();
     ClusterDescription.PlacementGroup group =
         description.placementGroups().stream()
-            .filter(candidate -> candidate.id() == number)
+            .filter(candidate -> candidate.id() == id)
             .findFirst()
-            .orElseThrow(() -> CommandException.of("pg/" + number + ": no such placement group"));
-    String keeps =
+            .orElseThrow(() -> CommandException.of("pg/" + id + ": no such placement group"));
+    String layout =
         group.stripe() == 0
             ? group.replicas() + " replicas"
             : "one shard of each chunk in the stripe of pg/" + group.stripe();
-    say("pg/" + number + ": " + keeps + ", epoch " + group.epoch());
+    emit("pg/" + id + ": " + layout + ", epoch " + group.epoch());
     Set<String> members = new TreeSet<>();
     Set<String> down = new TreeSet<>();
     for (int member : group.nodes()) {
       Optional<ClusterDescription.Node> node =
-          description.nodes().stream().filter(known -> known.id() == member).findFirst();
-      node.ifPresent(known -> members.add(known.name()));
-      node.filter(known -> !known.state().equals("up")).ifPresent(known -> down.add(known.name()));
-      String words =
-          node.map(known -> known.name() + " at site " + known.site() + ", " + known.state())
+          description.nodes().stream().filter(match -> match.id() == member).findFirst();
+      node.ifPresent(match -> members.add(match.name()));
+      node.filter(match -> !match.state().equals("up")).ifPresent(match -> down.add(match.name()));
+      String summary =
+          node.map(match -> match.name() + " at site " + match.site() + ", " + match.state())
               .orElse("node " + member + ", unknown");
       String state = group.state(member).orElse("full");
-      say("  " + words + (state.equals("full") ? "" : ", " + state));
+      emit("  " + summary + (state.equals("full") ? "" : ", " + state));
     }
-    boolean found = printed(skerry, "", it -> mayName(it, number, members) || concerns(it, down));
-    long whole = group.states().stream().filter(Set.of("full", "moving")::contains).count();
-    conclude(found, whole >= group.replicas());
+    boolean found =
+        printProblems(skerry, "", it -> mayAffect(it, id, members) || concerns(it, down));
+    long completeReplicas =
+        group.states().stream().filter(Set.of("full", "moving")::contains).count();
+    printVerdict(found, completeReplicas >= group.replicas());
   }
 
   /// Returns whether a problem names the placement group, or concerns one of its members and has a
   /// truncated list of placement groups.
-  static boolean mayName(HealthReport.Problem problem, int group, Set<String> members) {
-    return Pattern.compile("pg/" + group + "\\b").matcher(problem.what()).find()
-        || (problem.what().endsWith(", ...") && concerns(problem, members));
+  static boolean mayAffect(HealthReport.Problem problem, int group, Set<String> members) {
+    return Pattern.compile("pg/" + group + "\\b").matcher(problem.description()).find()
+        || (problem.description().endsWith(", ...") && concerns(problem, members));
   }
 
-  private void file(Skerry skerry, RemotePath path) throws IOException {
+  private void explainFile(Skerry skerry, RemotePath path) throws IOException {
     if (path.isRoot()) {
       throw CommandException.of("/: specify a namespace, for example /demo");
     }
@@ -310,13 +322,14 @@ public final class ExplainCommand implements Callable<Integer> {
             .orElseThrow(() -> CommandException.of(path + ": no such namespace"));
     String type =
         status.isDirectory() ? "directory" : status.isRegular() ? "file" : "symbolic link";
-    say(
+    emit(
         String.format(
             "%s: %s, %d bytes, owner %s, version %d",
             path, type, status.size(), status.owner(), status.version()));
-    say(
+    emit(
         String.format(
-            "  encrypted in chunks of up to %d bytes; replicas %d, min-replicas %d, metadata group %d%s",
+            "  encrypted in chunks of up to %d bytes; replicas %d, min-replicas %d, metadata group"
+                + " %d%s",
             namespace.chunkBytes(),
             namespace.replicas(),
             namespace.minReplicas(),
@@ -324,18 +337,22 @@ public final class ExplainCommand implements Callable<Integer> {
             status.isRegular() && status.size() <= namespace.inlineBytes()
                 ? " (stores files of this size inline)"
                 : ""));
-    if (namespace.coding().isPresent()) {
-      say("  " + NamespaceSetting.ERASURE_CODING.line(namespace));
-      say("  " + NamespaceSetting.ERASURE_CODING_AFTER.line(namespace));
+    if (namespace.erasureCoding().isPresent()) {
+      emit("  " + NamespaceSetting.ERASURE_CODING.line(namespace));
+      emit("  " + NamespaceSetting.ERASURE_CODING_AFTER.line(namespace));
     }
-    activities(skerry, path.names().getFirst());
-    String own = "namespace " + path.names().getFirst();
+    printActivities(skerry, path.names().getFirst());
+    String namespaceSubject = "namespace " + path.names().getFirst();
     Optional<FileReplicas> replicas =
         status.isRegular() ? replicas(skerry, path) : Optional.of(FileReplicas.NONE);
-    replicas.flatMap(FileReplicas::words).ifPresent(line -> say("  " + line));
+    replicas.flatMap(FileReplicas::warning).ifPresent(line -> emit("  " + line));
     Set<String> down = replicas.map(FileReplicas::down).orElse(Set.of());
-    boolean found = printed(skerry, own, it -> it.subject().equals(own) || concerns(it, down));
-    conclude(found, replicas.isPresent() ? down.isEmpty() : healthy(skerry));
+    boolean found =
+        printProblems(
+            skerry,
+            namespaceSubject,
+            it -> it.subject().equals(namespaceSubject) || concerns(it, down));
+    printVerdict(found, replicas.isPresent() ? down.isEmpty() : isHealthy(skerry));
   }
 
   /// Returns the availability of a file's replicas, or empty if the file cannot be opened.
@@ -344,12 +361,12 @@ public final class ExplainCommand implements Callable<Integer> {
     try (FileReader reader = skerry.files().open(path.path())) {
       return Optional.of(FileReplicas.of(reader.locations(0, Long.MAX_VALUE), description.nodes()));
     } catch (SkerryException e) {
-      say("  cannot locate replicas: " + e.getMessage());
+      emit("  cannot locate replicas: " + e.getMessage());
       return Optional.empty();
     }
   }
 
-  private static boolean healthy(Skerry skerry) throws IOException {
+  private static boolean isHealthy(Skerry skerry) throws IOException {
     return skerry.cluster().health().problems().isEmpty();
   }
 
@@ -357,33 +374,38 @@ public final class ExplainCommand implements Callable<Integer> {
     return nodes.stream().anyMatch(name -> problem.subject().equals("storage node " + name));
   }
 
-  private void problems(Skerry skerry, String about, boolean well) throws IOException {
-    conclude(printed(skerry, about), well);
+  private void printDiagnosis(Skerry skerry, String currentSubject, boolean healthy)
+      throws IOException {
+    printVerdict(printProblems(skerry, currentSubject), healthy);
   }
 
-  private void conclude(boolean problemsFound, boolean well) {
+  private void printVerdict(boolean problemsFound, boolean healthy) {
     if (!problemsFound) {
-      say(well ? "  no action needed" : "  unhealthy; see: skerry health");
+      emit(healthy ? "  no action needed" : "  unhealthy; see: skerry health");
     }
   }
 
   /// Prints the health problems of a subject and returns whether there were any.
-  private boolean printed(Skerry skerry, String about) throws IOException {
-    return printed(skerry, about, problem -> problem.subject().equals(about));
+  private boolean printProblems(Skerry skerry, String currentSubject) throws IOException {
+    return printProblems(
+        skerry, currentSubject, problem -> problem.subject().equals(currentSubject));
   }
 
   /// Prints the matching health problems and returns whether there were any. Omits the subject of
   /// those that concern `currentSubject`.
-  private boolean printed(Skerry skerry, String about, Predicate<HealthReport.Problem> which)
+  private boolean printProblems(
+      Skerry skerry, String currentSubject, Predicate<HealthReport.Problem> filter)
       throws IOException {
     boolean found = false;
     for (HealthReport.Problem problem : skerry.cluster().health().problems()) {
-      if (which.test(problem)) {
+      if (filter.test(problem)) {
         found = true;
         problems.add(HealthCommand.json(problem));
-        String subject = problem.subject().equals(about) ? "" : problem.subject() + ": ";
-        say("  " + subject + problem.what() + "; " + problem.doing());
-        say("  operator action: " + (problem.todo().isEmpty() ? "none" : problem.todo()));
+        String subject = problem.subject().equals(currentSubject) ? "" : problem.subject() + ": ";
+        emit("  " + subject + problem.description() + "; " + problem.automaticAction());
+        emit(
+            "  operator action: "
+                + (problem.operatorAction().isEmpty() ? "none" : problem.operatorAction()));
       }
     }
     return found;

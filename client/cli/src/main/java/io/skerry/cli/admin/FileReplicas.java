@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 record FileReplicas(Set<String> down, long bytes) {
   static final FileReplicas NONE = new FileReplicas(Set.of(), 0);
 
-  static FileReplicas of(List<ContentLocation> pieces, List<ClusterDescription.Node> nodes) {
+  static FileReplicas of(List<ContentLocation> locations, List<ClusterDescription.Node> nodes) {
     Set<String> up =
         nodes.stream()
             .filter(node -> node.role().equals("storage") && node.state().equals("up"))
@@ -23,31 +23,36 @@ record FileReplicas(Set<String> down, long bytes) {
             .collect(Collectors.toSet());
     Set<String> down = new TreeSet<>();
     long bytes = 0;
-    for (ContentLocation piece : pieces) {
-      List<String> away =
-          piece.nodes().stream()
-              .map(ContentLocation.Holder::name)
+    for (ContentLocation location : locations) {
+      List<String> unavailable =
+          location.nodes().stream()
+              .map(ContentLocation.StorageNode::name)
               .filter(name -> !up.contains(name))
               .toList();
-      down.addAll(away);
-      bytes += !away.isEmpty() && away.size() == piece.nodes().size() ? piece.length() : 0;
+      down.addAll(unavailable);
+      bytes +=
+          !unavailable.isEmpty() && unavailable.size() == location.nodes().size()
+              ? location.length()
+              : 0;
     }
     return new FileReplicas(down, bytes);
   }
 
   /// Returns a warning, or empty if all nodes are up. A node that is up may still be backfilling,
   /// so the warning cannot promise that the file is readable.
-  Optional<String> words() {
+  Optional<String> warning() {
     String names = String.join(", ", down);
     if (bytes > 0) {
       return Optional.of(
-          ("%d bytes are stored only on nodes that are down (%s) and are unreadable unless they can be reconstructed from other shards; run: skerry fsck --data")
+          ("%d bytes are stored only on nodes that are down (%s) and are unreadable unless they can"
+               + " be reconstructed from other shards; run: skerry fsck --data")
               .formatted(bytes, names));
     }
     return down.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            ("some replicas are on storage nodes that are down (%s); to check that the file is still readable, run: skerry fsck --data")
+            ("some replicas are on storage nodes that are down (%s); to check that the file is"
+                 + " still readable, run: skerry fsck --data")
                 .formatted(names));
   }
 }

@@ -24,7 +24,8 @@ import picocli.CommandLine.Parameters;
     name = "fsck",
     header = "Check metadata consistency online; exit with 1 if problems are found.",
     description =
-        "Verifies directory entries, inodes, chunk references and counters without changing anything. Replicas are verified continuously in the background; see skerry health.",
+        "Verifies directory entries, inodes, chunk references and counters without changing"
+            + " anything. Replicas are verified continuously in the background; see skerry health.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin fsck",
@@ -39,85 +40,89 @@ public final class FsckCommand implements Callable<Integer> {
   @Option(
       names = "--data",
       description =
-          "List unreadable files instead: their data is only on nodes that are down, has no known good replica, or its key was erased.")
-  private boolean contents;
+          "List unreadable files instead: their data is only on nodes that are down, has no known"
+              + " good replica, or its key was erased.")
+  private boolean checkData;
 
   @Option(
       names = "--without",
       paramLabel = "NODE",
       split = ",",
-      description = "Like --data, but assume that these storage nodes or sites (site/SITE) are also down.")
+      description =
+          "Like --data, but assume that these storage nodes or sites (site/SITE) are also down.")
   private List<String> without = new ArrayList<>();
 
   @Parameters(
       paramLabel = "PATH",
       arity = "0..1",
       description =
-          "Report only on this file or tree, including its data, and on problems that have no path. Takes as long as a full check.")
+          "Report only on this file or tree, including its data, and on problems that have no path."
+              + " Takes as long as a full check.")
   private String path = "";
 
-  private final CommandContext shell;
-  private final List<Object> kept = new ArrayList<>();
+  private final CommandContext context;
+  private final List<Object> jsonFindings = new ArrayList<>();
   private long findings;
 
-  public FsckCommand(CommandContext shell) {
-    this.shell = shell;
+  public FsckCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
     Optional<RemotePath> tree =
         path.isEmpty() ? Optional.empty() : Optional.of(RemotePath.parse(path));
-    int done = AsAdmin.run(shell, tree.stream().toList(), skerry -> examine(skerry, tree));
-    return findings == 0 ? done : ExitCode.FAILED;
+    int exitCode = AdminRunner.run(context, tree.stream().toList(), skerry -> check(skerry, tree));
+    return findings == 0 ? exitCode : ExitCode.FAILED;
   }
 
-  private void examine(Skerry skerry, Optional<RemotePath> tree) throws IOException {
+  private void check(Skerry skerry, Optional<RemotePath> tree) throws IOException {
     if (tree.isPresent()) {
-      requireOwnName(skerry.files(), tree.get());
+      requireNoSymlinks(skerry.files(), tree.get());
     }
-    Predicate<FsckFinding> inside = finding -> tree.isEmpty() || lies(finding, tree.get());
-    boolean contentsOnly = contents || !without.isEmpty();
+    Predicate<FsckFinding> inside = finding -> tree.isEmpty() || isInside(finding, tree.get());
+    boolean dataOnly = checkData || !without.isEmpty();
     long rows = 0;
-    if (!contentsOnly) {
+    if (!dataOnly) {
       // Include findings without a path: an orphan may have belonged to the tree.
-      rows += skerry.cluster().examine(told(inside.or(it -> !it.subject().startsWith("/"))));
+      rows += skerry.cluster().fsck(reporter(inside.or(it -> !it.subject().startsWith("/"))));
     }
-    if (contentsOnly || tree.isPresent()) {
-      rows += skerry.cluster().examineContents(without, told(inside));
+    if (dataOnly || tree.isPresent()) {
+      rows += skerry.cluster().fsckData(without, reporter(inside));
     }
     if (json) {
-      shell.terminal().line(Json.text(Json.object("rows", rows, "findings", kept)));
+      context.terminal().line(Json.text(Json.object("rows", rows, "findings", jsonFindings)));
     } else {
-      shell.terminal().line(rows + " rows checked, " + findings + " problems found");
+      context.terminal().line(rows + " rows checked, " + findings + " problems found");
     }
   }
 
   /// Rejects a path through a symbolic link. Findings use resolved paths, so none would match it.
-  private static void requireOwnName(FileSystem files, RemotePath tree) throws IOException {
-    String way = "";
+  private static void requireNoSymlinks(FileSystem files, RemotePath tree) throws IOException {
+    String prefix = "";
     for (String name : tree.names()) {
-      way += '/' + name;
-      if (files.stat(way).isSymbolicLink()) {
-        throw CommandException.of(way + ": is a symbolic link; specify its target instead");
+      prefix += '/' + name;
+      if (files.stat(prefix).isSymbolicLink()) {
+        throw CommandException.of(prefix + ": is a symbolic link; specify its target instead");
       }
     }
   }
 
-  private static boolean lies(FsckFinding finding, RemotePath tree) {
+  private static boolean isInside(FsckFinding finding, RemotePath tree) {
     return tree.isRoot() || (finding.subject() + '/').startsWith(tree.path() + '/');
   }
 
-  private Consumer<FsckFinding> told(Predicate<FsckFinding> wanted) {
+  private Consumer<FsckFinding> reporter(Predicate<FsckFinding> filter) {
     return finding -> {
-      if (!wanted.test(finding)) {
+      if (!filter.test(finding)) {
         return;
       }
       findings++;
       if (json) {
-        kept.add(Json.object("subject", finding.subject(), "description", finding.what()));
+        jsonFindings.add(
+            Json.object("subject", finding.subject(), "description", finding.description()));
       } else {
-        shell.terminal().line(finding.subject() + ": " + finding.what());
+        context.terminal().line(finding.subject() + ": " + finding.description());
       }
     };
   }

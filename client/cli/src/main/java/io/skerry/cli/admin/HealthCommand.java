@@ -22,20 +22,20 @@ public final class HealthCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public HealthCommand(CommandContext shell) {
-    this.shell = shell;
+  public HealthCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
     HealthReport report;
-    try (Skerry skerry = new Connections(shell).open()) {
+    try (Skerry skerry = new Connections(context).open()) {
       report = skerry.cluster().health();
     }
     if (json) {
-      shell.terminal().line(Json.text(json(report)));
+      context.terminal().line(Json.text(json(report)));
     } else {
       print(report);
     }
@@ -61,13 +61,13 @@ public final class HealthCommand implements Callable<Integer> {
   static Object json(HealthReport.Problem problem) {
     return Json.object(
         "subject", problem.subject(),
-        "description", problem.what(),
-        "automaticAction", problem.doing(),
-        "operatorAction", problem.todo());
+        "description", problem.description(),
+        "automaticAction", problem.automaticAction(),
+        "operatorAction", problem.operatorAction());
   }
 
   private void print(HealthReport report) {
-    Terminal terminal = shell.terminal();
+    Terminal terminal = context.terminal();
     terminal.line("status: " + report.status());
     terminal.line("missing replicas: " + report.missingReplicas());
     terminal.line("inconsistent replicas: " + report.inconsistent());
@@ -75,15 +75,15 @@ public final class HealthCommand implements Callable<Integer> {
     report.activities().forEach(terminal::line);
     for (HealthReport.Problem problem : report.problems()) {
       terminal.line("");
-      terminal.line(problem.subject() + ": " + problem.what());
-      line("automatic action", problem.doing());
-      line("operator action", problem.todo());
+      terminal.line(problem.subject() + ": " + problem.description());
+      printAction("automatic action", problem.automaticAction());
+      printAction("operator action", problem.operatorAction());
     }
   }
 
-  private void line(String who, String what) {
-    if (!what.isEmpty()) {
-      shell.terminal().line("  " + who + ": " + what);
+  private void printAction(String label, String action) {
+    if (!action.isEmpty()) {
+      context.terminal().line("  " + label + ": " + action);
     }
   }
 }

@@ -24,26 +24,26 @@ public final class JobList implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public JobList(CommandContext shell) {
-    this.shell = shell;
+  public JobList(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
     List<BackgroundJob> jobs = cluster.jobs();
     if (json) {
-      shell.terminal().line(Json.text(jobs.stream().map(JobList::json).toList()));
+      context.terminal().line(Json.text(jobs.stream().map(JobList::json).toList()));
       return;
     }
     Table table = new Table("JOB", "STATE", "DESCRIPTION");
-    jobs.forEach(job -> table.row(job.name(), state(job.paused()), job.what()));
-    table.print(shell.terminal());
+    jobs.forEach(job -> table.row(job.name(), state(job.pausedFor()), job.description()));
+    table.print(context.terminal());
   }
 
   private static String state(Duration paused) {
@@ -52,6 +52,11 @@ public final class JobList implements Callable<Integer> {
 
   private static Map<String, Object> json(BackgroundJob job) {
     return Json.object(
-        "name", job.name(), "description", job.what(), "pausedSeconds", job.paused().toSeconds());
+        "name",
+        job.name(),
+        "description",
+        job.description(),
+        "pausedSeconds",
+        job.pausedFor().toSeconds());
   }
 }

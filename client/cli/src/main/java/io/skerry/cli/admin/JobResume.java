@@ -17,19 +17,19 @@ public final class JobResume implements Callable<Integer> {
   @Parameters(paramLabel = "JOB", description = "Job name, as shown by skerry job list.")
   private String name = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public JobResume(CommandContext shell) {
-    this.shell = shell;
+  public JobResume(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
           cluster.pauseJob(name, Duration.ZERO);
-          shell.terminal().line("resumed " + name);
+          context.terminal().line("resumed " + name);
         });
   }
 }

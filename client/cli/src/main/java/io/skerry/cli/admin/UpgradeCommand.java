@@ -22,25 +22,26 @@ import picocli.CommandLine.Option;
     footer = {"  skerry upgrade", "  skerry --as admin upgrade --finalize"})
 public final class UpgradeCommand implements Callable<Integer> {
   @Option(names = "--finalize", description = "Raise the cluster's format level. Cannot be undone.")
-  private boolean raise;
+  private boolean finalizeUpgrade;
 
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public UpgradeCommand(CommandContext shell) {
-    this.shell = shell;
+  public UpgradeCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell, cluster -> print(raise ? cluster.finalizeUpgrade() : cluster.upgrade()));
+    return AdminRunner.run(
+        context,
+        cluster -> print(finalizeUpgrade ? cluster.finalizeUpgrade() : cluster.upgradeStatus()));
   }
 
   private void print(UpgradeStatus status) {
-    Terminal terminal = shell.terminal();
+    Terminal terminal = context.terminal();
     if (json) {
       terminal.line(
           Json.text(
@@ -50,17 +51,19 @@ public final class UpgradeCommand implements Callable<Integer> {
     Table table = new Table("SERVER", "SUPPORTS");
     status
         .supported()
-        .forEach((server, level) -> table.row(server, level == 0 ? "no response" : "level " + level));
+        .forEach(
+            (server, level) -> table.row(server, level == 0 ? "no response" : "level " + level));
     table.print(terminal);
-    terminal.line("The cluster has format level " + status.formatLevel() + ". " + next(status));
+    terminal.line("The cluster has format level " + status.formatLevel() + ". " + nextStep(status));
   }
 
-  private static String next(UpgradeStatus status) {
-    if (status.newest() == status.formatLevel()) {
+  private static String nextStep(UpgradeStatus status) {
+    if (status.newestLevel() == status.formatLevel()) {
       return "Nothing to finalize.";
     }
-    return status.behind().isEmpty()
+    return status.outdatedServers().isEmpty()
         ? "All servers support a newer level; run: skerry --as admin upgrade --finalize"
-        : "Before finalizing, upgrade, start or remove: " + String.join(", ", status.behind());
+        : "Before finalizing, upgrade, start or remove: "
+            + String.join(", ", status.outdatedServers());
   }
 }

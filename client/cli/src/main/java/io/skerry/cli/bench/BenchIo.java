@@ -1,6 +1,6 @@
 package io.skerry.cli.bench;
 
-import io.skerry.cli.bench.ContentOptions.Turn;
+import io.skerry.cli.bench.DataBenchOptions.Trial;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.CreateOptions;
@@ -32,96 +32,94 @@ import picocli.CommandLine.Option;
     })
 public final class BenchIo implements Callable<Integer> {
   private static final int MIB = 1 << 20;
-  private static final int SIZE = 1024;
-  private static final int SIZE_MAX_MIB = 1 << 20;
+  private static final int DEFAULT_SIZE_MIB = 1024;
+  private static final int MAX_SIZE_MIB = 1 << 20;
   private static final int MAX_FILES = 10_000;
   private static final int WARM_UP_MIB = 64;
-  private static final int PIECES = MIB / DataPattern.STEP;
+  private static final int PAGES_PER_MIB = MIB / DataPattern.PAGE_BYTES;
   private static final double MAX_SECONDS = 3600;
-  private static final int[] STREAMS = {1, 4};
-  private static final int[] READERS = {1, 16};
+  private static final int[] SEQUENTIAL_THREADS = {1, 4};
+  private static final int[] RANDOM_THREADS = {1, 16};
   private static final int[] RANDOM_BYTES = {4096, 131_072};
 
   @Option(
       names = "--size",
       paramLabel = "MIB",
       description = "Total size of all files in MiB (default: 1024).")
-  private int size = SIZE;
+  private int size = DEFAULT_SIZE_MIB;
 
   @Option(
       names = "--random",
       description = "Benchmark random 4 KiB and 128 KiB reads of one file instead.")
   private boolean random;
 
-  @Option(
-      names = "--text",
-      description = "Write compressible text instead of random bytes.")
+  @Option(names = "--text", description = "Write compressible text instead of random bytes.")
   private boolean text;
 
   @Option(
       names = "--files",
       paramLabel = "N",
       description = "Number of files that each thread writes round-robin (default: 1).")
-  private int open = 1;
+  private int filesPerThread = 1;
 
   @Mixin private final BenchOptions options = new BenchOptions();
 
-  @Mixin private final ContentOptions content = new ContentOptions();
+  @Mixin private final DataBenchOptions content = new DataBenchOptions();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public BenchIo(CommandContext shell) {
-    this.shell = shell;
+  public BenchIo(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    if (size < 1 || size > SIZE_MAX_MIB) {
-      throw CommandException.usage("--size must be between 1 and " + SIZE_MAX_MIB);
+    if (size < 1 || size > MAX_SIZE_MIB) {
+      throw CommandException.usage("--size must be between 1 and " + MAX_SIZE_MIB);
     }
-    if (open < 1 || open > MAX_FILES || (random && open != 1)) {
+    if (filesPerThread < 1 || filesPerThread > MAX_FILES || (random && filesPerThread != 1)) {
       throw CommandException.usage(
           "--files must be between 1 and " + MAX_FILES + " and cannot be combined with --random");
     }
-    content.check();
-    int[] counts = options.threadCounts(random ? READERS : STREAMS);
-    ContentOptions.Work work = random ? this::scattered : this::streams;
-    return BenchRun.run(shell, options, run -> content.run(run, counts, work));
+    content.validate();
+    int[] counts = options.threadCounts(random ? RANDOM_THREADS : SEQUENTIAL_THREADS);
+    DataBenchOptions.Workload work = random ? this::runRandom : this::runSequential;
+    return BenchRun.run(context, options, run -> content.run(run, counts, work));
   }
 
-  private int size(Turn turn) {
-    return turn.counted() ? size : Math.min(size, WARM_UP_MIB);
+  private int size(Trial trial) {
+    return trial.measured() ? size : Math.min(size, WARM_UP_MIB);
   }
 
-  private void streams(BenchRun run, Turn turn) throws IOException, InterruptedException {
-    Phase.Limits once = new Phase.Limits(turn.threads(), MAX_SECONDS, 1);
-    int each = Math.max(1, size(turn) / turn.threads() / open);
-    long bytes = (long) each * open * MIB;
-    turn.beforeWriting();
+  private void runSequential(BenchRun run, Trial trial) throws IOException, InterruptedException {
+    Phase.Limits once = new Phase.Limits(trial.threads(), MAX_SECONDS, 1);
+    int mibPerFile = Math.max(1, size(trial) / trial.threads() / filesPerThread);
+    long bytes = (long) mibPerFile * filesPerThread * MIB;
+    trial.beforeWriting();
     run.phase(
         "seq_write",
         once,
         bytes,
         (t, i) -> {
-          write(run, paths(run, turn, t), each);
+          write(run, paths(run, trial, t), mibPerFile);
           return true;
         });
-    turn.beforeReading();
+    trial.beforeReading();
     run.phase(
         "seq_read",
         once,
         bytes,
         (t, i) -> {
-          for (String path : paths(run, turn, t)) {
-            read(run, path, each);
+          for (String path : paths(run, trial, t)) {
+            read(run, path, mibPerFile);
           }
           return true;
         });
   }
 
-  private List<String> paths(BenchRun run, Turn turn, int thread) {
-    return IntStream.range(0, open)
-        .mapToObj(i -> run.at(turn.dir() + "/stream" + (thread * open + i)))
+  private List<String> paths(BenchRun run, Trial trial, int thread) {
+    return IntStream.range(0, filesPerThread)
+        .mapToObj(i -> run.resolve(trial.dir() + "/stream" + (thread * filesPerThread + i)))
         .toList();
   }
 
@@ -130,20 +128,20 @@ public final class BenchIo implements Callable<Integer> {
     List<FileWriter> writers = new ArrayList<>();
     try {
       for (String path : paths) {
-        writers.add(run.files().create(path, CreateOptions.defaults().withAllReceipts()));
+        writers.add(run.files().create(path, CreateOptions.defaults().waitingForAllReplicas()));
       }
       for (int i = 0; i < mebibytes; i++) {
-        DataPattern.stamp(block, MIB, (long) i * PIECES);
+        DataPattern.stamp(block, MIB, (long) i * PAGES_PER_MIB);
         for (FileWriter writer : writers) {
           long begin = System.nanoTime();
           writer.write(block, 0, MIB);
-          run.called(begin);
+          run.recordCall(begin);
         }
       }
       for (FileWriter writer : writers) {
         long begin = System.nanoTime();
         writer.close();
-        run.called(begin);
+        run.recordCall(begin);
       }
     } finally {
       writers.forEach(FileWriter::abort);
@@ -159,8 +157,8 @@ public final class BenchIo implements Callable<Integer> {
         if (in.readNBytes(block, 0, MIB) != MIB) {
           throw CommandException.of(path + ": unexpected end of file after " + i + " MiB");
         }
-        run.called(begin);
-        DataPattern.check(block, MIB, (long) i * PIECES);
+        run.recordCall(begin);
+        DataPattern.verify(block, MIB, (long) i * PAGES_PER_MIB);
       }
       if (in.read() >= 0) {
         throw CommandException.of(path + ": longer than the expected " + mebibytes + " MiB");
@@ -168,31 +166,32 @@ public final class BenchIo implements Callable<Integer> {
     }
   }
 
-  private void scattered(BenchRun run, Turn turn) throws IOException, InterruptedException {
-    int threads = turn.threads();
-    String path = run.at(turn.dir() + "/random");
-    write(run, List.of(path), size(turn));
-    turn.beforeWriting(); // keep writeback out of the read measurements
+  private void runRandom(BenchRun run, Trial trial) throws IOException, InterruptedException {
+    int threads = trial.threads();
+    String path = run.resolve(trial.dir() + "/random");
+    write(run, List.of(path), size(trial));
+    trial.beforeWriting(); // keep writeback out of the read measurements
     for (int bytes : RANDOM_BYTES) {
       List<FileReader> readers = new ArrayList<>();
-      List<SplittableRandom> places = new ArrayList<>();
+      List<SplittableRandom> randoms = new ArrayList<>();
       byte[][] buffers = new byte[threads][bytes];
       for (int t = 0; t < threads; t++) {
         readers.add(run.files().open(path));
-        places.add(new SplittableRandom(77L + t));
+        randoms.add(new SplittableRandom(77L + t));
       }
-      turn.beforeReading();
-      long slots = (long) size(turn) * MIB / bytes;
+      trial.beforeReading();
+      long slots = (long) size(trial) * MIB / bytes;
       run.phase(
           "pread_" + bytes / 1024 + "k",
-          new Phase.Limits(threads, turn.seconds(), Integer.MAX_VALUE),
+          new Phase.Limits(threads, trial.seconds(), Integer.MAX_VALUE),
           bytes,
           (t, i) -> {
-            long position = places.get(t).nextLong(slots) * bytes;
+            long position = randoms.get(t).nextLong(slots) * bytes;
             if (readers.get(t).read(position, buffers[t], 0, bytes) != bytes) {
-              throw new EOFException(path + ": unexpected end of file before byte " + (position + bytes));
+              throw new EOFException(
+                  path + ": unexpected end of file before byte " + (position + bytes));
             }
-            DataPattern.check(buffers[t], bytes, position / DataPattern.STEP);
+            DataPattern.verify(buffers[t], bytes, position / DataPattern.PAGE_BYTES);
             return true;
           });
       for (FileReader reader : readers) {

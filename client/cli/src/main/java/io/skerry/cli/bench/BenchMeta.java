@@ -60,7 +60,10 @@ public final class BenchMeta implements Callable<Integer> {
       description = "Also benchmark stat with a client metadata cache of this size.")
   private int cacheMebibytes;
 
-  @Option(names = "--list", paramLabel = "N", description = "Also benchmark listing a directory of N entries.")
+  @Option(
+      names = "--list",
+      paramLabel = "N",
+      description = "Also benchmark listing a directory of N entries.")
   private int entries;
 
   @Option(names = "--hot", description = "Also benchmark creating files in one shared directory.")
@@ -80,10 +83,10 @@ public final class BenchMeta implements Callable<Integer> {
 
   @Mixin private final BenchOptions options = new BenchOptions();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public BenchMeta(CommandContext shell) {
-    this.shell = shell;
+  public BenchMeta(CommandContext context) {
+    this.context = context;
   }
 
   @Override
@@ -100,34 +103,34 @@ public final class BenchMeta implements Callable<Integer> {
     if (entries < 0) {
       throw CommandException.usage("--list must not be negative");
     }
-    boolean more = delete || hot || entries > 0 || cacheMebibytes > 0;
-    if (more && (large.isPresent() || fill.isPresent())) {
+    boolean hasExtraPhases = delete || hot || entries > 0 || cacheMebibytes > 0;
+    if (hasExtraPhases && (large.isPresent() || fill.isPresent())) {
       throw CommandException.usage(
           "--large and --fill cannot be combined with --delete, --hot, --list or --cache");
     }
     if (large.isPresent()) {
-      return BenchRun.run(shell, options, new LargeDirectoryBenchmark(large.get()));
+      return BenchRun.run(context, options, new LargeDirectoryBenchmark(large.get()));
     }
     if (fill.isPresent()) {
-      return BenchRun.run(shell, options, new NamespaceFiller(fill.get()));
+      return BenchRun.run(context, options, new NamespaceFiller(fill.get()));
     }
     int[] counts = options.threadCounts(THREADS);
-    return BenchRun.run(shell, options, run -> phases(run, counts));
+    return BenchRun.run(context, options, run -> phases(run, counts));
   }
 
   private void phases(BenchRun run, int[] counts) throws IOException, InterruptedException {
     if (warmUp > 0) {
-      run.warm(unmeasured -> names(unmeasured, "warm", WARM_THREADS, warmUp));
+      run.warmUp(unmeasured -> runBasicOperations(unmeasured, "warm", WARM_THREADS, warmUp));
     }
     for (int threads : counts) {
       if (hot) {
-        together(run, "hot" + threads, threads);
+        runHotDirectory(run, "hot" + threads, threads);
       }
-      names(run, "meta" + threads, threads, options.seconds());
+      runBasicOperations(run, "meta" + threads, threads, options.seconds());
     }
     if (delete) {
       for (int threads : counts) {
-        deletes(run, "small" + threads, threads);
+        runDeletes(run, "small" + threads, threads);
       }
     }
     if (cacheMebibytes > 0) {
@@ -144,43 +147,43 @@ public final class BenchMeta implements Callable<Integer> {
   private void statCached(BenchRun run, String dir, int threads)
       throws IOException, InterruptedException {
     FileSystem files = run.files();
-    int[] made = new int[threads];
-    int each = Math.max(1, CACHED_FILES / threads);
-    Arrays.fill(made, each);
-    files.makeDirectory(run.at(dir), 0755);
-    run.dirs(dir + "/", threads);
+    int[] created = new int[threads];
+    int filesPerThread = Math.max(1, CACHED_FILES / threads);
+    Arrays.fill(created, filesPerThread);
+    files.createDirectory(run.resolve(dir), 0755);
+    run.createThreadDirectories(dir + "/", threads);
     run.phase(
         "stat_cached_prepare",
-        new Phase.Limits(threads, PREPARE_SECONDS, each),
+        new Phase.Limits(threads, PREPARE_SECONDS, filesPerThread),
         0,
         (t, i) -> {
-          String path = run.at(dir + "/t" + t + "/f" + i);
+          String path = run.resolve(dir + "/t" + t + "/f" + i);
           files.create(path, CreateOptions.defaults()).close();
           return true;
         });
-    try (Skerry keeping = run.keeping((long) cacheMebibytes << 20)) {
-      Looking first = new Looking(run, "stat_cached_fill", keeping.files());
-      stat(first, dir, made, CACHE_FILL_SECONDS);
-      Looking again = new Looking(run, "stat_cached", keeping.files());
-      stat(again, dir, made, options.seconds());
+    try (Skerry cachingClient = run.openCachingClient((long) cacheMebibytes << 20)) {
+      StatPhase first = new StatPhase(run, "stat_cached_fill", cachingClient.files());
+      stat(first, dir, created, CACHE_FILL_SECONDS);
+      StatPhase again = new StatPhase(run, "stat_cached", cachingClient.files());
+      stat(again, dir, created, options.seconds());
     }
     run.remove(dir);
   }
 
   /// Benchmarks mkdir, create, stat and rename, with one directory per thread.
-  private static void names(BenchRun run, String dir, int threads, double seconds)
+  private static void runBasicOperations(BenchRun run, String dir, int threads, double seconds)
       throws IOException, InterruptedException {
     FileSystem files = run.files();
-    int[] made = new int[threads];
-    files.makeDirectory(run.at(dir), 0755);
-    run.dirs(dir + "/", threads);
+    int[] created = new int[threads];
+    files.createDirectory(run.resolve(dir), 0755);
+    run.createThreadDirectories(dir + "/", threads);
     Phase.Limits limits = new Phase.Limits(threads, seconds, Math.max(1, MAX_OPERATIONS / threads));
     run.phase(
         "mkdir",
         limits,
         0,
         (t, i) -> {
-          files.makeDirectory(run.at(dir + "/t" + t + "/d" + i), 0755);
+          files.createDirectory(run.resolve(dir + "/t" + t + "/d" + i), 0755);
           return true;
         });
     run.phase(
@@ -188,50 +191,53 @@ public final class BenchMeta implements Callable<Integer> {
         limits,
         0,
         (t, i) -> {
-          files.create(run.at(dir + "/t" + t + "/f" + i), CreateOptions.defaults()).close();
-          made[t] = i + 1;
+          files.create(run.resolve(dir + "/t" + t + "/f" + i), CreateOptions.defaults()).close();
+          created[t] = i + 1;
           return true;
         });
-    stat(new Looking(run, "stat", files), dir, made, seconds);
+    stat(new StatPhase(run, "stat", files), dir, created, seconds);
     run.phase(
-        "rename", limits, 0, (t, i) -> i < made[t] && rename(files, run.at(dir + "/t" + t), i));
+        "rename",
+        limits,
+        0,
+        (t, i) -> i < created[t] && rename(files, run.resolve(dir + "/t" + t), i));
     run.remove(dir);
   }
 
   /// Like `create_empty`, but all threads share one directory.
-  private void together(BenchRun run, String dir, int threads)
+  private void runHotDirectory(BenchRun run, String dir, int threads)
       throws IOException, InterruptedException {
     FileSystem files = run.files();
-    files.makeDirectory(run.at(dir), 0755);
+    files.createDirectory(run.resolve(dir), 0755);
     run.phase(
         "create_hot",
         new Phase.Limits(threads, options.seconds(), Math.max(1, MAX_OPERATIONS / threads)),
         0,
         (t, i) -> {
-          files.create(run.at(dir + "/t" + t + "f" + i), CreateOptions.defaults()).close();
+          files.create(run.resolve(dir + "/t" + t + "f" + i), CreateOptions.defaults()).close();
           return true;
         });
     run.remove(dir);
   }
 
   /// The name of a `stat` phase and the client that it uses.
-  private record Looking(BenchRun run, String phase, FileSystem files) {}
+  private record StatPhase(BenchRun run, String phase, FileSystem files) {}
 
   /// Runs a phase in which each thread stats random files among those it created.
-  private static void stat(Looking looking, String dir, int[] made, double seconds)
+  private static void stat(StatPhase statPhase, String dir, int[] created, double seconds)
       throws IOException, InterruptedException {
-    BenchRun run = looking.run();
-    SplittableRandom[] random = new SplittableRandom[made.length];
+    BenchRun run = statPhase.run();
+    SplittableRandom[] random = new SplittableRandom[created.length];
     for (int i = 0; i < random.length; i++) {
       random[i] = new SplittableRandom(i);
     }
     run.phase(
-        looking.phase(),
-        new Phase.Limits(made.length, seconds, Integer.MAX_VALUE),
+        statPhase.phase(),
+        new Phase.Limits(created.length, seconds, Integer.MAX_VALUE),
         0,
         (t, i) -> {
-          int file = random[t].nextInt(Math.max(1, made[t]));
-          looking.files().stat(run.at(dir + "/t" + t + "/f" + file));
+          int file = random[t].nextInt(Math.max(1, created[t]));
+          statPhase.files().stat(run.resolve(dir + "/t" + t + "/f" + file));
           return true;
         });
   }
@@ -241,13 +247,13 @@ public final class BenchMeta implements Callable<Integer> {
     return true;
   }
 
-  private void deletes(BenchRun run, String dir, int threads)
+  private void runDeletes(BenchRun run, String dir, int threads)
       throws IOException, InterruptedException {
     FileSystem files = run.files();
-    int[] made = new int[threads];
+    int[] created = new int[threads];
     byte[] block = DataPattern.block(3, BYTES);
-    files.makeDirectory(run.at(dir), 0755);
-    run.dirs(dir + "/", threads);
+    files.createDirectory(run.resolve(dir), 0755);
+    run.createThreadDirectories(dir + "/", threads);
     Phase.Limits limits =
         new Phase.Limits(threads, options.seconds(), Math.max(1, MAX_FILES / threads));
     run.phase(
@@ -255,11 +261,12 @@ public final class BenchMeta implements Callable<Integer> {
         limits,
         BYTES,
         (t, i) -> {
-          String path = run.at(dir + "/t" + t + "/f" + i);
-          try (FileWriter writer = files.create(path, CreateOptions.defaults().withAllReceipts())) {
+          String path = run.resolve(dir + "/t" + t + "/f" + i);
+          try (FileWriter writer =
+              files.create(path, CreateOptions.defaults().waitingForAllReplicas())) {
             writer.write(block, 0, BYTES);
           }
-          made[t] = i + 1;
+          created[t] = i + 1;
           return true;
         });
     run.phase(
@@ -267,10 +274,10 @@ public final class BenchMeta implements Callable<Integer> {
         limits,
         0,
         (t, i) -> {
-          if (i >= made[t]) {
+          if (i >= created[t]) {
             return false;
           }
-          files.delete(run.at(dir + "/t" + t + "/f" + i));
+          files.delete(run.resolve(dir + "/t" + t + "/f" + i));
           return true;
         });
     run.remove(dir);
@@ -278,7 +285,7 @@ public final class BenchMeta implements Callable<Integer> {
 
   private void list(BenchRun run, int[] counts) throws IOException, InterruptedException {
     FileSystem files = run.files();
-    files.makeDirectory(run.at("list"), 0755);
+    files.createDirectory(run.resolve("list"), 0755);
     run.phase(
         "list_prepare",
         new Phase.Limits(PREPARE_THREADS, PREPARE_SECONDS, entries),
@@ -287,7 +294,7 @@ public final class BenchMeta implements Callable<Integer> {
           if ((long) i * PREPARE_THREADS + t >= entries) {
             return false;
           }
-          files.create(run.at("list/entry-" + t + "-" + i), CreateOptions.defaults()).close();
+          files.create(run.resolve("list/entry-" + t + "-" + i), CreateOptions.defaults()).close();
           return true;
         });
     for (int threads : counts) {
@@ -296,7 +303,7 @@ public final class BenchMeta implements Callable<Integer> {
           new Phase.Limits(threads, options.seconds(), Integer.MAX_VALUE),
           0,
           (t, i) -> {
-            int found = count(files.list(run.at("list")).iterator());
+            int found = count(files.list(run.resolve("list")).iterator());
             if (found != entries) {
               throw CommandException.of("listed " + found + " of " + entries);
             }

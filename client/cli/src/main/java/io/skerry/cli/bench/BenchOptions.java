@@ -35,7 +35,7 @@ final class BenchOptions {
   private CommandSpec command = CommandSpec.create();
 
   /// Validates the options. Call before connecting.
-  void check() {
+  void validate() {
     for (int count : threads) {
       if (count < 1 || count > MAX_THREADS) {
         throw CommandException.usage("--threads must be between 1 and " + MAX_THREADS);
@@ -55,8 +55,8 @@ final class BenchOptions {
   }
 
   /// Returns the requested thread counts, or `defaults` if there are none.
-  int[] threadCounts(int... usual) {
-    return threads.length == 0 ? usual : threads.clone();
+  int[] threadCounts(int... defaults) {
+    return threads.length == 0 ? defaults : threads.clone();
   }
 
   int seconds() {

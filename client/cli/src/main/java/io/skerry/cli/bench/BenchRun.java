@@ -27,7 +27,7 @@ final class BenchRun {
   private static final double GIB = 1 << 30;
   private static final double MICROS = 1e6;
 
-  private final CommandContext shell;
+  private final CommandContext context;
   private final BenchOptions options;
   private final Skerry skerry;
   private final String dir;
@@ -38,34 +38,34 @@ final class BenchRun {
   private long missingReplicas;
   private boolean warming;
 
-  private BenchRun(CommandContext shell, BenchOptions options, Skerry skerry) {
-    this.shell = shell;
+  private BenchRun(CommandContext context, BenchOptions options, Skerry skerry) {
+    this.context = context;
     this.options = options;
     this.skerry = skerry;
     this.dir = options.path().child(".bench-" + ProcessHandle.current().pid()).path();
-    this.clock = CpuClock.of(new Connections(shell).local(List.of(options.path())));
+    this.clock = CpuClock.of(new Connections(context).local(List.of(options.path())));
   }
 
-  static int run(CommandContext shell, BenchOptions options, Phases phases) throws IOException {
-    options.check();
-    try (Skerry skerry = new Connections(shell).openForMeasuring(List.of(options.path()), 0)) {
-      BenchRun run = new BenchRun(shell, options, skerry);
-      InterruptOnSignal end = InterruptOnSignal.open();
+  static int run(CommandContext context, BenchOptions options, Phases phases) throws IOException {
+    options.validate();
+    try (Skerry skerry = new Connections(context).openForBenchmark(List.of(options.path()), 0)) {
+      BenchRun run = new BenchRun(context, options, skerry);
+      InterruptOnSignal signalHandler = InterruptOnSignal.open();
       try {
-        run.inDir(phases);
+        run.runInTempDirectory(phases);
       } finally {
-        end.close();
+        signalHandler.close();
       }
       return run.errors == 0 ? ExitCode.DONE : ExitCode.FAILED;
     }
   }
 
-  private void inDir(Phases measured) throws IOException {
-    files().makeDirectory(dir, 0755);
+  private void runInTempDirectory(Phases measured) throws IOException {
+    files().createDirectory(dir, 0755);
     try {
       measured.run(this);
-      noteMissingReplicas();
-      printEnd();
+      sampleMissingReplicas();
+      printSummary();
     } catch (InterruptedException e) {
       throw CommandException.of("interrupted");
     } finally {
@@ -77,10 +77,10 @@ final class BenchRun {
   private void removeDir() {
     boolean interrupted = Thread.interrupted(); // an interrupt would abort the RPC
     try {
-      files().deleteTreeForGood(dir);
+      files().deleteTreePermanently(dir);
     } catch (IOException e) {
       errors++;
-      shell.terminal().error(dir + " could not be removed: " + FailureReason.line(e));
+      context.terminal().error(dir + " could not be removed: " + FailureReason.describe(e));
     }
     if (interrupted) {
       Thread.currentThread().interrupt();
@@ -88,7 +88,7 @@ final class BenchRun {
   }
 
   /// Samples the missing replica count. Must run before the benchmark's files are deleted.
-  private void noteMissingReplicas() throws IOException {
+  private void sampleMissingReplicas() throws IOException {
     missingReplicas = Math.max(missingReplicas, skerry.cluster().health().missingReplicas());
   }
 
@@ -97,8 +97,8 @@ final class BenchRun {
   }
 
   /// Opens a second client with a metadata cache of the given size.
-  Skerry keeping(long metadataCacheBytes) {
-    return new Connections(shell).openForMeasuring(List.of(options.path()), metadataCacheBytes);
+  Skerry openCachingClient(long metadataCacheBytes) {
+    return new Connections(context).openForBenchmark(List.of(options.path()), metadataCacheBytes);
   }
 
   BenchOptions options() {
@@ -106,7 +106,7 @@ final class BenchRun {
   }
 
   /// Runs phases without reporting them, to warm up the JIT compilers.
-  void warm(Phases unmeasured) throws IOException, InterruptedException {
+  void warmUp(Phases unmeasured) throws IOException, InterruptedException {
     warming = true;
     unmeasured.run(this);
     warming = false;
@@ -114,33 +114,33 @@ final class BenchRun {
 
   /// Deletes a tree in the benchmark directory, bypassing the trash.
   void remove(String name) throws IOException {
-    files().deleteTreeForGood(at(name));
+    files().deleteTreePermanently(resolve(name));
   }
 
   /// Resolves a name against the benchmark directory.
-  String at(String name) {
+  String resolve(String name) {
     return dir + '/' + name;
   }
 
   /// Creates one directory per thread.
   ///
   /// @param prefix empty, or the name of an existing directory followed by a slash
-  void dirs(String prefix, int threads) throws IOException {
+  void createThreadDirectories(String prefix, int threads) throws IOException {
     for (int i = 0; i < threads; i++) {
-      files().makeDirectory(at(prefix + "t" + i), 0755);
+      files().createDirectory(resolve(prefix + "t" + i), 0755);
     }
   }
 
   /// Records the latency of one call within a longer operation, such as one write to a stream.
   ///
   /// @param begin start of the call, from `System.nanoTime()`
-  void called(long begin) {
+  void recordCall(long begin) {
     longestCallNanos.accumulateAndGet(System.nanoTime() - begin, Math::max);
   }
 
   /// Returns the maximum call latency of the last phase, or its maximum operation latency if no
   /// calls were recorded.
-  private double longestMicros(Phase.Measured measured) {
+  private double longestMicros(Phase.Result measured) {
     long nanos = longestCallNanos.get();
     return nanos > 0 ? nanos / 1e3 : measured.micros(1);
   }
@@ -148,33 +148,33 @@ final class BenchRun {
   /// Runs a phase and reports its result.
   ///
   /// @param bytes data transferred per operation
-  Phase.Measured phase(String name, Phase.Limits limits, long bytes, Phase.Operation operation)
+  Phase.Result phase(String name, Phase.Limits limits, long bytes, Phase.Operation operation)
       throws IOException, InterruptedException {
     longestCallNanos.set(0);
     double client = clock.clientSeconds();
     Optional<Double> server = clock.serverSeconds();
-    Phase.Measured measured = new Phase(name, limits, operation).run();
+    Phase.Result measured = new Phase(name, limits, operation).run();
     errors += measured.errors();
     if (!warming) {
       double clientUsed = clock.clientSeconds() - client;
       Optional<Double> serverUsed =
           server.flatMap(before -> clock.serverSeconds().map(after -> after - before));
-      report(measured, bytes, new Used(clientUsed, serverUsed));
+      report(measured, bytes, new CpuUsage(clientUsed, serverUsed));
     }
     if (measured.errors() > 0) {
-      String what = warming ? name + " (warm-up)" : name;
-      shell.terminal().error(what + ": " + measured.errors() + " errors: " + measured.failure());
+      String label = warming ? name + " (warm-up)" : name;
+      context.terminal().error(label + ": " + measured.errors() + " errors: " + measured.failure());
     }
     if (!warming && bytes > 0) {
-      noteMissingReplicas();
+      sampleMissingReplicas();
     }
     return measured;
   }
 
-  private void report(Phase.Measured measured, long bytes, Used used) {
+  private void report(Phase.Result measured, long bytes, CpuUsage cpu) {
     double megabytes = measured.rate() * bytes / MB;
-    Optional<Double> each = used.per(measured.operations() / MICROS);
-    Optional<Double> perGibibyte = used.per(measured.operations() * bytes / GIB);
+    Optional<Double> cpuMicrosPerOp = cpu.per(measured.operations() / MICROS);
+    Optional<Double> perGibibyte = cpu.per(measured.operations() * bytes / GIB);
     phases.add(
         Json.object(
             "op", measured.name(),
@@ -187,36 +187,36 @@ final class BenchRun {
             "p50Micros", measured.micros(0.5),
             "p99Micros", measured.micros(0.99),
             "errors", measured.errors(),
-            "clientCpuSeconds", used.client(),
-            "serverCpuSeconds", used.server(),
-            "cpuMicrosPerOp", each,
+            "clientCpuSeconds", cpu.client(),
+            "serverCpuSeconds", cpu.server(),
+            "cpuMicrosPerOp", cpuMicrosPerOp,
             "cpuSecondsPerGibibyte", perGibibyte,
             "longestMicros", longestMicros(measured)));
     if (!options.json()) {
-      printLine(measured, megabytes, used, each, perGibibyte);
+      printLine(measured, megabytes, cpu, cpuMicrosPerOp, perGibibyte);
     }
   }
 
   /// CPU time of one phase, in seconds.
-  private record Used(double client, Optional<Double> server) {
+  private record CpuUsage(double client, Optional<Double> server) {
     /// Returns the combined client and server CPU seconds divided by `count`, if known.
     Optional<Double> per(double count) {
       return server.filter(seconds -> count > 0).map(seconds -> (seconds + client) / count);
     }
   }
 
-  private static String shown(String format, Optional<Double> figure) {
-    return figure.map(value -> String.format(Locale.ROOT, format, value)).orElse("-");
+  private static String formatOrDash(String format, Optional<Double> metric) {
+    return metric.map(value -> String.format(Locale.ROOT, format, value)).orElse("-");
   }
 
   private void printLine(
-      Phase.Measured measured,
+      Phase.Result measured,
       double megabytes,
-      Used used,
-      Optional<Double> each,
+      CpuUsage cpu,
+      Optional<Double> cpuMicrosPerOp,
       Optional<Double> perGibibyte) {
     if (phases.size() == 1) {
-      shell
+      context
           .terminal()
           .line(
               String.format(
@@ -236,7 +236,7 @@ final class BenchRun {
                   "CPU s/GiB",
                   "MAX us"));
     }
-    shell
+    context
         .terminal()
         .step(
             String.format(
@@ -251,20 +251,20 @@ final class BenchRun {
                 measured.micros(0.5),
                 measured.micros(0.99),
                 measured.errors(),
-                used.client(),
-                shown("%.2f", used.server()),
-                shown("%.0f", each),
-                shown("%.1f", perGibibyte),
+                cpu.client(),
+                formatOrDash("%.2f", cpu.server()),
+                formatOrDash("%.0f", cpuMicrosPerOp),
+                formatOrDash("%.1f", perGibibyte),
                 longestMicros(measured)));
   }
 
   /// Prints the JSON report or the peak number of missing replicas. Benchmark writes wait for all
   /// replicas, so that number is zero unless a node is unavailable.
-  private void printEnd() {
+  private void printSummary() {
     if (options.json()) {
       printJson();
     } else {
-      shell.terminal().line("missing replicas: " + missingReplicas);
+      context.terminal().line("missing replicas: " + missingReplicas);
     }
   }
 
@@ -277,7 +277,7 @@ final class BenchRun {
             Runtime.getRuntime().availableProcessors(),
             System.getProperty("java.version"));
     String command = options.commandLine();
-    shell
+    context
         .terminal()
         .line(
             Json.text(

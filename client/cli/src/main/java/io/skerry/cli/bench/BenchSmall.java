@@ -36,12 +36,12 @@ public final class BenchSmall implements Callable<Integer> {
 
   @Mixin private final BenchOptions options = new BenchOptions();
 
-  @Mixin private final ContentOptions content = new ContentOptions();
+  @Mixin private final DataBenchOptions content = new DataBenchOptions();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public BenchSmall(CommandContext shell) {
-    this.shell = shell;
+  public BenchSmall(CommandContext context) {
+    this.context = context;
   }
 
   @Override
@@ -49,80 +49,82 @@ public final class BenchSmall implements Callable<Integer> {
     if (bytes < 1 || bytes > MAX_BYTES) {
       throw CommandException.usage("--bytes must be between 1 and " + MAX_BYTES);
     }
-    content.check();
+    content.validate();
     int[] counts = options.threadCounts(THREADS);
-    return BenchRun.run(shell, options, run -> content.run(run, counts, this::phases));
+    return BenchRun.run(context, options, run -> content.run(run, counts, this::phases));
   }
 
-  private void phases(BenchRun run, ContentOptions.Turn turn)
+  private void phases(BenchRun run, DataBenchOptions.Trial trial)
       throws IOException, InterruptedException {
-    int threads = turn.threads();
-    String dir = turn.dir() + "/t";
-    int[] made = new int[threads];
-    run.dirs(turn.dir() + "/", threads);
+    int threads = trial.threads();
+    String dir = trial.dir() + "/t";
+    int[] created = new int[threads];
+    run.createThreadDirectories(trial.dir() + "/", threads);
     Phase.Limits limits =
-        new Phase.Limits(threads, turn.seconds(), Math.max(1, MAX_FILES / threads));
+        new Phase.Limits(threads, trial.seconds(), Math.max(1, MAX_FILES / threads));
     byte[][] buffers = new byte[threads][];
     Arrays.setAll(buffers, t -> DataPattern.block(t, Math.min(bytes, BUFFER_BYTES)));
-    turn.beforeWriting();
+    trial.beforeWriting();
     run.phase(
-        "small_create" + size(),
+        "small_create" + sizeSuffix(),
         limits,
         bytes,
         (t, i) -> {
-          create(run.files(), run.at(dir + t + "/f" + i), buffers[t], i);
-          made[t] = i + 1;
+          create(run.files(), run.resolve(dir + t + "/f" + i), buffers[t], i);
+          created[t] = i + 1;
           return true;
         });
-    turn.beforeReading();
+    trial.beforeReading();
     run.phase(
-        "small_read" + size(),
+        "small_read" + sizeSuffix(),
         limits,
         bytes,
-        (t, i) -> i < made[t] && read(run.files(), run.at(dir + t + "/f" + i), buffers[t], i));
+        (t, i) ->
+            i < created[t] && read(run.files(), run.resolve(dir + t + "/f" + i), buffers[t], i));
     run.phase(
         "small_delete",
         limits,
         0,
         (t, i) -> {
-          if (i >= made[t]) {
+          if (i >= created[t]) {
             return false;
           }
-          run.files().delete(run.at(dir + t + "/f" + i));
+          run.files().delete(run.resolve(dir + t + "/f" + i));
           return true;
         });
   }
 
-  private String size() {
+  private String sizeSuffix() {
     return bytes % 1024 == 0 ? bytes / 1024 + "k" : bytes + "b";
   }
 
   /// Returns a file's first page number. The stride is odd and exceeds the pages per file, so that
   /// even consecutive one-byte files differ.
-  private static long firstPiece(int file) {
-    return (file + 1L) * (MAX_BYTES / DataPattern.STEP + 1);
+  private static long firstPage(int file) {
+    return (file + 1L) * (MAX_BYTES / DataPattern.PAGE_BYTES + 1);
   }
 
-  private void create(FileSystem files, String path, byte[] buffer, int number) throws IOException {
-    try (FileWriter writer = files.create(path, CreateOptions.defaults().withAllReceipts())) {
-      for (int at = 0; at < bytes; at += buffer.length) {
-        int length = Math.min(buffer.length, bytes - at);
-        DataPattern.stamp(buffer, length, firstPiece(number) + at / DataPattern.STEP);
+  private void create(FileSystem files, String path, byte[] buffer, int fileIndex)
+      throws IOException {
+    try (FileWriter writer = files.create(path, CreateOptions.defaults().waitingForAllReplicas())) {
+      for (int offset = 0; offset < bytes; offset += buffer.length) {
+        int length = Math.min(buffer.length, bytes - offset);
+        DataPattern.stamp(buffer, length, firstPage(fileIndex) + offset / DataPattern.PAGE_BYTES);
         writer.write(buffer, 0, length);
       }
     }
   }
 
-  private boolean read(FileSystem files, String path, byte[] buffer, int number)
+  private boolean read(FileSystem files, String path, byte[] buffer, int fileIndex)
       throws IOException {
     try (FileReader reader = files.open(path);
         InputStream in = reader.stream()) {
-      for (int at = 0; at < bytes; at += buffer.length) {
-        int length = Math.min(buffer.length, bytes - at);
+      for (int offset = 0; offset < bytes; offset += buffer.length) {
+        int length = Math.min(buffer.length, bytes - offset);
         if (in.readNBytes(buffer, 0, length) != length) {
           throw CommandException.of(path + ": has fewer than " + bytes + " bytes");
         }
-        DataPattern.check(buffer, length, firstPiece(number) + at / DataPattern.STEP);
+        DataPattern.verify(buffer, length, firstPage(fileIndex) + offset / DataPattern.PAGE_BYTES);
       }
       if (in.read() >= 0) {
         throw CommandException.of(path + ": has more than " + bytes + " bytes");

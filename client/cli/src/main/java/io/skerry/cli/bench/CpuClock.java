@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Optional;
 
 /// Reads the CPU time of this client and, for a local cluster, of its servers.
-record CpuClock(List<Long> servers) {
+record CpuClock(List<Long> serverPids) {
   private static final double TICKS_PER_SECOND = 100;
-  private static final int USER = 11;
-  private static final int SYSTEM = 12;
+  private static final int UTIME_FIELD = 11;
+  private static final int STIME_FIELD = 12;
 
   /// Creates a clock that includes the servers of `local`, if present.
   static CpuClock of(Optional<LocalClusterFile> local) {
@@ -41,17 +41,18 @@ record CpuClock(List<Long> servers) {
 
   /// Returns the total CPU seconds of the servers, or empty for a remote cluster.
   Optional<Double> serverSeconds() {
-    if (servers.isEmpty()) {
+    if (serverPids.isEmpty()) {
       return Optional.empty();
     }
-    return Optional.of(servers.stream().mapToDouble(CpuClock::seconds).sum());
+    return Optional.of(serverPids.stream().mapToDouble(CpuClock::seconds).sum());
   }
 
   private static double seconds(long pid) {
     try {
       String stat = Files.readString(Path.of("/proc/" + pid + "/stat"));
       String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
-      return (Long.parseLong(fields[USER]) + Long.parseLong(fields[SYSTEM])) / TICKS_PER_SECOND;
+      return (Long.parseLong(fields[UTIME_FIELD]) + Long.parseLong(fields[STIME_FIELD]))
+          / TICKS_PER_SECOND;
     } catch (IOException | NumberFormatException e) {
       return 0;
     }

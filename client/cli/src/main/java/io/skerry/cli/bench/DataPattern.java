@@ -7,7 +7,7 @@ import java.util.Random;
 
 /// Generates and verifies test data in which each 4 KiB page starts with its page number.
 final class DataPattern {
-  static final int STEP = 4096;
+  static final int PAGE_BYTES = 4096;
 
   private static final List<String> WORDS =
       List.of(
@@ -40,25 +40,26 @@ final class DataPattern {
   }
 
   /// Writes page numbers little-endian, because the last page may fit only the low bytes.
-  static void stamp(byte[] bytes, int length, long first) {
-    for (int at = 0; at < length; at += STEP) {
-      for (int i = 0; i < Math.min(Long.BYTES, length - at); i++) {
-        bytes[at + i] = digit(first + at / STEP, i);
+  static void stamp(byte[] bytes, int length, long firstPage) {
+    for (int offset = 0; offset < length; offset += PAGE_BYTES) {
+      for (int i = 0; i < Math.min(Long.BYTES, length - offset); i++) {
+        bytes[offset + i] = byteAt(firstPage + offset / PAGE_BYTES, i);
       }
     }
   }
 
-  static void check(byte[] bytes, int length, long first) {
-    for (int at = 0; at < length; at += STEP) {
-      for (int i = 0; i < Math.min(Long.BYTES, length - at); i++) {
-        if (bytes[at + i] != digit(first + at / STEP, i)) {
-          throw CommandException.of("data mismatch in 4 KiB page " + (first + at / STEP));
+  static void verify(byte[] bytes, int length, long firstPage) {
+    for (int offset = 0; offset < length; offset += PAGE_BYTES) {
+      for (int i = 0; i < Math.min(Long.BYTES, length - offset); i++) {
+        if (bytes[offset + i] != byteAt(firstPage + offset / PAGE_BYTES, i)) {
+          throw CommandException.of(
+              "data mismatch in 4 KiB page " + (firstPage + offset / PAGE_BYTES));
         }
       }
     }
   }
 
-  private static byte digit(long number, int place) {
-    return (byte) (number >>> (place * Byte.SIZE));
+  private static byte byteAt(long number, int index) {
+    return (byte) (number >>> (index * Byte.SIZE));
   }
 }

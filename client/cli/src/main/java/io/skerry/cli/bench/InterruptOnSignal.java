@@ -7,20 +7,20 @@ import java.util.concurrent.TimeUnit;
 final class InterruptOnSignal {
   private static final long TIMEOUT_SECONDS = 10;
 
-  private final Thread working = Thread.currentThread();
+  private final Thread owner = Thread.currentThread();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Thread hook = new Thread(this::interrupt, "bench-shutdown");
 
   private InterruptOnSignal() {}
 
   static InterruptOnSignal open() {
-    InterruptOnSignal end = new InterruptOnSignal();
-    Runtime.getRuntime().addShutdownHook(end.hook);
-    return end;
+    InterruptOnSignal handler = new InterruptOnSignal();
+    Runtime.getRuntime().addShutdownHook(handler.hook);
+    return handler;
   }
 
   private void interrupt() {
-    working.interrupt();
+    owner.interrupt();
     try {
       closed.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {

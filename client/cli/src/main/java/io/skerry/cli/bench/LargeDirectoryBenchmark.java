@@ -15,7 +15,7 @@ record LargeDirectoryBenchmark(int count) implements BenchRun.Phases {
   private static final int THREADS = 250;
 
   /// Too few entries for the server to cache as a page, which would hide the cost of tombstones.
-  private static final int KEPT = 50;
+  private static final int SURVIVING_FILES = 50;
 
   private static final double MAX_SECONDS = 24 * 3_600;
 
@@ -27,55 +27,55 @@ record LargeDirectoryBenchmark(int count) implements BenchRun.Phases {
 
   /// An operation on one path.
   @FunctionalInterface
-  private interface Change {
-    void of(String path) throws IOException;
+  private interface PathOperation {
+    void apply(String path) throws IOException;
   }
 
   @Override
   public void run(BenchRun run) throws IOException, InterruptedException {
     FileSystem files = run.files();
-    Change create = path -> files.create(path, CreateOptions.defaults()).close();
+    PathOperation create = path -> files.create(path, CreateOptions.defaults()).close();
     for (String dir : List.of("large", "fresh")) {
-      files.makeDirectory(run.at(dir), 0755);
-      for (int i = 0; i < KEPT; i++) {
-        create.of(run.at(dir + "/" + i + "-kept"));
+      files.createDirectory(run.resolve(dir), 0755);
+      for (int i = 0; i < SURVIVING_FILES; i++) {
+        create.apply(run.resolve(dir + "/" + i + "-kept"));
       }
     }
     Phase.Limits all = new Phase.Limits(THREADS, MAX_SECONDS, count / THREADS);
     Phase.Limits once = new Phase.Limits(1, MAX_SECONDS, 1);
     Phase.Limits timed = new Phase.Limits(1, run.options().seconds(), Integer.MAX_VALUE);
-    run.phase("large_create", all, 0, each(run.at("large/"), create));
-    run.phase("others_alone", timed, 0, each(run.at("alone"), create));
-    Phase.Operation listAll = listing(run, "large", count + KEPT);
+    run.phase("large_create", all, 0, onNumberedPaths(run.resolve("large/"), create));
+    run.phase("others_alone", timed, 0, onNumberedPaths(run.resolve("alone"), create));
+    Phase.Operation listAll = listing(run, "large", count + SURVIVING_FILES);
     run.phase("large_list", once, 0, listAll);
-    beside(run, "others_beside", () -> listAll.run(0, 0));
+    measureDuring(run, "others_beside", () -> listAll.run(0, 0));
     run.phase(
         "large_rename",
         once,
         0,
         (t, i) -> {
-          files.rename(run.at("large"), run.at("moved"), false);
+          files.rename(run.resolve("large"), run.resolve("moved"), false);
           return true;
         });
-    empty(run);
-    run.phase("emptied_first", once, 0, listing(run, "moved", KEPT));
+    deleteFiles(run);
+    run.phase("emptied_first", once, 0, listing(run, "moved", SURVIVING_FILES));
     for (int round = 0; round < 3; round++) {
-      run.phase("emptied_list", timed, 0, listing(run, "moved", KEPT));
-      run.phase("fresh_list", timed, 0, listing(run, "fresh", KEPT));
+      run.phase("emptied_list", timed, 0, listing(run, "moved", SURVIVING_FILES));
+      run.phase("fresh_list", timed, 0, listing(run, "fresh", SURVIVING_FILES));
     }
   }
 
   /// Deletes half of the files while measuring a concurrent client, then the rest in isolation.
-  private void empty(BenchRun run) throws IOException, InterruptedException {
+  private void deleteFiles(BenchRun run) throws IOException, InterruptedException {
     int all = count / THREADS;
     int half = (all + 1) / 2;
     Phase.Limits limits = new Phase.Limits(THREADS, MAX_SECONDS, half);
-    Phase.Operation delete = each(run.at("moved/"), run.files()::delete);
-    beside(
+    Phase.Operation delete = onNumberedPaths(run.resolve("moved/"), run.files()::delete);
+    measureDuring(
         run,
         "others_deleting",
         () -> {
-          Phase.Measured deleted = new Phase("large_delete", limits, delete).run();
+          Phase.Result deleted = new Phase("large_delete", limits, delete).run();
           if (deleted.errors() > 0) {
             throw CommandException.of(deleted.errors() + " errors: " + deleted.failure());
           }
@@ -85,12 +85,13 @@ record LargeDirectoryBenchmark(int count) implements BenchRun.Phases {
   }
 
   /// Measures one thread that creates files while `work` runs in the background.
-  private static void beside(BenchRun run, String phase, Callable<?> work)
+  private static void measureDuring(BenchRun run, String phase, Callable<?> work)
       throws IOException, InterruptedException {
     FutureTask<?> task = new FutureTask<>(work);
     Thread.ofPlatform().daemon().start(task);
     Phase.Operation other =
-        each(run.at(phase), path -> run.files().create(path, CreateOptions.defaults()).close());
+        onNumberedPaths(
+            run.resolve(phase), path -> run.files().create(path, CreateOptions.defaults()).close());
     run.phase(
         phase,
         new Phase.Limits(1, MAX_SECONDS, Integer.MAX_VALUE),
@@ -101,16 +102,16 @@ record LargeDirectoryBenchmark(int count) implements BenchRun.Phases {
     }
   }
 
-  private static Phase.Operation each(String prefix, Change change) {
+  private static Phase.Operation onNumberedPaths(String prefix, PathOperation change) {
     return (thread, number) -> {
-      change.of(prefix + thread + "-" + number);
+      change.apply(prefix + thread + "-" + number);
       return true;
     };
   }
 
   private static Phase.Operation listing(BenchRun run, String dir, int expected) {
     return (thread, number) -> {
-      int found = BenchMeta.count(run.files().list(run.at(dir)).iterator());
+      int found = BenchMeta.count(run.files().list(run.resolve(dir)).iterator());
       if (found != expected) {
         throw CommandException.of("listed " + found + " of " + expected);
       }

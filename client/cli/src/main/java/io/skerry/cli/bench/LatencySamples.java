@@ -12,9 +12,9 @@ final class LatencySamples {
   }
 
   /// Returns the latency in microseconds at a quantile between 0 and 1.
-  double micros(double share) {
+  double micros(double quantile) {
     return nanos.length == 0
         ? 0
-        : nanos[(int) Math.min(nanos.length - 1.0, Math.floor(share * nanos.length))] / 1e3;
+        : nanos[(int) Math.min(nanos.length - 1.0, Math.floor(quantile * nanos.length))] / 1e3;
   }
 }

@@ -27,12 +27,12 @@ record NamespaceFiller(int count) implements BenchRun.Phases {
     FileSystem files = run.files();
     String target = run.options().path().child("fill").path();
     int dirs = count / THOUSAND;
-    files.makeDirectory(target, 0755);
+    files.createDirectory(target, 0755);
     for (int million = 0; million * THOUSAND < dirs; million++) {
-      files.makeDirectory(target + "/" + million, 0755);
+      files.createDirectory(target + "/" + million, 0755);
     }
-    String original = run.at("original");
-    files.makeDirectory(original, 0755);
+    String original = run.resolve("original");
+    files.createDirectory(original, 0755);
     run.phase(
         "fill_prepare",
         new Phase.Limits(CREATING_THREADS, MAX_SECONDS, THOUSAND / CREATING_THREADS),

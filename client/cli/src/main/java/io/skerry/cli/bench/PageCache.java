@@ -8,15 +8,14 @@ import java.util.concurrent.TimeUnit;
 
 /// Controls this machine's page cache, which the servers of a local cluster share.
 final class PageCache {
-  private static final Path SWITCH = Path.of("/proc/sys/vm/drop_caches");
+  private static final Path DROP_CACHES = Path.of("/proc/sys/vm/drop_caches");
   private static final long SYNC_SECONDS = 120;
 
   private PageCache() {}
 
   static void checkDroppable() {
-    if (!Files.isWritable(SWITCH)) {
-      throw CommandException.of(
-          "--cold needs write access to " + SWITCH + "; run as root");
+    if (!Files.isWritable(DROP_CACHES)) {
+      throw CommandException.of("--cold needs write access to " + DROP_CACHES + "; run as root");
     }
   }
 
@@ -31,6 +30,6 @@ final class PageCache {
 
   static void drop() throws IOException, InterruptedException {
     sync();
-    Files.writeString(SWITCH, "3\n");
+    Files.writeString(DROP_CACHES, "3\n");
   }
 }

@@ -26,7 +26,7 @@ final class Phase {
   /// @param operations number of successful operations
   /// @param samples their latencies, up to `MAX_SAMPLES` per thread
   /// @param failure the first error message, or empty if there was none
-  record Measured(
+  record Result(
       String name,
       int threads,
       double seconds,
@@ -39,8 +39,8 @@ final class Phase {
     }
 
     /// Returns the latency in microseconds at a quantile between 0 and 1.
-    double micros(double share) {
-      return samples.micros(share);
+    double micros(double quantile) {
+      return samples.micros(quantile);
     }
   }
 
@@ -58,8 +58,8 @@ final class Phase {
     this.operation = operation;
   }
 
-  Measured run() throws InterruptedException {
-    CountDownLatch go = new CountDownLatch(1);
+  Result run() throws InterruptedException {
+    CountDownLatch startSignal = new CountDownLatch(1);
     long[][] samples = new long[limits.threads()][];
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < limits.threads(); i++) {
@@ -68,11 +68,11 @@ final class Phase {
       threads.add(
           Thread.ofPlatform()
               .name("bench-" + i)
-              .uncaughtExceptionHandler((thread, e) -> failed(e))
-              .start(() -> samples[number] = work(number, go)));
+              .uncaughtExceptionHandler((thread, e) -> recordFailure(e))
+              .start(() -> samples[number] = work(number, startSignal)));
     }
     long begin = System.nanoTime();
-    go.countDown();
+    startSignal.countDown();
     try {
       for (Thread thread : threads) {
         thread.join();
@@ -83,7 +83,7 @@ final class Phase {
       throw e;
     }
     double seconds = (System.nanoTime() - begin) / 1e9;
-    return new Measured(
+    return new Result(
         name,
         limits.threads(),
         seconds,
@@ -93,16 +93,16 @@ final class Phase {
         failure);
   }
 
-  private long[] work(int thread, CountDownLatch go) {
+  private long[] work(int thread, CountDownLatch startSignal) {
     long[] samples = new long[1024];
-    int taken = 0;
+    int sampleCount = 0;
     int failedInARow = 0;
     try {
-      go.await();
-      long end = System.nanoTime() + (long) (limits.seconds() * 1e9);
+      startSignal.await();
+      long deadline = System.nanoTime() + (long) (limits.seconds() * 1e9);
       for (int i = 0; i < limits.maxCount() && failedInARow < MAX_FAILURES_IN_A_ROW; i++) {
         long before = System.nanoTime();
-        if (before - end > 0 || stopped) {
+        if (before - deadline > 0 || stopped) {
           break;
         }
         if (!attempt(thread, i)) {
@@ -111,43 +111,43 @@ final class Phase {
         }
         failedInARow = 0;
         operations.increment();
-        if (taken == samples.length && taken < MAX_SAMPLES) {
-          samples = Arrays.copyOf(samples, taken * 2);
+        if (sampleCount == samples.length && sampleCount < MAX_SAMPLES) {
+          samples = Arrays.copyOf(samples, sampleCount * 2);
         }
-        if (taken < samples.length) {
-          samples[taken++] = System.nanoTime() - before;
+        if (sampleCount < samples.length) {
+          samples[sampleCount++] = System.nanoTime() - before;
         }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    } catch (NothingLeft e) {
+    } catch (WorkExhaustedException e) {
       // Normal for a phase that consumes the files of an earlier one.
     }
-    return Arrays.copyOf(samples, taken);
+    return Arrays.copyOf(samples, sampleCount);
   }
 
-  private boolean attempt(int thread, int count) throws NothingLeft {
+  private boolean attempt(int thread, int count) throws WorkExhaustedException {
     boolean more;
     try {
       more = operation.run(thread, count);
     } catch (Exception e) {
-      failed(e);
+      recordFailure(e);
       return false;
     }
     if (!more) {
-      throw new NothingLeft();
+      throw new WorkExhaustedException();
     }
     return true;
   }
 
-  private void failed(Throwable cause) {
+  private void recordFailure(Throwable cause) {
     if (errors.getAndIncrement() == 0) {
-      failure = FailureReason.line(cause);
+      failure = FailureReason.describe(cause);
     }
   }
 
   /// Signals that a thread has no work left.
-  private static final class NothingLeft extends Exception {
+  private static final class WorkExhaustedException extends Exception {
     private static final long serialVersionUID = 1L;
   }
 }

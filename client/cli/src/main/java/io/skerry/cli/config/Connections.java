@@ -26,50 +26,52 @@ import java.util.Optional;
 public final class Connections {
   /// How early to warn of certificate expiry. User certificates do not renew automatically, and no
   /// join token can be created after the last administrator's has expired.
-  private static final Duration WARNING = Duration.ofDays(14);
+  private static final Duration EXPIRY_WARNING = Duration.ofDays(14);
 
   private static final int CONNECT_MILLIS = 2_000;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public Connections(CommandContext shell) {
-    this.shell = shell;
+  public Connections(CommandContext context) {
+    this.context = context;
   }
 
   /// Connects to the cluster that these paths, the options and the environment select.
   public Skerry open(List<RemotePath> paths) {
-    return connect(config(named(paths)));
+    return connect(config(clusterInUris(paths)));
   }
 
   /// Connects with stale reads and all caches disabled regardless of the profile, except for a
   /// metadata cache of the given size.
-  public Skerry openForMeasuring(List<RemotePath> paths, long metadataCacheBytes) {
-    return connect(config(named(paths)).withoutCaches().withMetadataCacheBytes(metadataCacheBytes));
+  public Skerry openForBenchmark(List<RemotePath> paths, long metadataCacheBytes) {
+    return connect(
+        config(clusterInUris(paths)).withoutCaches().withMetadataCacheBytes(metadataCacheBytes));
   }
 
   /// Returns the local cluster if it is running and the paths refer to it.
   public Optional<LocalClusterFile> local(List<RemotePath> paths) {
-    List<String> servers = config(named(paths)).servers();
-    return LocalClusterFile.of(shell.surroundings())
-        .filter(Connections::running)
+    List<String> servers = config(clusterInUris(paths)).servers();
+    return LocalClusterFile.of(context.processEnvironment())
+        .filter(Connections::isRunning)
         .filter(local -> !Collections.disjoint(servers, local.profile().servers()));
   }
 
   private Skerry connect(ClientConfig config) {
     try {
       Skerry skerry = Skerry.connect(config);
-      if (config.login().isEmpty() && skerry.accessEnds().isBefore(Instant.now().plus(WARNING))) {
-        shell
+      if (config.login().isEmpty()
+          && skerry.credentialsExpireAt().isBefore(Instant.now().plus(EXPIRY_WARNING))) {
+        context
             .terminal()
             .note(
                 "skerry: warning: your certificate expires at "
-                    + skerry.accessEnds()
+                    + skerry.credentialsExpireAt()
                     + "; join again with a new token");
       }
       return skerry;
     } catch (IllegalArgumentException e) {
       // invalid cache directory
-      throw CommandException.usage(String.valueOf(e.getMessage())); 
+      throw CommandException.usage(String.valueOf(e.getMessage()));
     }
   }
 
@@ -77,15 +79,15 @@ public final class Connections {
   ///
   /// @param metadataCacheBytes size of the metadata cache; 0 disables it
   /// @param contentCacheBytes size of the on-disk data cache; 0 uses the profile's setting
-  public Skerry openKeeping(
+  public Skerry openWithCaches(
       List<RemotePath> paths, long metadataCacheBytes, long contentCacheBytes) {
-    ClientConfig config = config(named(paths));
+    ClientConfig config = config(clusterInUris(paths));
     if (contentCacheBytes > 0) {
       Path directory =
           config
               .contentCache()
               .map(ContentCache::directory)
-              .orElseGet(new Profiles(shell.surroundings())::contentCache);
+              .orElseGet(new Profiles(context.processEnvironment())::contentCache);
       config = config.withContentCache(new ContentCache(directory, contentCacheBytes));
     }
     if (metadataCacheBytes == 0) {
@@ -99,22 +101,23 @@ public final class Connections {
     return open(List.of());
   }
 
-  private Optional<String> named(List<RemotePath> paths) {
+  private Optional<String> clusterInUris(List<RemotePath> paths) {
     List<String> names = paths.stream().flatMap(p -> p.cluster().stream()).distinct().toList();
     if (names.size() > 1) {
-      throw CommandException.usage("all paths must be in the same cluster, but found: " + String.join(", ", names));
+      throw CommandException.usage(
+          "all paths must be in the same cluster, but found: " + String.join(", ", names));
     }
-    Optional<String> named = names.stream().findFirst();
-    if (named.isPresent() && paths.stream().anyMatch(path -> path.cluster().isEmpty())) {
-      requireSelected(named.get());
+    Optional<String> uriCluster = names.stream().findFirst();
+    if (uriCluster.isPresent() && paths.stream().anyMatch(path -> path.cluster().isEmpty())) {
+      requireSelected(uriCluster.get());
     }
-    return named;
+    return uriCluster;
   }
 
   /// Checks that a URI names the selected cluster, so that it cannot silently redirect the plain
   /// paths on the same command line.
-  private void requireSelected(String named) {
-    List<String> servers = config(Optional.of(named)).servers();
+  private void requireSelected(String uriCluster) {
+    List<String> servers = config(Optional.of(uriCluster)).servers();
     boolean same;
     try {
       same = !Collections.disjoint(servers, config(Optional.empty()).servers());
@@ -123,49 +126,53 @@ public final class Connections {
     }
     if (!same) {
       throw CommandException.usage(
-          "all paths must be in the same cluster, but paths without skerry:// refer to a cluster other than " + named);
+          "all paths must be in the same cluster, but paths without skerry:// refer to a cluster"
+              + " other than "
+              + uriCluster);
     }
   }
 
   /// Selects a profile. In order of precedence: the URI, `-C`, the environment, the local cluster,
   /// the default in the configuration file.
-  public Profile select(Optional<String> named) {
-    Optional<String> wanted = wanted(named);
-    Profiles profiles = new Profiles(shell.surroundings());
-    if (wanted.isPresent()) {
-      return profiles.named(wanted.get());
+  public Profile select(Optional<String> uriCluster) {
+    Optional<String> requested = requestedCluster(uriCluster);
+    Profiles profiles = new Profiles(context.processEnvironment());
+    if (requested.isPresent()) {
+      return profiles.resolve(requested.get());
     }
-    Optional<String> directory = shell.variable("SKERRY_DIR");
+    Optional<String> directory = context.variable("SKERRY_DIR");
     if (directory.isPresent()) {
       return inDirectory(directory.get());
     }
     Optional<LocalClusterFile> local =
-        LocalClusterFile.of(shell.surroundings()).filter(Connections::running);
+        LocalClusterFile.of(context.processEnvironment()).filter(Connections::isRunning);
     Optional<LocalClusterFile> foreign =
-        local.isPresent() ? Optional.empty() : LocalClusterFile.foreign(shell.surroundings());
-    if (foreign.filter(Connections::running).isPresent()) {
+        local.isPresent()
+            ? Optional.empty()
+            : LocalClusterFile.findUntrusted(context.processEnvironment());
+    if (foreign.filter(Connections::isRunning).isPresent()) {
       throw CommandException.of(
           foreign.get().dir()
               + ": this cluster belongs to another user; select a cluster with -C or SKERRY_DIR");
     }
-    return local.map(LocalClusterFile::profile).orElseGet(profiles::preset);
+    return local.map(LocalClusterFile::profile).orElseGet(profiles::defaultProfile);
   }
 
   /// An explicit directory never falls back to the default profile, which is another cluster.
   private Profile inDirectory(String directory) {
     LocalClusterFile local =
-        LocalClusterFile.of(shell.surroundings())
+        LocalClusterFile.of(context.processEnvironment())
             .orElseThrow(() -> CommandException.of("SKERRY_DIR: no cluster in " + directory));
-    if (!running(local) && !reachable(local.profile())) {
+    if (!isRunning(local) && !isReachable(local.profile())) {
       throw CommandException.of(
           "the cluster in %s is not running; start it with: %s dev start"
-              .formatted(directory, shell.command()));
+              .formatted(directory, context.command()));
     }
     return local.profile();
   }
 
   /// Servers that run on other machines or under `skerry server ROLE` leave no pid file.
-  private static boolean reachable(Profile profile) {
+  private static boolean isReachable(Profile profile) {
     for (String server : profile.knownServers()) {
       try (Socket socket = new Socket()) {
         socket.connect(HostPort.parse(server).socketAddress(), CONNECT_MILLIS);
@@ -177,18 +184,20 @@ public final class Connections {
     return false;
   }
 
-  private Optional<String> wanted(Optional<String> named) {
-    return named.or(() -> shell.globals().cluster()).or(() -> shell.variable("SKERRY_CLUSTER"));
+  private Optional<String> requestedCluster(Optional<String> uriCluster) {
+    return uriCluster
+        .or(() -> context.globals().cluster())
+        .or(() -> context.variable("SKERRY_CLUSTER"));
   }
 
   /// Returns whether any server of the local cluster is running.
-  private static boolean running(LocalClusterFile local) {
-    if (PidFile.standalone(local.dir()).alive()) {
+  private static boolean isRunning(LocalClusterFile local) {
+    if (PidFile.standalone(local.dir()).isAlive()) {
       return true;
     }
     try (var nodes = Files.newDirectoryStream(local.dir().resolve("nodes"))) {
       for (Path node : nodes) {
-        if (PidFile.in(node).alive()) {
+        if (PidFile.in(node).isAlive()) {
           return true;
         }
       }
@@ -198,15 +207,16 @@ public final class Connections {
     }
   }
 
-  private ClientConfig config(Optional<String> named) {
+  private ClientConfig config(Optional<String> uriCluster) {
     ClientConfig config =
-        TokenAccess.of(shell.surroundings(), shell.globals().as(), wanted(named))
-            .orElseGet(() -> certified(select(named)));
-    Optional<String> site = shell.globals().site();
+        TokenAccess.of(
+                context.processEnvironment(), context.globals().as(), requestedCluster(uriCluster))
+            .orElseGet(() -> certificateConfig(select(uriCluster)));
+    Optional<String> site = context.globals().site();
     if (site.isPresent()) {
       config = config.withSite(site.get());
     }
-    Optional<Integer> seconds = shell.globals().timeoutSeconds();
+    Optional<Integer> seconds = context.globals().timeoutSeconds();
     if (seconds.isPresent()) {
       if (seconds.get() < 1) {
         throw CommandException.usage("--timeout must be at least 1");
@@ -216,7 +226,7 @@ public final class Connections {
     return config;
   }
 
-  private ClientConfig certified(Profile profile) {
-    return profile.clientConfig(shell.globals().as().or(() -> shell.variable("SKERRY_AS")));
+  private ClientConfig certificateConfig(Profile profile) {
+    return profile.clientConfig(context.globals().as().or(() -> context.variable("SKERRY_AS")));
   }
 }

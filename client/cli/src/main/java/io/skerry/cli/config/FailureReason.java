@@ -20,16 +20,16 @@ public final class FailureReason {
   private FailureReason() {}
 
   /// Returns a one-line message, including the path if the exception has one.
-  public static String line(Throwable failure) {
+  public static String describe(Throwable failure) {
     return switch (failure) {
-      case CommandException known -> known.line();
-      case LocalClusterException known -> String.valueOf(known.getMessage());
-      case ConfigurationException known -> known.line();
+      case CommandException e -> e.line();
+      case LocalClusterException e -> String.valueOf(e.getMessage());
+      case ConfigurationException e -> e.message();
       case SkerryException remote -> message(remote);
       case FileSystemException local when local.getFile() != null ->
           local.getFile() + ": " + of(local);
       case IOException io -> of(io);
-      case UncheckedIOException wrapped -> line(cause(wrapped));
+      case UncheckedIOException wrapped -> describe(cause(wrapped));
       default -> "internal error: " + failure;
     };
   }
@@ -62,8 +62,8 @@ public final class FailureReason {
   /// Returns the exit code of a command that ends with this exception.
   public static int exitCode(Throwable failure) {
     return switch (failure) {
-      case CommandException known -> known.exitCode();
-      case LocalClusterException known when known.isUsage() -> ExitCode.USAGE;
+      case CommandException e -> e.exitCode();
+      case LocalClusterException e when e.isUsage() -> ExitCode.USAGE;
       default -> ExitCode.FAILED;
     };
   }

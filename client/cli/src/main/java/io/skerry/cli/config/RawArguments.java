@@ -10,14 +10,14 @@ import java.nio.file.Path;
 /// Inspects the raw command line. The JVM replaces invalid UTF-8 with U+FFFD, so only the raw bytes
 /// show whether the user actually entered that character.
 final class RawArguments {
-  private static final Path RAW = Path.of("/proc/self/cmdline");
+  private static final Path CMDLINE = Path.of("/proc/self/cmdline");
 
   private RawArguments() {}
 
   /// Returns whether the arguments of this process contain invalid UTF-8.
-  static boolean malformed() {
+  static boolean hasInvalidUtf8() {
     try {
-      StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(Files.readAllBytes(RAW)));
+      StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(Files.readAllBytes(CMDLINE)));
       return false;
     } catch (CharacterCodingException e) {
       return true;

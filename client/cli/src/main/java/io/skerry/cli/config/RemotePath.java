@@ -14,7 +14,7 @@ import java.util.Optional;
 /// @param cluster the cluster name, if the path was a URI
 /// @param names the components, starting with the namespace; empty for `/`
 /// @param trailingSlash whether the path ended with a slash
-public record RemotePath(Optional<String> cluster, List<String> names, boolean directoryMeant) {
+public record RemotePath(Optional<String> cluster, List<String> names, boolean trailingSlash) {
   private static final String SCHEME = "skerry://";
   private static final int MAX_BYTES = 4096;
 
@@ -45,28 +45,28 @@ public record RemotePath(Optional<String> cluster, List<String> names, boolean d
     return of(Optional.empty(), text, text);
   }
 
-  private static RemotePath of(Optional<String> cluster, String typed, String path) {
+  private static RemotePath of(Optional<String> cluster, String argument, String path) {
     if (path.getBytes(StandardCharsets.UTF_8).length > MAX_BYTES) {
       throw CommandException.of(
           path.substring(0, 32) + "...: path longer than " + MAX_BYTES + " bytes");
     }
     List<String> names = List.of(path.split("/")).stream().filter(n -> !n.isEmpty()).toList();
     for (String name : names) {
-      check(typed, name);
+      validateName(argument, name);
     }
     return new RemotePath(cluster, names, path.endsWith("/"));
   }
 
-  private static void check(String typed, String name) {
+  private static void validateName(String argument, String name) {
     if (name.equals(".") || name.equals("..")) {
-      throw CommandException.usage(typed + ": \"" + name + "\" is not allowed in a path");
+      throw CommandException.usage(argument + ": \"" + name + "\" is not allowed in a path");
     }
-    if (name.indexOf('\uFFFD') >= 0 && RawArguments.malformed()) {
-      throw CommandException.usage(typed + ": file name is not valid UTF-8");
+    if (name.indexOf('\uFFFD') >= 0 && RawArguments.hasInvalidUtf8()) {
+      throw CommandException.usage(argument + ": file name is not valid UTF-8");
     }
-    Optional<ErrorCode> problem = Name.problem(name);
+    Optional<ErrorCode> problem = Name.validate(name);
     if (problem.isPresent()) {
-      throw CommandException.of(typed + ": " + problem.get().text());
+      throw CommandException.of(argument + ": " + problem.get().text());
     }
   }
 
@@ -91,9 +91,9 @@ public record RemotePath(Optional<String> cluster, List<String> names, boolean d
 
   /// Returns the path of an entry in this directory.
   public RemotePath child(String name) {
-    List<String> longer = new ArrayList<>(names);
-    longer.add(name);
-    return new RemotePath(cluster, longer, false);
+    List<String> childNames = new ArrayList<>(names);
+    childNames.add(name);
+    return new RemotePath(cluster, childNames, false);
   }
 
   @Override

@@ -18,10 +18,10 @@ import java.util.stream.Stream;
 final class AotTrainingDirectory implements AutoCloseable {
   private static final String PREFIX = "warming-";
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
-  private static final Duration PAUSE = Duration.ofMillis(20);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
   private final Path path;
-  private final Thread user = Thread.currentThread();
+  private final Thread owner = Thread.currentThread();
 
   /// Child processes inherited from the shell through `exec`, which must not be killed.
   private final List<ProcessHandle> inherited = ProcessHandle.current().children().toList();
@@ -33,7 +33,7 @@ final class AotTrainingDirectory implements AutoCloseable {
   }
 
   /// Creates a directory. The calling thread owns it and must close it.
-  static AotTrainingDirectory in(Path libraries) throws IOException {
+  static AotTrainingDirectory create(Path libraries) throws IOException {
     AotTrainingDirectory dir =
         new AotTrainingDirectory(Files.createTempDirectory(libraries, PREFIX));
     PidFile.in(dir.path).write(ProcessHandle.current().pid());
@@ -45,7 +45,7 @@ final class AotTrainingDirectory implements AutoCloseable {
   static void clearAbandoned(Path libraries, Terminal terminal) throws IOException {
     try (DirectoryStream<Path> all = Files.newDirectoryStream(libraries, PREFIX + '*')) {
       for (Path path : all) {
-        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && !PidFile.in(path).alive()) {
+        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && !PidFile.in(path).isAlive()) {
           try {
             new AotTrainingDirectory(path).close();
           } catch (IOException e) {
@@ -68,8 +68,8 @@ final class AotTrainingDirectory implements AutoCloseable {
   /// because the owner may still start new processes.
   private void abort() {
     long begin = System.nanoTime();
-    for (boolean waiting = !closed; waiting; waiting = patient(begin) && !closed) {
-      user.interrupt();
+    for (boolean waiting = !closed; waiting; waiting = sleepWithinTimeout(begin) && !closed) {
+      owner.interrupt();
       ProcessHandle.current()
           .children()
           .filter(child -> !inherited.contains(child))
@@ -87,8 +87,8 @@ final class AotTrainingDirectory implements AutoCloseable {
         server.pid().flatMap(ProcessHandle::of).ifPresent(ProcessHandle::destroyForcibly);
       }
       long begin = System.nanoTime();
-      while (servers.stream().anyMatch(PidFile::alive)) {
-        if (!patient(begin)) {
+      while (servers.stream().anyMatch(PidFile::isAlive)) {
+        if (!sleepWithinTimeout(begin)) {
           throw new IOException("servers in " + path + " did not exit");
         }
       }
@@ -110,8 +110,8 @@ final class AotTrainingDirectory implements AutoCloseable {
 
   /// Sleeps for one poll interval and returns false once the timeout has expired. Ignores
   /// interrupts.
-  private static boolean patient(long beginNanos) {
-    LockSupport.parkNanos(PAUSE.toNanos());
+  private static boolean sleepWithinTimeout(long beginNanos) {
+    LockSupport.parkNanos(POLL_INTERVAL.toNanos());
     return System.nanoTime() - beginNanos < TIMEOUT.toNanos();
   }
 }

@@ -12,15 +12,15 @@ public final class AotTrainingLauncher {
   private AotTrainingLauncher() {}
 
   /// Returns immediately. Has no effect if the cache is up to date.
-  public static void start(CommandContext shell, Path dir) throws IOException {
-    Path launcher = shell.distributionOrFail().resolve("bin").resolve("skerry");
+  public static void start(CommandContext context, Path dir) throws IOException {
+    Path launcher = context.distributionOrFail().resolve("bin").resolve("skerry");
     if (!Files.isExecutable(launcher)) {
       return;
     }
-    File nowhere = Path.of("/dev/null").toFile();
+    File devNull = Path.of("/dev/null").toFile();
     ProcessBuilder builder =
         new ProcessBuilder(launcher.toString(), "ls", "-l", "/")
-            .redirectInput(ProcessBuilder.Redirect.from(nowhere))
+            .redirectInput(ProcessBuilder.Redirect.from(devNull))
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.DISCARD);
     builder.environment().put("SKERRY_TRAIN", "1");

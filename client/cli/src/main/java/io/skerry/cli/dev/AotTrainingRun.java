@@ -14,12 +14,12 @@ final class AotTrainingRun {
   private static final int LARGE_BYTES = 8 << 20;
   private static final int LISTINGS = 10;
 
-  private final WarmCommand.Inside inside;
+  private final WarmCommand.InProcessRunner runner;
   private final Path dir;
   private int exitCode = ExitCode.DONE;
 
-  AotTrainingRun(WarmCommand.Inside inside, Path dir) {
-    this.inside = inside;
+  AotTrainingRun(WarmCommand.InProcessRunner runner, Path dir) {
+    this.runner = runner;
     this.dir = dir;
   }
 
@@ -50,20 +50,20 @@ final class AotTrainingRun {
     for (int round = 0; round < ROUNDS; round++) {
       command("rm", "-r", "/demo/practice-" + round);
     }
-    work();
+    generateLoad();
     return exitCode;
   }
 
   /// Generates enough load for hot methods to reach the optimizing compiler, so that the JVM
   /// records their profiles.
-  private void work() {
+  private void generateLoad() {
     command("bench meta --threads 8 --seconds 1 --warm-up 0 --list 300".split(" "));
     command("bench small --threads 8 --seconds 2 --warm-up 0".split(" "));
     command("bench io --threads 2 --size 64 --warm-up 0".split(" "));
   }
 
-  private void command(String... words) {
-    int code = inside.run(words);
+  private void command(String... args) {
+    int code = runner.run(args);
     if (code != ExitCode.DONE) {
       exitCode = code;
     }

@@ -30,22 +30,23 @@ public final class DevAdd implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public DevAdd(CommandContext shell) {
-    this.shell = shell;
+  public DevAdd(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    ServerRole wanted = ServerRole.of(role);
-    LocalCluster cluster = directory.cluster(shell);
-    if (cluster.processes(ServerRole.METADATA).stream().noneMatch(ServerProcess::alive)) {
+    ServerRole serverRole = ServerRole.of(role);
+    LocalCluster cluster = directory.cluster(context);
+    if (cluster.processes(ServerRole.METADATA).stream().noneMatch(ServerProcess::isAlive)) {
       throw CommandException.of("the cluster is not running; start it with: skerry dev start");
     }
-    int count = cluster.processes(wanted).size();
-    String site = shell.globals().site().orElse(LocalPlan.site(0));
-    new ClusterStart(cluster, new ShellLauncher(shell)).add(LocalPlan.node(wanted, count, site));
+    int count = cluster.processes(serverRole).size();
+    String site = context.globals().site().orElse(LocalPlan.site(0));
+    new ClusterStart(cluster, new ShellLauncher(context))
+        .add(LocalPlan.node(serverRole, count, site));
     return ExitCode.DONE;
   }
 }

@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
 public final class DevFailover implements Callable<Integer> {
   private static final int MAX_TRIES = 1_000;
   private static final int MAX_THREADS = 256;
-  private static final int GROUP = 1;
+  private static final int METADATA_GROUP = 1;
 
   /// The client holds delegations, as a mount does, but not on the constantly changing test
   /// directory.
@@ -47,18 +47,23 @@ public final class DevFailover implements Callable<Integer> {
 
   private static final long SUCCESSES_BETWEEN = 200;
   private static final Duration MAX_OUTAGE = Duration.ofSeconds(60);
-  private static final Duration RECOVERY = Duration.ofMinutes(2);
-  private static final Duration ADMIN_CALL = Duration.ofSeconds(10);
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(2);
+  private static final Duration ADMIN_TIMEOUT = Duration.ofSeconds(10);
 
   @Option(names = "--tries", paramLabel = "N", description = "Number of failovers (default: 20).")
   private int tries = 20;
 
-  @Option(names = "--threads", paramLabel = "N", description = "Number of client threads (default: 8).")
+  @Option(
+      names = "--threads",
+      paramLabel = "N",
+      description = "Number of client threads (default: 8).")
   private int threads = 8;
 
   @Option(
       names = "--planned",
-      description = "Stop the leader gracefully (SIGTERM) and measure the longest gap between successful requests.")
+      description =
+          "Stop the leader gracefully (SIGTERM) and measure the longest gap between successful"
+              + " requests.")
   private boolean planned;
 
   @Option(
@@ -72,10 +77,10 @@ public final class DevFailover implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public DevFailover(CommandContext shell) {
-    this.shell = shell;
+  public DevFailover(CommandContext context) {
+    this.context = context;
   }
 
   @Override
@@ -90,22 +95,22 @@ public final class DevFailover implements Callable<Integer> {
     if (settleSeconds < 0) {
       throw CommandException.usage("--settle must not be negative");
     }
-    LocalCluster cluster = directory.cluster(shell);
-    cluster.requireSeparateProcesses(shell.command());
+    LocalCluster cluster = directory.cluster(context);
+    cluster.requireSeparateProcesses(context.command());
     RemotePath path = RemotePath.parse("/demo/.failover-" + ProcessHandle.current().pid());
     List<Outage> outages = new ArrayList<>();
     long errors;
-    try (Skerry admin = cluster.admin(ADMIN_CALL);
-        Skerry user = new Connections(shell).openKeeping(List.of(path), CACHE_BYTES, 0)) {
-      user.files().makeDirectory(path.path(), 0755);
+    try (Skerry admin = cluster.admin(ADMIN_TIMEOUT);
+        Skerry user = new Connections(context).openWithCaches(List.of(path), CACHE_BYTES, 0)) {
+      user.files().createDirectory(path.path(), 0755);
       FailoverLoad load = new FailoverLoad(user.files(), path.path(), threads);
       try (load) {
         for (int i = 0; i < tries; i++) {
-          awaitWell(admin, load);
+          awaitHealthy(admin, load);
           Thread.sleep(Duration.ofSeconds(settleSeconds));
           outages.add(kill(cluster, load));
         }
-        awaitWell(admin, load);
+        awaitHealthy(admin, load);
       } finally {
         user.files().deleteTree(path.path());
       }
@@ -116,56 +121,58 @@ public final class DevFailover implements Callable<Integer> {
   }
 
   /// Waits until the cluster is healthy and the workload has made further progress.
-  private static void awaitWell(Skerry admin, FailoverLoad load) {
-    Deadline deadline = new Deadline(RECOVERY, "a healthy cluster after a failover");
+  private static void awaitHealthy(Skerry admin, FailoverLoad load) {
+    Deadline deadline = new Deadline(RECOVERY_TIMEOUT, "a healthy cluster after a failover");
     deadline.await(
-        () -> admin.cluster().health().problems().isEmpty() && heardLately(admin), () -> {});
+        () -> admin.cluster().health().problems().isEmpty() && hasRecentHeartbeats(admin),
+        () -> {});
     long reads = load.reads().successes() + SUCCESSES_BETWEEN;
-    long changes = load.changes().successes() + SUCCESSES_BETWEEN;
+    long writes = load.writes().successes() + SUCCESSES_BETWEEN;
     deadline.await(
-        () -> load.reads().successes() > reads && load.changes().successes() > changes, () -> {});
+        () -> load.reads().successes() > reads && load.writes().successes() > writes, () -> {});
   }
 
   /// Checks heartbeat age, because a killed server is reported as up until its lease expires.
-  private static boolean heardLately(Skerry admin) throws SkerryException {
+  private static boolean hasRecentHeartbeats(Skerry admin) throws SkerryException {
     return admin.cluster().describe().nodes().stream()
         .filter(node -> node.role().equals("metadata"))
         .allMatch(node -> node.lastSeenAgo().toSeconds() < 1);
   }
 
   /// Probes the status port, which a server opens last during startup.
-  private static boolean serves(ServerProcess server) throws IOException {
+  private static boolean isServing(ServerProcess server) throws IOException {
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.node().statusPort())) {
       return socket.isConnected();
     }
   }
 
   private Outage kill(LocalCluster cluster, FailoverLoad load) throws IOException {
-    ServerProcess leader = cluster.selected("leader:" + GROUP).getFirst();
-    load.reads().forgetPauses();
-    load.changes().forgetPauses();
+    ServerProcess leader = cluster.select("leader:" + METADATA_GROUP).getFirst();
+    load.reads().resetLongestPause();
+    load.writes().resetLongestPause();
     long killed = System.nanoTime();
     if (!leader.signal(planned ? "TERM" : "KILL")) {
       throw CommandException.of("cannot kill leader " + leader.node().name());
     }
     // The old leader keeps responding until the signal is delivered.
     new Deadline(MAX_OUTAGE, "the exit of " + leader.node().name())
-        .await(() -> !leader.alive(), () -> {});
+        .await(() -> !leader.isAlive(), () -> {});
     long dead = System.nanoTime();
     load.reads().arm(dead);
-    load.changes().arm(dead);
-    new Deadline(MAX_OUTAGE, "a successful read and write after " + leader.node().name() + " exited")
-        .await(() -> load.reads().succeeded() && load.changes().succeeded(), () -> {});
+    load.writes().arm(dead);
+    new Deadline(
+            MAX_OUTAGE, "a successful read and write after " + leader.node().name() + " exited")
+        .await(() -> load.reads().succeeded() && load.writes().succeeded(), () -> {});
     Outage outage =
         new Outage(
             leader.node().name(),
             planned ? load.reads().longestPauseMillis() : load.reads().millisSince(killed),
-            planned ? load.changes().longestPauseMillis() : load.changes().millisSince(killed));
-    cluster.locked(() -> leader.start(new ShellLauncher(shell)));
-    new Deadline(RECOVERY, "the start of " + leader.node().name())
-        .await(() -> serves(leader), leader::checkAlive);
+            planned ? load.writes().longestPauseMillis() : load.writes().millisSince(killed));
+    cluster.withLock(() -> leader.start(new ShellLauncher(context)));
+    new Deadline(RECOVERY_TIMEOUT, "the start of " + leader.node().name())
+        .await(() -> isServing(leader), leader::checkAlive);
     if (!json) {
-      shell
+      context
           .terminal()
           .step(
               String.format(
@@ -174,39 +181,39 @@ public final class DevFailover implements Callable<Integer> {
                   planned ? "stopped" : "killed",
                   outage.leader(),
                   outage.readsMillis(),
-                  outage.changesMillis()));
+                  outage.writesMillis()));
     }
     return outage;
   }
 
   private void print(List<Outage> outages, long errors) {
     Summary reads = Summary.of(outages, Outage::readsMillis);
-    Summary changes = Summary.of(outages, Outage::changesMillis);
+    Summary writes = Summary.of(outages, Outage::writesMillis);
     if (json) {
-      List<Map<String, Object>> each = outages.stream().map(Outage::json).toList();
+      List<Map<String, Object>> results = outages.stream().map(Outage::json).toList();
       Map<String, Object> all =
           Json.object(
-              "tries", each, "reads", reads.json(), "writes", changes.json(), "errors", errors);
-      shell.terminal().line(Json.text(all));
+              "tries", results, "reads", reads.json(), "writes", writes.json(), "errors", errors);
+      context.terminal().line(Json.text(all));
     } else {
-      shell.terminal().line("reads: " + reads.text());
-      shell.terminal().line("writes: " + changes.text());
-      shell.terminal().line("failed requests: " + errors);
+      context.terminal().line("reads: " + reads.text());
+      context.terminal().line("writes: " + writes.text());
+      context.terminal().line("failed requests: " + errors);
     }
   }
 
   /// The result of one failover.
-  private record Outage(String leader, double readsMillis, double changesMillis) {
+  private record Outage(String leader, double readsMillis, double writesMillis) {
     Map<String, Object> json() {
       return Json.object(
-          "killed", leader, "readsMillis", readsMillis, "writesMillis", changesMillis);
+          "killed", leader, "readsMillis", readsMillis, "writesMillis", writesMillis);
     }
   }
 
   /// The median and maximum over all failovers.
   private record Summary(double medianMillis, double worstMillis) {
-    static Summary of(List<Outage> outages, ToDoubleFunction<Outage> figure) {
-      double[] sorted = outages.stream().mapToDouble(figure).sorted().toArray();
+    static Summary of(List<Outage> outages, ToDoubleFunction<Outage> metric) {
+      double[] sorted = outages.stream().mapToDouble(metric).sorted().toArray();
       int half = sorted.length / 2;
       double median = sorted.length % 2 == 1 ? sorted[half] : (sorted[half - 1] + sorted[half]) / 2;
       return new Summary(median, sorted[sorted.length - 1]);

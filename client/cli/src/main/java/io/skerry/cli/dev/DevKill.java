@@ -32,25 +32,29 @@ public final class DevKill implements Callable<Integer> {
   @Option(names = "--no-wait", description = "Do not wait until the cluster detects the failure.")
   private boolean noWait;
 
-  @Parameters(paramLabel = "NODE", description = "A node name, all, leader (of the root metadata group) or leader:N (of metadata group N).")
+  @Parameters(
+      paramLabel = "NODE",
+      description =
+          "A node name, all, leader (of the root metadata group) or leader:N (of metadata group"
+              + " N).")
   private String node = "";
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public DevKill(CommandContext shell) {
-    this.shell = shell;
+  public DevKill(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    LocalCluster cluster = directory.cluster(shell);
-    List<ServerProcess> killed = Signals.send(shell, cluster, node, "KILL", "killed");
+    LocalCluster cluster = directory.cluster(context);
+    List<ServerProcess> killed = Signals.send(context, cluster, node, "KILL", "killed");
     new Deadline(TIMEOUT, "the exit of the killed servers")
-        .await(() -> killed.stream().noneMatch(ServerProcess::alive), () -> {});
+        .await(() -> killed.stream().noneMatch(ServerProcess::isAlive), () -> {});
     if (!noWait && killed.size() == 1 && hasQuorum(cluster)) {
-      awaitReported(cluster, killed.getFirst().node());
+      awaitReportedDown(cluster, killed.getFirst().node());
     }
     return ExitCode.DONE;
   }
@@ -63,17 +67,17 @@ public final class DevKill implements Callable<Integer> {
     return 2 * running > cluster.metadataServers().size();
   }
 
-  private void awaitReported(LocalCluster cluster, LocalNode killed) {
-    shell.terminal().note("waiting until the cluster detects the failure (skip with --no-wait)");
+  private void awaitReportedDown(LocalCluster cluster, LocalNode killed) {
+    context.terminal().note("waiting until the cluster detects the failure (skip with --no-wait)");
     try (Skerry admin = cluster.admin(TIMEOUT)) {
       new Deadline(TIMEOUT, "failure detection")
-          .await(() -> reported(admin.cluster(), killed.name()), () -> {});
+          .await(() -> isReportedDown(admin.cluster(), killed.name()), () -> {});
     } catch (LocalClusterException e) {
-      shell.terminal().note(String.valueOf(e.getMessage())); // the kill itself has succeeded
+      context.terminal().note(String.valueOf(e.getMessage())); // the kill itself has succeeded
     }
   }
 
-  private static boolean reported(ClusterAdmin cluster, String name) throws IOException {
+  private static boolean isReportedDown(ClusterAdmin cluster, String name) throws IOException {
     return cluster.describe().nodes().stream()
         .noneMatch(it -> it.name().equals(name) && it.state().equals("up"));
   }

@@ -15,20 +15,24 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples:%n",
     footer = {"  skerry dev pause s1", "  skerry dev pause leader:1", "  skerry dev pause all"})
 public final class DevPause implements Callable<Integer> {
-  @Parameters(paramLabel = "NODE", description = "A node name, all, leader (of the root metadata group) or leader:N (of metadata group N).")
+  @Parameters(
+      paramLabel = "NODE",
+      description =
+          "A node name, all, leader (of the root metadata group) or leader:N (of metadata group"
+              + " N).")
   private String node = "";
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public DevPause(CommandContext shell) {
-    this.shell = shell;
+  public DevPause(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    Signals.send(shell, directory.cluster(shell), node, "STOP", "paused");
+    Signals.send(context, directory.cluster(context), node, "STOP", "paused");
     return ExitCode.DONE;
   }
 }

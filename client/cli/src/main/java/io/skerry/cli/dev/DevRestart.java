@@ -4,7 +4,7 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.localcluster.ClusterStop;
 import io.skerry.localcluster.LocalCluster;
-import io.skerry.localcluster.Relays;
+import io.skerry.localcluster.RelayController;
 import io.skerry.localcluster.ServerProcess;
 import java.io.IOException;
 import java.util.List;
@@ -20,32 +20,36 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples:%n",
     footer = {"  skerry dev restart s1", "  skerry dev restart leader", "  skerry dev restart all"})
 public final class DevRestart implements Callable<Integer> {
-  @Parameters(paramLabel = "NODE", description = "A node name, all, leader (of the root metadata group) or leader:N (of metadata group N).")
+  @Parameters(
+      paramLabel = "NODE",
+      description =
+          "A node name, all, leader (of the root metadata group) or leader:N (of metadata group"
+              + " N).")
   private String node = "";
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public DevRestart(CommandContext shell) {
-    this.shell = shell;
+  public DevRestart(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    LocalCluster cluster = directory.cluster(shell);
+    LocalCluster cluster = directory.cluster(context);
     cluster.layout().requireCompatible();
-    List<ServerProcess> processes = cluster.selected(node);
-    cluster.locked(
+    List<ServerProcess> processes = cluster.select(node);
+    cluster.withLock(
         () -> {
           ClusterStop.stop(processes);
-          Relays relays = new Relays(cluster);
-          if (relays.used()) {
-            relays.start(new ShellLauncher(shell));
+          RelayController relays = new RelayController(cluster);
+          if (relays.isEnabled()) {
+            relays.start(new ShellLauncher(context));
           }
           for (ServerProcess process : processes) {
-            process.start(new ShellLauncher(shell));
-            shell.terminal().line("restarted " + process.node().name());
+            process.start(new ShellLauncher(context));
+            context.terminal().line("restarted " + process.node().name());
           }
         });
     return ExitCode.DONE;

@@ -15,20 +15,24 @@ import picocli.CommandLine.Parameters;
     footerHeading = "%nExamples:%n",
     footer = {"  skerry dev resume s1", "  skerry dev resume leader:1", "  skerry dev resume all"})
 public final class DevResume implements Callable<Integer> {
-  @Parameters(paramLabel = "NODE", description = "A node name, all, leader (of the root metadata group) or leader:N (of metadata group N).")
+  @Parameters(
+      paramLabel = "NODE",
+      description =
+          "A node name, all, leader (of the root metadata group) or leader:N (of metadata group"
+              + " N).")
   private String node = "";
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public DevResume(CommandContext shell) {
-    this.shell = shell;
+  public DevResume(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    Signals.send(shell, directory.cluster(shell), node, "CONT", "resumed");
+    Signals.send(context, directory.cluster(context), node, "CONT", "resumed");
     return ExitCode.DONE;
   }
 }

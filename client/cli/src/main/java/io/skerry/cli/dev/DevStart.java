@@ -43,62 +43,66 @@ public final class DevStart implements Callable<Integer> {
   @Option(names = "--worker", paramLabel = "N", description = "Workers (default: 1).")
   private Optional<Integer> worker = Optional.empty();
 
-  @Option(names = "--sites", paramLabel = "N", description = "Number of sites, named a, b, ... (default: 1).")
+  @Option(
+      names = "--sites",
+      paramLabel = "N",
+      description = "Number of sites, named a, b, ... (default: 1).")
   private Optional<Integer> sites = Optional.empty();
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public DevStart(CommandContext shell) {
-    this.shell = shell;
+  public DevStart(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    LocalCluster cluster = directory.cluster(shell);
+    LocalCluster cluster = directory.cluster(context);
     LocalPlan plan =
         new LocalPlan(
             metadata.orElse(METADATA), storage.orElse(STORAGE), worker.orElse(1), sites.orElse(1));
-    Optional<Description> present = cluster.layout().read();
+    Optional<Description> existing = cluster.layout().read();
     boolean sized = Stream.of(metadata, storage, worker, sites).anyMatch(Optional::isPresent);
-    if (sized && present.filter(Description::standalone).isPresent()) {
-      new ClusterStart(cluster, new ShellLauncher(shell)).grow(plan);
+    if (sized && existing.filter(Description::standalone).isPresent()) {
+      new ClusterStart(cluster, new ShellLauncher(context)).grow(plan);
     } else {
-      present.ifPresent(this::checkSame);
-      new ClusterStart(cluster, new ShellLauncher(shell)).run(plan);
+      existing.ifPresent(this::requireMatchingOptions);
+      new ClusterStart(cluster, new ShellLauncher(context)).run(plan);
     }
-    AotTrainingLauncher.start(shell, cluster.layout().dir());
-    shell.terminal().line("");
-    new StatusText(cluster).print(shell.terminal());
-    shell.terminal().line("");
-    if (directory.given().isPresent()) {
-      shell.terminal().line("To use this cluster: export SKERRY_DIR=" + cluster.layout().dir());
+    AotTrainingLauncher.start(context, cluster.layout().dir());
+    context.terminal().line("");
+    new StatusText(cluster).print(context.terminal());
+    context.terminal().line("");
+    if (directory.value().isPresent()) {
+      context.terminal().line("To use this cluster: export SKERRY_DIR=" + cluster.layout().dir());
     }
-    shell
+    context
         .terminal()
-        .line("Try: %1$s ls -l /   %1$s health   %1$s dev stop".formatted(shell.command()));
+        .line("Try: %1$s ls -l /   %1$s health   %1$s dev stop".formatted(context.command()));
     return ExitCode.DONE;
   }
 
-  private void checkSame(Description present) {
-    check("--metadata", metadata, count(present, ServerRole.METADATA));
-    check("--storage", storage, count(present, ServerRole.STORAGE));
-    check("--worker", worker, count(present, ServerRole.WORKER));
-    long there = present.nodes().stream().map(LocalNode::site).distinct().count();
-    check("--sites", sites, there);
+  private void requireMatchingOptions(Description existing) {
+    check("--metadata", metadata, count(existing, ServerRole.METADATA));
+    check("--storage", storage, count(existing, ServerRole.STORAGE));
+    check("--worker", worker, count(existing, ServerRole.WORKER));
+    long siteCount = existing.nodes().stream().map(LocalNode::site).distinct().count();
+    check("--sites", sites, siteCount);
   }
 
   private static long count(Description description, ServerRole role) {
     return description.nodes().stream().filter(node -> node.role() == role).count();
   }
 
-  private static void check(String option, Optional<Integer> asked, long present) {
-    if (asked.isPresent() && asked.get() != present) {
+  private static void check(String option, Optional<Integer> requested, long existing) {
+    if (requested.isPresent() && requested.get() != existing) {
       throw CommandException.of(
           String.format(
-              "a cluster with %s %d already exists; start it without options, or delete it first with: skerry dev wipe",
-              option, present));
+              "a cluster with %s %d already exists; start it without options, or delete it first"
+                  + " with: skerry dev wipe",
+              option, existing));
     }
   }
 }

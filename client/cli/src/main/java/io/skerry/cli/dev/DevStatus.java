@@ -21,21 +21,21 @@ public final class DevStatus implements Callable<Integer> {
 
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public DevStatus(CommandContext shell) {
-    this.shell = shell;
+  public DevStatus(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
-    LocalCluster cluster = directory.cluster(shell);
+    LocalCluster cluster = directory.cluster(context);
     cluster.layout().readOrFail();
     StatusText status = new StatusText(cluster);
     if (json) {
-      shell.terminal().line(Json.text(status.json()));
+      context.terminal().line(Json.text(status.json()));
     } else {
-      status.print(shell.terminal());
+      status.print(context.terminal());
     }
     return ExitCode.DONE;
   }

@@ -4,7 +4,7 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.localcluster.ClusterStop;
 import io.skerry.localcluster.LocalCluster;
-import io.skerry.localcluster.Relays;
+import io.skerry.localcluster.RelayController;
 import io.skerry.localcluster.ServerProcess;
 import io.skerry.localcluster.StandaloneProcess;
 import java.io.IOException;
@@ -22,26 +22,27 @@ import picocli.CommandLine.Mixin;
 public final class DevStop implements Callable<Integer> {
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public DevStop(CommandContext shell) {
-    this.shell = shell;
+  public DevStop(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    LocalCluster cluster = directory.cluster(shell);
+    LocalCluster cluster = directory.cluster(context);
     new StandaloneProcess(cluster.layout()).awaitInitialized();
     cluster.layout().readOrFail();
-    cluster.locked(
+    cluster.withLock(
         () -> {
           List<ServerProcess> processes = cluster.processes();
           long alive =
               processes.stream().flatMap(it -> it.pidFile().pid().stream()).distinct().count();
           List<String> killed = ClusterStop.stop(processes);
-          new Relays(cluster).stop();
-          String forced = killed.isEmpty() ? "" : "; killed after timeout: " + String.join(" ", killed);
-          shell
+          new RelayController(cluster).stop();
+          String forced =
+              killed.isEmpty() ? "" : "; killed after timeout: " + String.join(" ", killed);
+          context
               .terminal()
               .line("stopped " + alive + (alive == 1 ? " server" : " servers") + forced);
         });

@@ -4,7 +4,7 @@ import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.ExitCode;
 import io.skerry.localcluster.ClusterStop;
 import io.skerry.localcluster.LocalCluster;
-import io.skerry.localcluster.Relays;
+import io.skerry.localcluster.RelayController;
 import io.skerry.localcluster.StandaloneProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,38 +22,38 @@ import picocli.CommandLine.Mixin;
 public final class DevWipe implements Callable<Integer> {
   @Mixin private final DirectoryOption directory = new DirectoryOption();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public DevWipe(CommandContext shell) {
-    this.shell = shell;
+  public DevWipe(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    LocalCluster cluster = directory.cluster(shell);
+    LocalCluster cluster = directory.cluster(context);
     Path dir = cluster.layout().dir();
     if (!Files.isDirectory(dir)) {
-      shell.terminal().line("no cluster in " + dir);
+      context.terminal().line("no cluster in " + dir);
       return ExitCode.DONE;
     }
-    cluster.locked(
+    cluster.withLock(
         () -> {
           StandaloneProcess standalone = new StandaloneProcess(cluster.layout());
           standalone.awaitInitialized();
           if (cluster.exists()) {
             ClusterStop.stop(cluster.processes());
-            new Relays(cluster).stop();
+            new RelayController(cluster).stop();
           }
           cluster.layout().delete();
           standalone.deleteFiles();
         });
     Files.deleteIfExists(dir.resolve("lock"));
-    try (var left = Files.newDirectoryStream(dir)) {
-      if (!left.iterator().hasNext()) {
+    try (var remaining = Files.newDirectoryStream(dir)) {
+      if (!remaining.iterator().hasNext()) {
         Files.delete(dir);
       }
     }
-    shell.terminal().line("wiped " + dir);
+    context.terminal().line("wiped " + dir);
     return ExitCode.DONE;
   }
 }

@@ -19,30 +19,30 @@ public final class DirectoryOption {
       description = "Directory of the local cluster (default: $SKERRY_DIR, else .skerry).")
   private Optional<String> directory = Optional.empty();
 
-  LocalCluster cluster(CommandContext shell) {
-    return cluster(shell, directory);
+  LocalCluster cluster(CommandContext context) {
+    return cluster(context, directory);
   }
 
-  Optional<String> given() {
+  Optional<String> value() {
     return directory;
   }
 
   /// Returns the cluster that `--dir`, `SKERRY_DIR` or the working directory selects. It may not
   /// exist yet.
-  public static LocalCluster cluster(CommandContext shell, Optional<String> directory) {
+  public static LocalCluster cluster(CommandContext context, Optional<String> directory) {
     Path dir =
         directory
-            .map(shell::local)
-            .or(() -> shell.variable("SKERRY_DIR").map(shell::local))
-            .or(() -> LocalClusterFile.of(shell.surroundings()).map(LocalClusterFile::dir))
-            .orElseGet(() -> here(shell));
+            .map(context::localPath)
+            .or(() -> context.variable("SKERRY_DIR").map(context::localPath))
+            .or(() -> LocalClusterFile.of(context.processEnvironment()).map(LocalClusterFile::dir))
+            .orElseGet(() -> inWorkingDirectory(context));
     return new LocalCluster(new LocalLayout(dir));
   }
 
-  private static Path here(CommandContext shell) {
-    Path dir = shell.directory().resolve(LocalClusterFile.DIR);
+  private static Path inWorkingDirectory(CommandContext context) {
+    Path dir = context.directory().resolve(LocalClusterFile.DIR);
     if (Files.exists(dir, LinkOption.NOFOLLOW_LINKS)
-        && !LocalClusterFile.trusted(dir, shell.surroundings())) {
+        && !LocalClusterFile.isTrusted(dir, context.processEnvironment())) {
       throw CommandException.of(
           dir + ": owned by another user; if you trust it, select it explicitly with SKERRY_DIR");
     }

@@ -11,18 +11,18 @@ import java.util.concurrent.locks.LockSupport;
 /// the threads read and half write.
 final class FailoverLoad implements AutoCloseable {
   private static final long NEVER = Long.MAX_VALUE;
-  private static final long ERROR_PAUSE_NANOS = 5_000_000;
+  private static final long ERROR_BACKOFF_NANOS = 5_000_000;
   private static final long JOIN_MILLIS = 60_000;
 
   /// Statistics for either reads or writes. Thread-safe.
-  static final class Kind {
+  static final class RequestStats {
     private final AtomicLong successes = new AtomicLong();
-    private final AtomicLong dead = new AtomicLong(NEVER);
-    private final AtomicLong first = new AtomicLong(NEVER);
-    private final AtomicLong last = new AtomicLong(System.nanoTime());
+    private final AtomicLong armedAtNanos = new AtomicLong(NEVER);
+    private final AtomicLong firstSuccessNanos = new AtomicLong(NEVER);
+    private final AtomicLong lastSuccessNanos = new AtomicLong(System.nanoTime());
     private final AtomicLong longestPause = new AtomicLong();
 
-    void forgetPauses() {
+    void resetLongestPause() {
       longestPause.set(0);
     }
 
@@ -33,29 +33,30 @@ final class FailoverLoad implements AutoCloseable {
 
     /// Starts watching for the first successful request that begins after `nanos`.
     void arm(long nanos) {
-      first.set(NEVER);
-      dead.set(nanos);
+      firstSuccessNanos.set(NEVER);
+      armedAtNanos.set(nanos);
     }
 
     boolean succeeded() {
-      return first.get() != NEVER;
+      return firstSuccessNanos.get() != NEVER;
     }
 
     /// Returns the time from `nanos` to the first success after `arm`.
     double millisSince(long nanos) {
-      return (first.get() - nanos) / 1e6;
+      return (firstSuccessNanos.get() - nanos) / 1e6;
     }
 
     long successes() {
       return successes.get();
     }
 
-    private void count(long begun) {
+    private void recordSuccess(long startNanos) {
       successes.incrementAndGet();
       long now = System.nanoTime();
-      longestPause.accumulateAndGet(now - last.getAndAccumulate(now, Math::max), Math::max);
-      if (begun > dead.get()) {
-        first.compareAndSet(NEVER, now);
+      longestPause.accumulateAndGet(
+          now - lastSuccessNanos.getAndAccumulate(now, Math::max), Math::max);
+      if (startNanos > armedAtNanos.get()) {
+        firstSuccessNanos.compareAndSet(NEVER, now);
       }
     }
   }
@@ -64,39 +65,39 @@ final class FailoverLoad implements AutoCloseable {
     void run() throws SkerryException;
   }
 
-  private final Kind reads = new Kind();
-  private final Kind changes = new Kind();
+  private final RequestStats reads = new RequestStats();
+  private final RequestStats writes = new RequestStats();
   private final AtomicLong errors = new AtomicLong();
   private final List<Thread> threads = new ArrayList<>();
-  private volatile boolean ended;
+  private volatile boolean closed;
 
   /// Starts the threads. `dir` must exist and be empty.
   FailoverLoad(FileSystem files, String dir, int threadCount) {
     for (int i = 0; i < threadCount; i++) {
       boolean reader = i % 2 == 0;
-      Call call = reader ? () -> files.stat(dir) : makeOrRemove(files, dir + "/" + i);
-      Kind kind = reader ? reads : changes;
-      threads.add(Thread.ofPlatform().daemon().name("load-" + i).start(() -> loop(kind, call)));
+      Call call = reader ? () -> files.stat(dir) : createOrDelete(files, dir + "/" + i);
+      RequestStats stats = reader ? reads : writes;
+      threads.add(Thread.ofPlatform().daemon().name("load-" + i).start(() -> loop(stats, call)));
     }
   }
 
-  private static Call makeOrRemove(FileSystem files, String path) {
+  private static Call createOrDelete(FileSystem files, String path) {
     AtomicLong calls = new AtomicLong();
     return () -> {
       if (calls.getAndIncrement() % 2 == 0) {
-        files.makeDirectory(path, 0755);
+        files.createDirectory(path, 0755);
       } else {
         files.removeDirectory(path);
       }
     };
   }
 
-  Kind reads() {
+  RequestStats reads() {
     return reads;
   }
 
-  Kind changes() {
-    return changes;
+  RequestStats writes() {
+    return writes;
   }
 
   /// Returns the number of requests that failed despite the client library's retries.
@@ -104,22 +105,22 @@ final class FailoverLoad implements AutoCloseable {
     return errors.get();
   }
 
-  private void loop(Kind kind, Call call) {
-    while (!ended) {
-      long begun = System.nanoTime();
+  private void loop(RequestStats stats, Call call) {
+    while (!closed) {
+      long startNanos = System.nanoTime();
       try {
         call.run();
-        kind.count(begun);
+        stats.recordSuccess(startNanos);
       } catch (SkerryException e) {
         errors.incrementAndGet();
-        LockSupport.parkNanos(ERROR_PAUSE_NANOS);
+        LockSupport.parkNanos(ERROR_BACKOFF_NANOS);
       }
     }
   }
 
   @Override
   public void close() {
-    ended = true;
+    closed = true;
     try {
       for (Thread thread : threads) {
         thread.join(JOIN_MILLIS);

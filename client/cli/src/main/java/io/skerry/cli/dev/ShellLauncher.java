@@ -12,7 +12,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 /// Launches the servers of the CLI's distribution and prints progress to the terminal.
-public record ShellLauncher(CommandContext shell) implements Launcher {
+public record ShellLauncher(CommandContext context) implements Launcher {
   /// Environment variable naming the directory in which servers write their AOT caches on exit.
   static final String RECORD = "SKERRY_RECORD";
 
@@ -20,12 +20,12 @@ public record ShellLauncher(CommandContext shell) implements Launcher {
 
   @Override
   public String initialize(Path spec) throws IOException {
-    return InitRun.run(shell, spec, INIT_SECONDS);
+    return InitRun.run(context, spec, INIT_SECONDS);
   }
 
   @Override
   public Path distribution() {
-    return shell.distributionOrFail();
+    return context.distributionOrFail();
   }
 
   @Override
@@ -33,29 +33,29 @@ public record ShellLauncher(CommandContext shell) implements Launcher {
     List<String> arguments = List.of("--config", config.toString());
     ProcessBuilder process =
         new ProcessBuilder(
-            shell
+            context
                 .variable(RECORD)
                 .map(dir -> Path.of(dir, node.name() + ".aot"))
-                .map(cache -> ServerJvm.recording(shell, node.role(), cache, arguments))
-                .orElseGet(() -> ServerJvm.command(shell, node.role(), arguments)));
+                .map(cache -> ServerJvm.trainingCommand(context, node.role(), cache, arguments))
+                .orElseGet(() -> ServerJvm.command(context, node.role(), arguments)));
     // The JVM suspends threads with SIGUSR2 by default, which JRaft uses for its dumps.
     process.environment().putIfAbsent("_JAVA_SR_SIGNUM", "40");
-    HugePages.ofMachine().askFor(node.role(), process.environment());
+    HugePages.detect().configure(node.role(), process.environment());
     return process;
   }
 
   @Override
   public String command() {
-    return shell.command();
+    return context.command();
   }
 
   @Override
   public void progress(String message) {
-    shell.terminal().step(message);
+    context.terminal().step(message);
   }
 
   @Override
   public void completed(String message, double seconds) {
-    progress(message + " (" + Quantity.seconds(seconds) + ")");
+    progress(message + " (" + Quantity.formatSeconds(seconds) + ")");
   }
 }

@@ -20,11 +20,11 @@ final class Signals {
   /// @return the nodes that received the signal
   /// @throws CommandException if a single node is selected and it is not running
   static List<ServerProcess> send(
-      CommandContext shell, LocalCluster cluster, String selector, String signal, String verb)
+      CommandContext context, LocalCluster cluster, String selector, String signal, String verb)
       throws IOException {
     List<ServerProcess> all = cluster.processes();
     List<ServerProcess> signalled = new ArrayList<>();
-    for (ServerProcess process : cluster.selected(selector)) {
+    for (ServerProcess process : cluster.select(selector)) {
       if (signalled.contains(process)) {
         continue;
       }
@@ -32,15 +32,15 @@ final class Signals {
         List<ServerProcess> sharing =
             all.stream().filter(it -> it.pidFile().equals(process.pidFile())).toList();
         signalled.addAll(sharing);
-        shell.terminal().step(verb + ' ' + ClusterStart.names(sharing));
-      } else if (process.alive()) {
+        context.terminal().step(verb + ' ' + ClusterStart.names(sharing));
+      } else if (process.isAlive()) {
         throw CommandException.of(process.node().name() + ": not permitted to signal this process");
       } else if (!selector.equals("all")) {
         throw CommandException.of(process.node().name() + ": not running");
       }
     }
     if (signalled.isEmpty()) {
-      shell.terminal().line("no server is running");
+      context.terminal().line("no server is running");
     }
     return signalled;
   }

@@ -8,7 +8,7 @@ import io.skerry.localcluster.LocalCluster;
 import io.skerry.localcluster.LocalLayout;
 import io.skerry.localcluster.LocalLayout.Description;
 import io.skerry.localcluster.LocalNode;
-import io.skerry.localcluster.Relays;
+import io.skerry.localcluster.RelayController;
 import io.skerry.localcluster.ServerProcess;
 import io.skerry.localcluster.ServerRole;
 import java.time.Duration;
@@ -20,22 +20,23 @@ import java.util.Set;
 
 /// Formats the status of a local cluster as a table or as JSON.
 public final class StatusText {
-  private static final Duration ASK = Duration.ofSeconds(5);
+  private static final Duration DESCRIBE_TIMEOUT = Duration.ofSeconds(5);
 
   private final LocalCluster cluster;
   private final List<ServerProcess> processes;
   private final Optional<ClusterDescription> description;
-  private final Set<String> cutOff;
+  private final Set<String> isolated;
 
   public StatusText(LocalCluster cluster) {
     this.cluster = cluster;
     this.processes = cluster.processes();
-    this.cutOff = new Relays(cluster).cutOff();
-    boolean metadataRuns =
+    this.isolated = new RelayController(cluster).isolatedNodes();
+    boolean metadataRunning =
         processes.stream()
             .anyMatch(p -> p.node().role() == ServerRole.METADATA && p.state().equals("running"));
     boolean external = cluster.metadataServers().isEmpty();
-    this.description = metadataRuns || external ? cluster.describe(ASK) : Optional.empty();
+    this.description =
+        metadataRunning || external ? cluster.describe(DESCRIBE_TIMEOUT) : Optional.empty();
   }
 
   Map<String, Object> json() {
@@ -47,13 +48,13 @@ public final class StatusText {
       nodes.add(
           Json.object(
               "node", node.name(),
-              "role", node.role().word(),
+              "role", node.role().label(),
               "site", node.site(),
               "rack", node.rack(),
               "address", node.address(),
               "pid", process.pidFile().pid(),
               "state", process.state(),
-              "isolated", cutOff.contains(node.name()),
+              "isolated", isolated.contains(node.name()),
               "data", layout.node(node.name()).resolve("data"),
               "log", process.log()));
     }
@@ -89,18 +90,20 @@ public final class StatusText {
     Description local = layout.readOrFail();
     terminal.line(
         local.cluster() + " in " + layout.dir() + (local.standalone() ? " (standalone)" : ""));
-    Table nodes = new Table("NODE", "ROLE", "SITE", "RACK", "ADDRESS", "PID", "STATE", "LEADS METADATA GROUPS");
+    Table nodes =
+        new Table(
+            "NODE", "ROLE", "SITE", "RACK", "ADDRESS", "PID", "STATE", "LEADS METADATA GROUPS");
     for (ServerProcess process : processes) {
       LocalNode node = process.node();
       nodes.row(
           node.name(),
-          node.role().word(),
+          node.role().label(),
           node.site(),
           node.rack(),
           node.address(),
           process.pidFile().pid().map(String::valueOf).orElse("-"),
-          cutOff.contains(node.name()) ? process.state() + ", isolated" : process.state(),
-          leads(node.name()));
+          isolated.contains(node.name()) ? process.state() + ", isolated" : process.state(),
+          groupsLedBy(node.name()));
     }
     nodes.print(terminal);
     if (description.isEmpty()) {
@@ -108,7 +111,7 @@ public final class StatusText {
     }
   }
 
-  private String leads(String name) {
+  private String groupsLedBy(String name) {
     List<String> groups = new ArrayList<>();
     for (ClusterDescription.MetadataGroup group :
         description.map(ClusterDescription::groups).orElse(List.of())) {

@@ -48,13 +48,13 @@ public final class WarmCommand implements Callable<Integer> {
   /// Uses two metadata servers to exercise both the leader and the follower code.
   private static final LocalPlan PLAN = new LocalPlan(2, 1, 1, 1);
 
-  private static final Duration ASK = Duration.ofSeconds(10);
+  private static final Duration DESCRIBE_TIMEOUT = Duration.ofSeconds(10);
 
   /// Writing a cache takes several seconds, and much longer on a busy machine.
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
   /// Runs one command line within this process.
-  public interface Inside {
+  public interface InProcessRunner {
     int run(String... arguments);
   }
 
@@ -63,89 +63,90 @@ public final class WarmCommand implements Callable<Integer> {
       hidden = true,
       paramLabel = "DIR",
       description = "Run only the training workload.")
-  private Optional<String> practise = Optional.empty();
+  private Optional<String> trainingDir = Optional.empty();
 
-  private final CommandContext shell;
-  private final Inside inside;
+  private final CommandContext context;
+  private final InProcessRunner runner;
 
-  public WarmCommand(CommandContext shell, Inside inside) {
-    this.shell = shell;
-    this.inside = inside;
+  public WarmCommand(CommandContext context, InProcessRunner runner) {
+    this.context = context;
+    this.runner = runner;
   }
 
   @Override
   public Integer call() throws IOException {
-    if (practise.isPresent()) {
-      return new AotTrainingRun(inside, Path.of(practise.get())).run();
+    if (trainingDir.isPresent()) {
+      return new AotTrainingRun(runner, Path.of(trainingDir.get())).run();
     }
-    Path libraries = shell.distributionOrFail().resolve("lib");
+    Path libraries = context.distributionOrFail().resolve("lib");
     if (!Files.isWritable(libraries)) {
       throw CommandException.of(
           libraries + ": not writable; run this as the owner of the distribution");
     }
     long begin = System.nanoTime();
-    Path turn = libraries.resolve("warm.lock");
-    if (Files.exists(turn) && !Files.isWritable(turn)) {
+    Path lockFile = libraries.resolve("warm.lock");
+    if (Files.exists(lockFile) && !Files.isWritable(lockFile)) {
       throw CommandException.of(
-          turn + ": owned by another user; delete it if no skerry warm is running");
+          lockFile + ": owned by another user; delete it if no skerry warm is running");
     }
     try (FileChannel lock =
-        FileChannel.open(turn, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        FileChannel.open(lockFile, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       if (lock.tryLock() == null) {
         throw CommandException.of(
             "another skerry warm is running in " + libraries + "; wait for it to finish");
       }
-      AotTrainingDirectory.clearAbandoned(libraries, shell.terminal());
-      try (AotTrainingDirectory dir = AotTrainingDirectory.in(libraries)) {
+      AotTrainingDirectory.clearAbandoned(libraries, context.terminal());
+      try (AotTrainingDirectory dir = AotTrainingDirectory.create(libraries)) {
         warm(dir);
       }
     }
-    shell
+    context
         .terminal()
-        .line("startup caches built in " + Quantity.seconds((System.nanoTime() - begin) / 1e9));
+        .line(
+            "startup caches built in " + Quantity.formatSeconds((System.nanoTime() - begin) / 1e9));
     return ExitCode.DONE;
   }
 
-  private void warm(AotTrainingDirectory warming) throws IOException {
-    Path dir = warming.path();
-    CommandContext recording = shell.with(ShellLauncher.RECORD, dir.toString());
-    LocalCluster cluster = new LocalCluster(warming.layout());
+  private void warm(AotTrainingDirectory workspace) throws IOException {
+    Path dir = workspace.path();
+    CommandContext recording = context.withVariable(ShellLauncher.RECORD, dir.toString());
+    LocalCluster cluster = new LocalCluster(workspace.layout());
     Files.createDirectories(cluster.layout().dir());
     String leader;
     try {
       new ClusterStart(cluster, new ShellLauncher(recording)).run(PLAN);
-      practise(dir, cluster);
+      train(dir, cluster);
       leader = leader(cluster);
-      endWithoutCache(cluster, leader);
+      killFollowers(cluster, leader);
     } finally {
       if (cluster.exists()) {
         List<String> killed = ClusterStop.stop(cluster.processes(), TIMEOUT);
         if (!killed.isEmpty()) {
-          shell.terminal().error(String.join(" ", killed) + ": killed after shutdown timed out");
+          context.terminal().error(String.join(" ", killed) + ": killed after shutdown timed out");
         }
       }
     }
     if (Thread.currentThread().isInterrupted()) {
       throw CommandException.of("interrupted"); // the caches may be incomplete
     }
-    keep(dir.resolve(leader + ".aot"), ServerRole.METADATA);
-    keep(dir.resolve("s1.aot"), ServerRole.STORAGE);
-    keep(dir.resolve("w1.aot"), ServerRole.WORKER);
+    installCache(dir.resolve(leader + ".aot"), ServerRole.METADATA);
+    installCache(dir.resolve("s1.aot"), ServerRole.STORAGE);
+    installCache(dir.resolve("w1.aot"), ServerRole.WORKER);
   }
 
-  private void practise(Path dir, LocalCluster cluster) throws IOException {
+  private void train(Path dir, LocalCluster cluster) throws IOException {
     launch(cluster, Map.of(), "warm", "--train", dir.toString());
     // Train the CLI cache on one short command, because a larger cache slows every start. The
     // launcher script builds it, since it knows the JVM options.
-    Files.deleteIfExists(shell.distributionOrFail().resolve("lib").resolve("cli.aot"));
+    Files.deleteIfExists(context.distributionOrFail().resolve("lib").resolve("cli.aot"));
     launch(cluster, Map.of("SKERRY_TRAIN", "1"), "ls", "-l", "/demo");
   }
 
-  private void launch(LocalCluster cluster, Map<String, String> variables, String... words)
+  private void launch(LocalCluster cluster, Map<String, String> variables, String... args)
       throws IOException {
     List<String> command = new ArrayList<>();
-    command.add(shell.distributionOrFail().resolve("bin").resolve("skerry").toString());
-    command.addAll(List.of(words));
+    command.add(context.distributionOrFail().resolve("bin").resolve("skerry").toString());
+    command.addAll(List.of(args));
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -157,10 +158,10 @@ public final class WarmCommand implements Callable<Integer> {
     try {
       if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        throw CommandException.of(words[0] + ": timed out after " + TIMEOUT.toSeconds() + " s");
+        throw CommandException.of(args[0] + ": timed out after " + TIMEOUT.toSeconds() + " s");
       }
       if (process.exitValue() != ExitCode.DONE) {
-        throw CommandException.of(words[0] + ": failed on the temporary training cluster");
+        throw CommandException.of(args[0] + ": failed on the temporary training cluster");
       }
     } catch (InterruptedException e) {
       process.destroy();
@@ -171,7 +172,7 @@ public final class WarmCommand implements Callable<Integer> {
 
   /// Returns the leader of a namespace metadata group, which has the most complete profile.
   private static String leader(LocalCluster cluster) {
-    return cluster.describe(ASK).stream()
+    return cluster.describe(DESCRIBE_TIMEOUT).stream()
         .flatMap(description -> description.groups().stream())
         .filter(group -> group.group() > 0)
         .map(ClusterDescription.MetadataGroup::leader)
@@ -181,7 +182,7 @@ public final class WarmCommand implements Callable<Integer> {
   }
 
   /// Kills the other metadata servers so that they skip writing a cache. Only one is needed.
-  private static void endWithoutCache(LocalCluster cluster, String leader) throws IOException {
+  private static void killFollowers(LocalCluster cluster, String leader) throws IOException {
     for (ServerProcess server : cluster.processes(ServerRole.METADATA)) {
       if (!server.node().name().equals(leader)) {
         server.signal("KILL");
@@ -189,15 +190,15 @@ public final class WarmCommand implements Callable<Integer> {
     }
   }
 
-  private void keep(Path made, ServerRole role) throws IOException {
-    if (!Files.exists(made)) {
-      throw CommandException.of("the " + role.word() + " server did not write a startup cache");
+  private void installCache(Path cache, ServerRole role) throws IOException {
+    if (!Files.exists(cache)) {
+      throw CommandException.of("the " + role.label() + " server did not write a startup cache");
     }
     // Servers may run as a different user.
-    Files.setPosixFilePermissions(made, PosixFilePermissions.fromString("rw-r--r--"));
+    Files.setPosixFilePermissions(cache, PosixFilePermissions.fromString("rw-r--r--"));
     Files.move(
-        made,
-        ServerJvm.cache(shell, role),
+        cache,
+        ServerJvm.cache(context, role),
         StandardCopyOption.ATOMIC_MOVE,
         StandardCopyOption.REPLACE_EXISTING);
   }

@@ -16,52 +16,52 @@ final class AclEdit {
   AclEdit(List<AclEntry> before, boolean minimal) {
     entries.addAll(before);
     if (minimal) {
-      entries.removeIf(entry -> entry.tag().named() || entry.tag() == Tag.MASK);
+      entries.removeIf(entry -> entry.tag().isNamed() || entry.tag() == Tag.MASK);
     }
   }
 
   /// Copies any missing owner, owning group and other entries from the access ACL.
-  void complete(List<AclEntry> access) {
+  void addMissingBaseEntries(List<AclEntry> access) {
     for (AclEntry entry : access) {
-      boolean basic = !entry.tag().named() && entry.tag() != Tag.MASK;
-      if (basic && entries.stream().noneMatch(own -> own.tag() == entry.tag())) {
+      boolean basic = !entry.tag().isNamed() && entry.tag() != Tag.MASK;
+      if (basic && entries.stream().noneMatch(existing -> existing.tag() == entry.tag())) {
         entries.add(entry);
       }
     }
   }
 
-  void apply(List<AclText.Wish> wanted, List<AclText.Wish> unwanted, boolean byDefault) {
-    boolean masked = false;
-    for (AclText.Wish wish : unwanted) {
-      if (wish.byDefault() == byDefault) {
-        remove(wish.entry());
+  void apply(List<AclText.EntrySpec> toSet, List<AclText.EntrySpec> toRemove, boolean defaultAcl) {
+    boolean explicitMask = false;
+    for (AclText.EntrySpec spec : toRemove) {
+      if (spec.defaultAcl() == defaultAcl) {
+        remove(spec.entry());
       }
     }
-    for (AclText.Wish wish : wanted) {
-      if (wish.byDefault() == byDefault) {
-        remove(wish.entry());
-        entries.add(wish.entry());
-        masked |= wish.entry().tag() == Tag.MASK;
+    for (AclText.EntrySpec spec : toSet) {
+      if (spec.defaultAcl() == defaultAcl) {
+        remove(spec.entry());
+        entries.add(spec.entry());
+        explicitMask |= spec.entry().tag() == Tag.MASK;
       }
     }
-    if (!masked) {
-      mask();
+    if (!explicitMask) {
+      recalculateMask();
     }
   }
 
-  private void remove(AclEntry like) {
-    entries.removeIf(entry -> entry.tag() == like.tag() && entry.name().equals(like.name()));
+  private void remove(AclEntry match) {
+    entries.removeIf(entry -> entry.tag() == match.tag() && entry.name().equals(match.name()));
   }
 
-  private void mask() {
+  private void recalculateMask() {
     entries.removeIf(entry -> entry.tag() == Tag.MASK);
-    if (entries.stream().noneMatch(entry -> entry.tag().named())) {
+    if (entries.stream().noneMatch(entry -> entry.tag().isNamed())) {
       return;
     }
     int union = 0;
     for (AclEntry entry : entries) {
-      if (entry.tag().named() || entry.tag() == Tag.OWNING_GROUP) {
-        union |= entry.rights();
+      if (entry.tag().isNamed() || entry.tag() == Tag.OWNING_GROUP) {
+        union |= entry.permissions();
       }
     }
     entries.add(new AclEntry(Tag.MASK, "", union));

@@ -14,31 +14,33 @@ final class AclText {
   /// An entry from the command line.
   ///
   /// @param defaultAcl whether it applies to the default ACL rather than the access ACL
-  record Wish(boolean byDefault, AclEntry entry) {}
+  record EntrySpec(boolean defaultAcl, AclEntry entry) {}
 
   /// Parses a comma-separated list of `[d:]KIND:[NAME][:PERMISSIONS]`.
   ///
   /// @param withPermissions whether each entry must include permissions
-  static List<Wish> parse(String text, boolean withRights) {
-    List<Wish> wishes = new ArrayList<>();
+  static List<EntrySpec> parse(String text, boolean withPermissions) {
+    List<EntrySpec> specs = new ArrayList<>();
     for (String item : text.split(",", -1)) {
-      wishes.add(one(item.strip(), withRights));
+      specs.add(parseEntry(item.strip(), withPermissions));
     }
-    return wishes;
+    return specs;
   }
 
-  private static Wish one(String item, boolean withRights) {
-    boolean byDefault = item.startsWith("d:") || item.startsWith("default:");
-    String[] parts = item.substring(byDefault ? item.indexOf(':') + 1 : 0).split(":", -1);
+  private static EntrySpec parseEntry(String item, boolean withPermissions) {
+    boolean defaultAcl = item.startsWith("d:") || item.startsWith("default:");
+    String[] parts = item.substring(defaultAcl ? item.indexOf(':') + 1 : 0).split(":", -1);
     boolean shortForm =
-        withRights && parts.length == 2 && (isKind(parts[0], "mask") || isKind(parts[0], "other"));
-    if (!shortForm && parts.length != 3 && (withRights || parts.length != 2)) {
-      throw bad(item);
+        withPermissions
+            && parts.length == 2
+            && (isKind(parts[0], "mask") || isKind(parts[0], "other"));
+    if (!shortForm && parts.length != 3 && (withPermissions || parts.length != 2)) {
+      throw invalidEntry(item);
     }
     String name = shortForm ? "" : parts[1];
     Tag tag = tag(parts[0], name, item);
-    int rights = withRights ? rights(parts[parts.length - 1], item) : 0;
-    return new Wish(byDefault, new AclEntry(tag, name, rights));
+    int permissions = withPermissions ? permissions(parts[parts.length - 1], item) : 0;
+    return new EntrySpec(defaultAcl, new AclEntry(tag, name, permissions));
   }
 
   private static Tag tag(String kind, String name, String item) {
@@ -54,34 +56,35 @@ final class AclText {
     if (name.isEmpty() && isKind(kind, "other")) {
       return Tag.OTHER;
     }
-    throw bad(item);
+    throw invalidEntry(item);
   }
 
-  private static boolean isKind(String typed, String kind) {
-    return typed.equals(kind) || typed.equals(kind.substring(0, 1));
+  private static boolean isKind(String text, String kind) {
+    return text.equals(kind) || text.equals(kind.substring(0, 1));
   }
 
-  private static int rights(String text, String item) {
+  private static int permissions(String text, String item) {
     if (text.matches("[0-7]")) {
       return Integer.parseInt(text);
     }
     if (!text.matches("[rwx-]{1,3}")) {
-      throw bad(item);
+      throw invalidEntry(item);
     }
     return (text.contains("r") ? 4 : 0)
         | (text.contains("w") ? 2 : 0)
         | (text.contains("x") ? 1 : 0);
   }
 
-  private static CommandException bad(String item) {
+  private static CommandException invalidEntry(String item) {
     return CommandException.usage(
         "setfacl: invalid ACL entry \""
             + item
-            + "\"; expected user:NAME:rw-, group:NAME:r-x, mask::rw- or other::---, prefixed with d: for the default ACL");
+            + "\"; expected user:NAME:rw-, group:NAME:r-x, mask::rw- or other::---, prefixed with"
+            + " d: for the default ACL");
   }
 
   /// Formats an entry as `getfacl` does.
-  static String text(AclEntry entry) {
+  static String format(AclEntry entry) {
     String kind =
         switch (entry.tag()) {
           case OWNER, USER -> "user";
@@ -89,16 +92,16 @@ final class AclText {
           case MASK -> "mask";
           case OTHER -> "other";
         };
-    return kind + ':' + entry.name() + ':' + rights(entry.rights());
+    return kind + ':' + entry.name() + ':' + permissions(entry.permissions());
   }
 
-  static String rights(int rights) {
-    return ((rights & 4) != 0 ? "r" : "-")
-        + ((rights & 2) != 0 ? "w" : "-")
-        + ((rights & 1) != 0 ? "x" : "-");
+  static String permissions(int permissions) {
+    return ((permissions & 4) != 0 ? "r" : "-")
+        + ((permissions & 2) != 0 ? "w" : "-")
+        + ((permissions & 1) != 0 ? "x" : "-");
   }
 
-  static String word(Tag tag) {
+  static String jsonName(Tag tag) {
     return tag.name().toLowerCase(Locale.ROOT).replace('_', '-');
   }
 }

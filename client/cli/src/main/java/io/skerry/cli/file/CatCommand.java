@@ -23,15 +23,15 @@ public final class CatCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files to print.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public CatCommand(CommandContext shell) {
-    this.shell = shell;
+  public CatCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
-    return ForEachPath.run(shell, paths, this::write);
+    return ForEachPath.run(context, paths, this::write);
   }
 
   private void write(FileSystem files, RemotePath path) throws IOException {
@@ -39,8 +39,8 @@ public final class CatCommand implements Callable<Integer> {
     try (FileReader reader = files.open(path.path());
         InputStream stream = reader.stream()) {
       for (int n = stream.read(buffer); n >= 0; n = stream.read(buffer)) {
-        shell.terminal().out().write(buffer, 0, n);
-        if (shell.terminal().broken()) {
+        context.terminal().out().write(buffer, 0, n);
+        if (context.terminal().hasOutputError()) {
           return;
         }
       }

@@ -29,32 +29,40 @@ public final class ChangeModeCommand implements Callable<Integer> {
       description = "Change directories and their contents recursively.")
   private boolean recursive;
 
-  @Parameters(index = "0", paramLabel = "MODE", description = "Octal mode, or a symbolic mode such as u+x,go-w.")
+  @Parameters(
+      index = "0",
+      paramLabel = "MODE",
+      description = "Octal mode, or a symbolic mode such as u+x,go-w.")
   private String mode = "";
 
-  @Parameters(index = "1..*", paramLabel = "PATH", arity = "1..*", description = "Files or directories to change.")
+  @Parameters(
+      index = "1..*",
+      paramLabel = "PATH",
+      arity = "1..*",
+      description = "Files or directories to change.")
   private List<String> paths = List.of();
 
-  private final ForEachPath each;
+  private final ForEachPath pathRunner;
 
-  public ChangeModeCommand(CommandContext shell) {
-    this.each = new ForEachPath(shell);
+  public ChangeModeCommand(CommandContext context) {
+    this.pathRunner = new ForEachPath(context);
   }
 
   @Override
   public Integer call() {
     ModeChange change = ModeChange.parse(mode);
-    return each.run(paths, (files, path) -> change(files, path, change));
+    return pathRunner.run(paths, (files, path) -> change(files, path, change));
   }
 
   private void change(FileSystem files, RemotePath path, ModeChange change) throws IOException {
-    FileStatus start = files.stat(path.path(), recursive ? LinkPolicy.KEEP : LinkPolicy.FOLLOW);
-    TreeChange.Change one =
+    FileStatus start =
+        files.stat(path.path(), recursive ? LinkPolicy.NO_FOLLOW : LinkPolicy.FOLLOW);
+    TreeChange.Change setMode =
         (entry, status) -> {
           if (!status.isSymbolicLink()) {
             files.setMode(entry, change.apply(status.mode(), status.isDirectory()));
           }
         };
-    new TreeChange(each, files, one).run(start, recursive);
+    new TreeChange(pathRunner, files, setMode).run(start, recursive);
   }
 }

@@ -32,40 +32,47 @@ public final class ChangeOwnerCommand implements Callable<Integer> {
   @Option(
       names = {"-h", "--no-dereference"},
       description = "Change symbolic links instead of their targets.")
-  private boolean keepLinks;
+  private boolean noDereference;
 
-  @Parameters(index = "0", paramLabel = "OWNER[:GROUP]", description = "New owner, new group (:GROUP), or both.")
+  @Parameters(
+      index = "0",
+      paramLabel = "OWNER[:GROUP]",
+      description = "New owner, new group (:GROUP), or both.")
   private String owner = "";
 
-  @Parameters(index = "1..*", paramLabel = "PATH", arity = "1..*", description = "Files or directories to change.")
+  @Parameters(
+      index = "1..*",
+      paramLabel = "PATH",
+      arity = "1..*",
+      description = "Files or directories to change.")
   private List<String> paths = List.of();
 
-  private final ForEachPath each;
+  private final ForEachPath pathRunner;
 
-  public ChangeOwnerCommand(CommandContext shell) {
-    this.each = new ForEachPath(shell);
+  public ChangeOwnerCommand(CommandContext context) {
+    this.pathRunner = new ForEachPath(context);
   }
 
   @Override
   public Integer call() {
     int colon = owner.indexOf(':');
-    Optional<String> user = part(colon < 0 ? owner : owner.substring(0, colon));
-    Optional<String> group = part(colon < 0 ? "" : owner.substring(colon + 1));
+    Optional<String> user = nonEmpty(colon < 0 ? owner : owner.substring(0, colon));
+    Optional<String> group = nonEmpty(colon < 0 ? "" : owner.substring(colon + 1));
     if (user.isEmpty() && group.isEmpty()) {
       throw CommandException.usage("chown: expected OWNER, :GROUP or OWNER:GROUP");
     }
-    return each.run(paths, (files, path) -> change(files, path, user, group));
+    return pathRunner.run(paths, (files, path) -> change(files, path, user, group));
   }
 
-  private static Optional<String> part(String text) {
+  private static Optional<String> nonEmpty(String text) {
     return text.isEmpty() ? Optional.empty() : Optional.of(text);
   }
 
   private void change(
       FileSystem files, RemotePath path, Optional<String> user, Optional<String> group)
       throws IOException {
-    LinkPolicy links = keepLinks || recursive ? LinkPolicy.KEEP : LinkPolicy.FOLLOW;
-    new TreeChange(each, files, (entry, _) -> files.setOwner(entry, user, group, links))
+    LinkPolicy links = noDereference || recursive ? LinkPolicy.NO_FOLLOW : LinkPolicy.FOLLOW;
+    new TreeChange(pathRunner, files, (entry, _) -> files.setOwner(entry, user, group, links))
         .run(files.stat(path.path()), recursive);
   }
 }

@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     footer = {"  skerry checksum /demo/backup.tar", "  skerry checksum -r /demo/photos"})
 public final class ChecksumCommand implements Callable<Integer> {
   private static final int BUFFER_BYTES = 256 * 1024;
-  private static final int FILES_AT_ONCE = 16;
+  private static final int MAX_CONCURRENT_FILES = 16;
 
   @Option(
       names = {"-r", "-R", "--recursive"},
@@ -38,60 +38,63 @@ public final class ChecksumCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON array of {path, sha256}.")
   private boolean json;
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files to checksum, or directories with -r.")
+  @Parameters(
+      paramLabel = "PATH",
+      arity = "1..*",
+      description = "Files to checksum, or directories with -r.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
-  private final ForEachPath each;
-  private final List<Map<String, Object>> found = new ArrayList<>();
+  private final CommandContext context;
+  private final ForEachPath pathRunner;
+  private final List<Map<String, Object>> results = new ArrayList<>();
 
-  public ChecksumCommand(CommandContext shell) {
-    this.shell = shell;
-    this.each = new ForEachPath(shell);
+  public ChecksumCommand(CommandContext context) {
+    this.context = context;
+    this.pathRunner = new ForEachPath(context);
   }
 
   @Override
   public Integer call() {
-    int exitCode = each.run(paths, this::path);
+    int exitCode = pathRunner.run(paths, this::checksumPath);
     if (json) {
-      shell.terminal().line(Json.text(found));
+      context.terminal().line(Json.text(results));
     }
     return exitCode;
   }
 
-  private void path(FileSystem files, RemotePath path) throws IOException {
+  private void checksumPath(FileSystem files, RemotePath path) throws IOException {
     if (recursive) {
       FileStatus start = files.stat(path.path());
       if (start.isDirectory()) {
-        tree(files, start);
+        checksumTree(files, start);
         return;
       }
     }
-    tell(path.path(), digest(files, path.path()));
+    report(path.path(), digest(files, path.path()));
   }
 
-  private void tree(FileSystem files, FileStatus start) throws IOException {
-    try (OrderedPrefetcher digests = new OrderedPrefetcher(FILES_AT_ONCE)) {
+  private void checksumTree(FileSystem files, FileStatus start) throws IOException {
+    try (OrderedPrefetcher digests = new OrderedPrefetcher(MAX_CONCURRENT_FILES)) {
       TreeVisitor.Visitor add =
           (entry, depth) -> {
             if (entry.isRegular()) {
-              digests.add(each.inTurn(() -> read(files, entry.path())));
+              digests.add(pathRunner.reportingInOrder(() -> read(files, entry.path())));
             }
           };
-      new TreeVisitor(each, Integer.MAX_VALUE, add).read(files, start);
+      new TreeVisitor(pathRunner, Integer.MAX_VALUE, add).walk(files, start);
     }
   }
 
-  private OrderedPrefetcher.Use read(FileSystem files, String path) throws IOException {
+  private OrderedPrefetcher.Continuation read(FileSystem files, String path) throws IOException {
     String digest = digest(files, path);
-    return () -> tell(path, digest);
+    return () -> report(path, digest);
   }
 
-  private void tell(String path, String digest) {
+  private void report(String path, String digest) {
     if (json) {
-      found.add(Json.object("path", path, "sha256", digest));
+      results.add(Json.object("path", path, "sha256", digest));
     } else {
-      shell.terminal().line(digest + "  " + path);
+      context.terminal().line(digest + "  " + path);
     }
   }
 

@@ -37,50 +37,42 @@ public final class DiskFreeCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", defaultValue = "/", description = "Namespaces (default: all).")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
-  private final List<Map<String, Object>> found = new ArrayList<>();
+  private final CommandContext context;
+  private final List<Map<String, Object>> results = new ArrayList<>();
 
-  public DiskFreeCommand(CommandContext shell) {
-    this.shell = shell;
+  public DiskFreeCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
     Table table =
         new Table(
-            "Namespace",
-            "Size",
-            "Used",
-            "Available",
-            "Use%",
-            "Replicas",
-            "Files",
-            "Data",
-            "Quota");
-    int exitCode = ForEachPath.run(shell, paths, (files, path) -> measure(files, path, table));
+            "Namespace", "Size", "Used", "Available", "Use%", "Replicas", "Files", "Data", "Quota");
+    int exitCode = ForEachPath.run(context, paths, (files, path) -> measure(files, path, table));
     if (json) {
-      shell.terminal().line(Json.text(found));
-    } else if (!found.isEmpty()) {
-      table.print(shell.terminal());
+      context.terminal().line(Json.text(results));
+    } else if (!results.isEmpty()) {
+      table.print(context.terminal());
     }
     return exitCode;
   }
 
   private void measure(FileSystem files, RemotePath path, Table table) throws IOException {
     if (!path.isRoot()) {
-      one(files, path.names().getFirst(), table);
+      addRow(files, path.names().getFirst(), table);
       return;
     }
     for (FileStatus namespace : files.list("/")) {
-      one(files, namespace.name(), table);
+      addRow(files, namespace.name(), table);
     }
   }
 
-  private void one(FileSystem files, String namespace, Table table) throws IOException {
+  private void addRow(FileSystem files, String namespace, Table table) throws IOException {
     SpaceStatus space = files.space(namespace);
     long used = space.capacityBytes() - space.freeBytes();
     long percent = space.capacityBytes() == 0 ? 0 : Math.ceilDiv(used * 100, space.capacityBytes());
-    found.add(
+    results.add(
         Json.object(
             "namespace", namespace,
             "capacityBytes", space.capacityBytes(),
@@ -104,6 +96,6 @@ public final class DiskFreeCommand implements Callable<Integer> {
   }
 
   private String size(long bytes) {
-    return human ? Quantity.ofBytes(bytes) : Long.toString(bytes / KIB);
+    return human ? Quantity.formatBytes(bytes) : Long.toString(bytes / KIB);
   }
 }

@@ -52,13 +52,13 @@ public final class DiskUsageCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
-  private final ForEachPath each;
-  private final List<Map<String, Object>> found = new ArrayList<>();
+  private final CommandContext context;
+  private final ForEachPath pathRunner;
+  private final List<Map<String, Object>> results = new ArrayList<>();
 
-  public DiskUsageCommand(CommandContext shell) {
-    this.shell = shell;
-    this.each = new ForEachPath(shell);
+  public DiskUsageCommand(CommandContext context) {
+    this.context = context;
+    this.pathRunner = new ForEachPath(context);
   }
 
   /// The total size and file count of a tree.
@@ -70,20 +70,23 @@ public final class DiskUsageCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    int exitCode = each.run(paths, this::measure);
+    int exitCode = pathRunner.run(paths, this::measure);
     if (json) {
-      shell.terminal().line(Json.text(found));
+      context.terminal().line(Json.text(results));
     }
     return exitCode;
   }
 
   private void measure(FileSystem files, RemotePath path) throws IOException {
     if (summary && !path.isRoot()) {
-      TreeUsage sum = files.usage(path.path(), LinkPolicy.KEEP);
+      TreeUsage sum = files.usage(path.path(), LinkPolicy.NO_FOLLOW);
       print(path.path(), new Usage(sum.bytes(), sum.files()));
-      if (sum.closed() > 0) {
+      if (sum.inaccessible() > 0) {
         throw CommandException.of(
-            path + ": total excludes directories that you cannot read (" + sum.closed() + ")");
+            path
+                + ": total excludes directories that you cannot read ("
+                + sum.inaccessible()
+                + ")");
       }
       return;
     }
@@ -97,37 +100,37 @@ public final class DiskUsageCommand implements Callable<Integer> {
     }
   }
 
-  private Usage usage(FileStatus at, Iterator<TreeEntry> entries) throws IOException {
+  private Usage usage(FileStatus directory, Iterator<TreeEntry> entries) throws IOException {
     Usage sum = new Usage(0, 0);
     while (entries.hasNext()) {
       TreeEntry entry = entries.next();
-      FileStatus its = entry.status();
-      sum = sum.plus(its.isDirectory() ? below(entry) : new Usage(its.size(), 1));
+      FileStatus status = entry.status();
+      sum = sum.plus(status.isDirectory() ? subtreeUsage(entry) : new Usage(status.size(), 1));
     }
     if (!summary) {
-      print(at.path(), sum);
+      print(directory.path(), sum);
     }
     return sum;
   }
 
   /// Returns the usage of a subdirectory, or zero if it cannot be listed.
-  private Usage below(TreeEntry directory) throws IOException {
+  private Usage subtreeUsage(TreeEntry directory) throws IOException {
     try {
       return usage(directory.status(), directory.entries());
     } catch (UncheckedIOException e) {
-      each.failed(FailureReason.cause(e));
+      pathRunner.reportOrRethrow(FailureReason.cause(e));
     } catch (IOException e) {
-      each.failed(e);
+      pathRunner.reportOrRethrow(e);
     }
     return new Usage(0, 0);
   }
 
   private void print(String path, Usage usage) {
     if (json) {
-      found.add(Json.object("path", path, "bytes", usage.bytes(), "files", usage.files()));
+      results.add(Json.object("path", path, "bytes", usage.bytes(), "files", usage.files()));
       return;
     }
     String size = Long.toString(bytes ? usage.bytes() : (usage.bytes() + KIB - 1) / KIB);
-    shell.terminal().line((human ? Quantity.ofBytes(usage.bytes()) : size) + '\t' + path);
+    context.terminal().line((human ? Quantity.formatBytes(usage.bytes()) : size) + '\t' + path);
   }
 }

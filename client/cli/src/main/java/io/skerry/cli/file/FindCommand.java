@@ -32,10 +32,16 @@ import picocli.CommandLine.Parameters;
       "  skerry find /demo -maxdepth 1 -type d --json"
     })
 public final class FindCommand implements Callable<Integer> {
-  @Option(names = "-name", paramLabel = "PATTERN", description = "Match names against a glob with *, ? and [...].")
+  @Option(
+      names = "-name",
+      paramLabel = "PATTERN",
+      description = "Match names against a glob with *, ? and [...].")
   private Optional<String> name = Optional.empty();
 
-  @Option(names = "-type", paramLabel = "f|d|l", description = "Match regular files (f), directories (d) or symbolic links (l).")
+  @Option(
+      names = "-type",
+      paramLabel = "f|d|l",
+      description = "Match regular files (f), directories (d) or symbolic links (l).")
   private Optional<String> type = Optional.empty();
 
   @Option(
@@ -44,10 +50,16 @@ public final class FindCommand implements Callable<Integer> {
       description = "Match sizes greater than (+), less than (-) or equal to N bytes.")
   private Optional<String> size = Optional.empty();
 
-  @Option(names = "-maxdepth", paramLabel = "N", description = "Descend at most N levels below PATH.")
+  @Option(
+      names = "-maxdepth",
+      paramLabel = "N",
+      description = "Descend at most N levels below PATH.")
   private int maxDepth = Integer.MAX_VALUE;
 
-  @Option(names = "-mindepth", paramLabel = "N", description = "Skip entries less than N levels below PATH.")
+  @Option(
+      names = "-mindepth",
+      paramLabel = "N",
+      description = "Skip entries less than N levels below PATH.")
   private int minDepth;
 
   @Option(names = "-print0", description = "Terminate paths with NUL instead of a newline.")
@@ -59,21 +71,21 @@ public final class FindCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Directories to search.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
-  private final ForEachPath each;
+  private final CommandContext context;
+  private final ForEachPath pathRunner;
 
-  public FindCommand(CommandContext shell) {
-    this.shell = shell;
-    this.each = new ForEachPath(shell);
+  public FindCommand(CommandContext context) {
+    this.context = context;
+    this.pathRunner = new ForEachPath(context);
   }
 
   @Override
   public Integer call() {
-    Predicate<FileStatus> wanted = byName().and(byType()).and(bySize());
+    Predicate<FileStatus> filter = byName().and(byType()).and(bySize());
     List<Map<String, Object>> found = new ArrayList<>();
-    int exitCode = each.run(paths, (files, path) -> find(files, path, wanted, found));
+    int exitCode = pathRunner.run(paths, (files, path) -> find(files, path, filter, found));
     if (json) {
-      shell.terminal().line(Json.text(found));
+      context.terminal().line(Json.text(found));
     }
     return exitCode;
   }
@@ -81,24 +93,24 @@ public final class FindCommand implements Callable<Integer> {
   private void find(
       FileSystem files,
       RemotePath path,
-      Predicate<FileStatus> wanted,
+      Predicate<FileStatus> filter,
       List<Map<String, Object>> found)
       throws IOException {
     TreeVisitor.Visitor print =
         (status, depth) -> {
-          if (depth < minDepth || !wanted.test(status)) {
+          if (depth < minDepth || !filter.test(status)) {
             return;
           }
           if (json) {
             found.add(StatusText.json(status));
           } else {
-            shell
+            context
                 .terminal()
                 .out()
-                .print(shell.terminal().shown(status.path()) + (nul ? '\0' : '\n'));
+                .print(context.terminal().sanitize(status.path()) + (nul ? '\0' : '\n'));
           }
         };
-    new TreeVisitor(each, maxDepth, print).read(files, files.stat(path.path()));
+    new TreeVisitor(pathRunner, maxDepth, print).walk(files, files.stat(path.path()));
   }
 
   private Predicate<FileStatus> byName() {
@@ -134,7 +146,7 @@ public final class FindCommand implements Callable<Integer> {
     char sign = size.get().isEmpty() ? '=' : size.get().charAt(0);
     boolean signed = sign == '+' || sign == '-';
     String digits = signed ? size.get().substring(1) : size.get();
-    long bytes = Quantity.bytes(digits.replaceFirst("c$", "").replaceFirst("k$", "K"));
+    long bytes = Quantity.parseBytes(digits.replaceFirst("c$", "").replaceFirst("k$", "K"));
     return switch (sign) {
       case '+' -> status -> status.size() > bytes;
       case '-' -> status -> status.size() < bytes;

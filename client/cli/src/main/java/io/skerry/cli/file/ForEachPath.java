@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 /// prints an error and sets the exit code, and processing continues.
 final class ForEachPath {
   /// Errors that affect only one entry, so that a traversal can continue.
-  private static final Set<ErrorCode> OF_ONE_ENTRY =
+  private static final Set<ErrorCode> PER_ENTRY_ERRORS =
       EnumSet.of(
           ErrorCode.NOT_FOUND,
           ErrorCode.STALE,
@@ -41,36 +41,36 @@ final class ForEachPath {
     void accept(FileSystem files, RemotePath path) throws IOException;
   }
 
-  private final CommandContext shell;
+  private final CommandContext context;
   private volatile int exitCode = ExitCode.DONE;
 
-  ForEachPath(CommandContext shell) {
-    this.shell = shell;
+  ForEachPath(CommandContext context) {
+    this.context = context;
   }
 
   /// Runs the action on each path and returns the exit code.
-  static int run(CommandContext shell, List<String> typed, Action action) {
-    return new ForEachPath(shell).run(typed, action);
+  static int run(CommandContext context, List<String> paths, Action action) {
+    return new ForEachPath(context).run(paths, action);
   }
 
   /// Runs the action on each path and returns the exit code.
   ///
   /// @param others the command's other path arguments, which must be in the same cluster
-  static int run(CommandContext shell, List<String> typed, List<String> others, Action action) {
-    return new ForEachPath(shell).run(typed, others, action);
+  static int run(CommandContext context, List<String> paths, List<String> others, Action action) {
+    return new ForEachPath(context).run(paths, others, action);
   }
 
   /// Variant for actions that traverse trees and report errors through [#runEntry].
-  int run(List<String> typed, Action action) {
-    return run(typed, List.of(), action);
+  int run(List<String> paths, Action action) {
+    return run(paths, List.of(), action);
   }
 
-  private int run(List<String> typed, List<String> others, Action action) {
+  private int run(List<String> paths, List<String> others, Action action) {
     List<RemotePath> all =
-        Stream.concat(typed.stream(), others.stream()).map(RemotePath::parse).toList();
-    try (Skerry skerry = new Connections(shell).open(all)) {
-      for (RemotePath path : all.subList(0, typed.size())) {
-        if (!one(skerry.files(), path, action)) {
+        Stream.concat(paths.stream(), others.stream()).map(RemotePath::parse).toList();
+    try (Skerry skerry = new Connections(context).open(all)) {
+      for (RemotePath path : all.subList(0, paths.size())) {
+        if (!runPath(skerry.files(), path, action)) {
           break;
         }
       }
@@ -81,51 +81,52 @@ final class ForEachPath {
   /// Processes one tree entry and reports its failure, if any. Thread-safe.
   ///
   /// @throws IOException if the error would also affect other entries
-  void entry(OrderedPrefetcher.Use step) throws IOException {
+  void runEntry(OrderedPrefetcher.Continuation step) throws IOException {
     try {
       step.run();
     } catch (UncheckedIOException e) {
-      failed(FailureReason.cause(e));
+      reportOrRethrow(FailureReason.cause(e));
     } catch (IOException e) {
-      failed(e);
+      reportOrRethrow(e);
     }
   }
 
   /// Wraps a prefetch so that its failure is reported in output order.
-  OrderedPrefetcher.Fetch inTurn(OrderedPrefetcher.Fetch fetch) {
+  OrderedPrefetcher.Fetch reportingInOrder(OrderedPrefetcher.Fetch fetch) {
     return () -> {
       try {
-        OrderedPrefetcher.Use use = fetch.run();
-        return () -> entry(use);
+        OrderedPrefetcher.Continuation use = fetch.run();
+        return () -> runEntry(use);
       } catch (SkerryException e) {
-        return () -> failed(e);
+        return () -> reportOrRethrow(e);
       }
     };
   }
 
   /// Reports an error that affects only one entry, and rethrows any other.
-  void failed(IOException failure) throws IOException {
-    if (!(failure instanceof SkerryException remote && OF_ONE_ENTRY.contains(remote.errorCode()))) {
+  void reportOrRethrow(IOException failure) throws IOException {
+    if (!(failure instanceof SkerryException remote
+        && PER_ENTRY_ERRORS.contains(remote.errorCode()))) {
       throw failure;
     }
-    boolean _ = complain(failure);
+    boolean _ = report(failure);
   }
 
   /// Processes one path and returns whether to continue with the next.
-  private boolean one(FileSystem files, RemotePath path, Action action) {
+  private boolean runPath(FileSystem files, RemotePath path, Action action) {
     try {
       action.accept(files, path);
-      return !shell.terminal().broken();
+      return !context.terminal().hasOutputError();
     } catch (UncheckedIOException e) {
-      return complain(FailureReason.cause(e));
+      return report(FailureReason.cause(e));
     } catch (IOException | CommandException e) {
-      return complain(e);
+      return report(e);
     }
   }
 
-  private synchronized boolean complain(Exception failure) {
+  private synchronized boolean report(Exception failure) {
     exitCode = ExitCode.FAILED;
-    shell.terminal().error(FailureReason.line(failure));
+    context.terminal().error(FailureReason.describe(failure));
     return !(failure instanceof SkerryException remote)
         || remote.errorCode() != ErrorCode.UNAVAILABLE;
   }

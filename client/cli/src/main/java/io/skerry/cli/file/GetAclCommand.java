@@ -29,54 +29,55 @@ public final class GetAclCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
-  private final List<Map<String, Object>> found = new ArrayList<>();
+  private final CommandContext context;
+  private final List<Map<String, Object>> results = new ArrayList<>();
 
-  public GetAclCommand(CommandContext shell) {
-    this.shell = shell;
+  public GetAclCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
-    int exitCode = ForEachPath.run(shell, paths, this::show);
+    int exitCode = ForEachPath.run(context, paths, this::show);
     if (json) {
-      shell.terminal().line(Json.text(found));
+      context.terminal().line(Json.text(results));
     }
     return exitCode;
   }
 
   private void show(FileSystem files, RemotePath path) throws IOException {
-    FileAcls lists = files.attributes().acl(path.path());
+    FileAcls acls = files.attributes().acl(path.path());
     if (json) {
-      found.add(
+      results.add(
           Json.object(
               "path", path.path(),
-              "owner", lists.status().owner(),
-              "group", lists.status().group(),
-              "access", entries(lists.access()),
-              "default", entries(lists.defaults())));
+              "owner", acls.status().owner(),
+              "group", acls.status().group(),
+              "access", entries(acls.access()),
+              "default", entries(acls.defaults())));
       return;
     }
-    shell.terminal().line("# file: " + path.path());
-    shell.terminal().line("# owner: " + lists.status().owner());
-    shell.terminal().line("# group: " + lists.status().group());
-    print("", lists.access());
-    print("default:", lists.defaults());
-    shell.terminal().line("");
+    context.terminal().line("# file: " + path.path());
+    context.terminal().line("# owner: " + acls.status().owner());
+    context.terminal().line("# group: " + acls.status().group());
+    print("", acls.access());
+    print("default:", acls.defaults());
+    context.terminal().line("");
   }
 
   private void print(String prefix, List<AclEntry> entries) {
     int mask =
         entries.stream()
             .filter(entry -> entry.tag() == Tag.MASK)
-            .mapToInt(AclEntry::rights)
+            .mapToInt(AclEntry::permissions)
             .findFirst()
             .orElse(7);
     for (AclEntry entry : entries) {
-      boolean masked = entry.tag().named() || entry.tag() == Tag.OWNING_GROUP;
-      int effective = masked ? entry.rights() & mask : entry.rights();
-      String note = effective == entry.rights() ? "" : "\t#effective:" + AclText.rights(effective);
-      shell.terminal().line(prefix + AclText.text(entry) + note);
+      boolean masked = entry.tag().isNamed() || entry.tag() == Tag.OWNING_GROUP;
+      int effective = masked ? entry.permissions() & mask : entry.permissions();
+      String note =
+          effective == entry.permissions() ? "" : "\t#effective:" + AclText.permissions(effective);
+      context.terminal().line(prefix + AclText.format(entry) + note);
     }
   }
 
@@ -85,9 +86,9 @@ public final class GetAclCommand implements Callable<Integer> {
     for (AclEntry entry : entries) {
       all.add(
           Json.object(
-              "tag", AclText.word(entry.tag()),
+              "tag", AclText.jsonName(entry.tag()),
               "name", entry.name(),
-              "permissions", AclText.rights(entry.rights())));
+              "permissions", AclText.permissions(entry.permissions())));
     }
     return all;
   }

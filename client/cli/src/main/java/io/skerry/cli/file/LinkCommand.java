@@ -42,23 +42,23 @@ public final class LinkCommand implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "LINK", description = "Path of the link.")
   private String link = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public LinkCommand(CommandContext shell) {
-    this.shell = shell;
+  public LinkCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
     return ForEachPath.run(
-        shell, List.of(link), symbolic ? List.of() : List.of(target), this::make);
+        context, List.of(link), symbolic ? List.of() : List.of(target), this::createOrReplace);
   }
 
-  private void make(FileSystem files, RemotePath path) throws IOException {
+  private void createOrReplace(FileSystem files, RemotePath path) throws IOException {
     try {
       link(files, path);
     } catch (SkerryException e) {
-      if (!force || e.errorCode() != ErrorCode.ALREADY_EXISTS || sameFile(files, path)) {
+      if (!force || e.errorCode() != ErrorCode.ALREADY_EXISTS || isSameFile(files, path)) {
         throw e;
       }
       files.delete(path.path());
@@ -75,7 +75,7 @@ public final class LinkCommand implements Callable<Integer> {
   }
 
   /// Returns whether the existing path and the hard link's target are the same inode.
-  private boolean sameFile(FileSystem files, RemotePath path) throws IOException {
+  private boolean isSameFile(FileSystem files, RemotePath path) throws IOException {
     return !symbolic
         && files.stat(path.path()).inode() == files.stat(RemotePath.parse(target).path()).inode();
   }

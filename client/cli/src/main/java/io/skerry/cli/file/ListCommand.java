@@ -59,7 +59,7 @@ public final class ListCommand implements Callable<Integer> {
   @Option(
       names = {"-d", "--directory"},
       description = "List directories themselves, not their contents.")
-  private boolean itself;
+  private boolean directoryOnly;
 
   @Option(
       names = {"-t", "--time"},
@@ -79,30 +79,33 @@ public final class ListCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  @Parameters(paramLabel = "PATH", defaultValue = "/", description = "Files or directories to list (default: /).")
+  @Parameters(
+      paramLabel = "PATH",
+      defaultValue = "/",
+      description = "Files or directories to list (default: /).")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
-  private final ForEachPath each;
-  private final List<Map<String, Object>> found = new ArrayList<>();
+  private final CommandContext context;
+  private final ForEachPath pathRunner;
+  private final List<Map<String, Object>> results = new ArrayList<>();
   private boolean first = true;
 
-  public ListCommand(CommandContext shell) {
-    this.shell = shell;
-    this.each = new ForEachPath(shell);
+  public ListCommand(CommandContext context) {
+    this.context = context;
+    this.pathRunner = new ForEachPath(context);
   }
 
   @Override
   public Integer call() {
-    int exitCode = each.run(paths, this::list);
+    int exitCode = pathRunner.run(paths, this::list);
     if (json) {
-      shell.terminal().line(Json.text(found));
+      context.terminal().line(Json.text(results));
     }
     return exitCode;
   }
 
   private void list(FileSystem files, RemotePath path) throws IOException {
-    if (itself || (detailed && !path.directoryMeant() && isLink(files, path))) {
+    if (directoryOnly || (detailed && !path.trailingSlash() && isLink(files, path))) {
       print(List.of(files.stat(path.path())), List.of(path.path()));
       return;
     }
@@ -110,7 +113,7 @@ public final class ListCommand implements Callable<Integer> {
     try {
       entries = files.list(path.path()).toList();
     } catch (SkerryException e) {
-      if (path.directoryMeant()
+      if (path.trailingSlash()
           || (e.errorCode() != ErrorCode.NOT_A_DIRECTORY && !isLink(files, path))) {
         throw e;
       }
@@ -118,7 +121,7 @@ public final class ListCommand implements Callable<Integer> {
       print(List.of(status), List.of(path.path()));
       return;
     }
-    directory(files, path, entries);
+    printDirectory(files, path, entries);
   }
 
   /// Returns whether the path is a symbolic link, even a dangling one.
@@ -131,9 +134,9 @@ public final class ListCommand implements Callable<Integer> {
     }
   }
 
-  private void directory(FileSystem files, RemotePath path, List<FileStatus> entries)
+  private void printDirectory(FileSystem files, RemotePath path, List<FileStatus> entries)
       throws IOException {
-    Terminal terminal = shell.terminal();
+    Terminal terminal = context.terminal();
     if (!json && (recursive || paths.size() > 1)) {
       terminal.line((first ? "" : "\n") + path.path() + ':');
       first = false;
@@ -144,23 +147,25 @@ public final class ListCommand implements Callable<Integer> {
         visible.add(entry);
       }
     }
-    order(visible);
+    sort(visible);
     print(visible, visible.stream().map(FileStatus::name).toList());
     if (recursive) {
-      try (OrderedPrefetcher below = new OrderedPrefetcher(PAGES_AHEAD)) {
+      try (OrderedPrefetcher subdirectories = new OrderedPrefetcher(PAGES_AHEAD)) {
         for (FileStatus entry : visible.stream().filter(FileStatus::isDirectory).toList()) {
-          below.add(each.inTurn(() -> begin(files, path.child(entry.name()))));
+          subdirectories.add(
+              pathRunner.reportingInOrder(() -> prefetch(files, path.child(entry.name()))));
         }
       }
     }
   }
 
-  private OrderedPrefetcher.Use begin(FileSystem files, RemotePath path) throws IOException {
+  private OrderedPrefetcher.Continuation prefetch(FileSystem files, RemotePath path)
+      throws IOException {
     DirectoryListing listing = files.list(path.path());
-    return () -> directory(files, path, listing.toList());
+    return () -> printDirectory(files, path, listing.toList());
   }
 
-  private void order(List<FileStatus> entries) {
+  private void sort(List<FileStatus> entries) {
     if (byTime) {
       entries.sort(Comparator.comparing(FileStatus::mtime).reversed());
     } else if (bySize) {
@@ -173,11 +178,11 @@ public final class ListCommand implements Callable<Integer> {
 
   private void print(List<FileStatus> entries, List<String> names) {
     if (json) {
-      entries.forEach(entry -> found.add(StatusText.json(entry)));
+      entries.forEach(entry -> results.add(StatusText.json(entry)));
     } else if (detailed) {
-      StatusText.lines(entries, names, human).forEach(shell.terminal()::line);
+      StatusText.lines(entries, names, human).forEach(context.terminal()::line);
     } else {
-      names.forEach(shell.terminal()::line);
+      names.forEach(context.terminal()::line);
     }
   }
 }

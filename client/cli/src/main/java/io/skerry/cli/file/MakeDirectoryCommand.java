@@ -36,32 +36,36 @@ public final class MakeDirectoryCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Directories to create.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public MakeDirectoryCommand(CommandContext shell) {
-    this.shell = shell;
+  public MakeDirectoryCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
     // Without --mode, the conventional umask applies unless a default ACL overrides it.
     int umask = mode.isPresent() ? 0 : UMASK;
-    int wanted = mode.map(text -> ModeChange.parse(text).apply(MODE, true)).orElse(MODE | UMASK);
-    return ForEachPath.run(shell, paths, (files, path) -> make(files, path, wanted, umask));
+    int requestedMode =
+        mode.map(text -> ModeChange.parse(text).apply(MODE, true)).orElse(MODE | UMASK);
+    return ForEachPath.run(
+        context, paths, (files, path) -> create(files, path, requestedMode, umask));
   }
 
-  private void make(FileSystem files, RemotePath path, int wanted, int umask) throws IOException {
+  private void create(FileSystem files, RemotePath path, int requestedMode, int umask)
+      throws IOException {
     if (path.names().size() < 2) {
       if (parents && path.isNamespaceRoot()) {
         files.stat(path.path());
         return;
       }
-      throw CommandException.of(path + ": top-level directories are namespaces; use: skerry namespace create NAME");
+      throw CommandException.of(
+          path + ": top-level directories are namespaces; use: skerry namespace create NAME");
     }
     if (parents) {
-      files.makeDirectories(path.path(), wanted & ~umask);
+      files.createDirectories(path.path(), requestedMode & ~umask);
     } else {
-      files.makeDirectory(path.path(), wanted, umask);
+      files.createDirectory(path.path(), requestedMode, umask);
     }
   }
 }

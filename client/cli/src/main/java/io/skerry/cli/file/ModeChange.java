@@ -18,7 +18,7 @@ final class ModeChange {
   private static final int UMASK = 0022;
 
   /// One symbolic operation and the mode bits that it may affect.
-  private record Step(int who, boolean masked, char operator, String permissions) {}
+  private record Step(int parseClasses, boolean appliesUmask, char operator, String permissions) {}
 
   private final int absolute;
   private final List<Step> steps;
@@ -39,23 +39,22 @@ final class ModeChange {
     for (String clause : text.split(",", -1)) {
       Matcher matcher = CLAUSE.matcher(clause);
       if (!matcher.matches()) {
-        throw CommandException.usage(
-            "invalid mode: \"" + text + "\" (examples: 640 or u+x,go-w)");
+        throw CommandException.usage("invalid mode: \"" + text + "\" (examples: 640 or u+x,go-w)");
       }
-      boolean nobodyNamed = matcher.group(1).isEmpty();
-      int who = nobodyNamed ? ALL : who(matcher.group(1));
+      boolean implicitClass = matcher.group(1).isEmpty();
+      int classMask = implicitClass ? ALL : parseClasses(matcher.group(1));
       Matcher action = ACTION.matcher(matcher.group(2));
       while (action.find()) {
-        steps.add(new Step(who, nobodyNamed, action.group(1).charAt(0), action.group(2)));
+        steps.add(new Step(classMask, implicitClass, action.group(1).charAt(0), action.group(2)));
       }
     }
     return new ModeChange(-1, steps);
   }
 
-  private static int who(String letters) {
-    int who = 0;
+  private static int parseClasses(String letters) {
+    int classMask = 0;
     for (int i = 0; i < letters.length(); i++) {
-      who |=
+      classMask |=
           switch (letters.charAt(i)) {
             case 'u' -> USER;
             case 'g' -> GROUP;
@@ -63,7 +62,7 @@ final class ModeChange {
             default -> ALL;
           };
     }
-    return who;
+    return classMask;
   }
 
   /// Returns the result of applying this change to `mode`.
@@ -73,15 +72,15 @@ final class ModeChange {
     }
     int changed = mode;
     for (Step step : steps) {
-      int bits = bits(step, changed, directory) & step.who();
-      if (step.masked()) {
+      int bits = bits(step, changed, directory) & step.parseClasses();
+      if (step.appliesUmask()) {
         bits &= ~UMASK;
       }
       changed =
           switch (step.operator()) {
             case '+' -> changed | bits;
             case '-' -> changed & ~bits;
-            default -> (changed & ~kept(step, directory)) | bits;
+            default -> (changed & ~bitsToClear(step, directory)) | bits;
           };
     }
     return changed;
@@ -89,9 +88,9 @@ final class ModeChange {
 
   /// Returns the bits that `=` clears. As in coreutils, a directory keeps its special bits unless
   /// the clause mentions them.
-  private static int kept(Step step, boolean directory) {
+  private static int bitsToClear(Step step, boolean directory) {
     boolean special = step.permissions().contains("s") || step.permissions().contains("t");
-    return directory && !special ? step.who() & 0777 : step.who();
+    return directory && !special ? step.parseClasses() & 0777 : step.parseClasses();
   }
 
   private static int bits(Step step, int mode, boolean directory) {
@@ -105,15 +104,15 @@ final class ModeChange {
             case 'X' -> directory || (mode & 0111) != 0 ? 0111 : 0;
             case 's' -> 06000;
             case 't' -> 01000;
-            case 'u' -> spread(mode >> 6);
-            case 'g' -> spread(mode >> 3);
-            default -> spread(mode);
+            case 'u' -> forAllClasses(mode >> 6);
+            case 'g' -> forAllClasses(mode >> 3);
+            default -> forAllClasses(mode);
           };
     }
     return bits;
   }
 
-  private static int spread(int triple) {
+  private static int forAllClasses(int triple) {
     return (triple & 7) * 0111;
   }
 }

@@ -31,10 +31,10 @@ final class ModeText {
         + triple(mode, (mode & STICKY) != 0, 't');
   }
 
-  private static String triple(int bits, boolean special, char mark) {
+  private static String triple(int bits, boolean special, char specialLetter) {
     char execute = (bits & 1) != 0 ? 'x' : '-';
     if (special) {
-      execute = (bits & 1) != 0 ? mark : Character.toUpperCase(mark);
+      execute = (bits & 1) != 0 ? specialLetter : Character.toUpperCase(specialLetter);
     }
     return "" + ((bits & 4) != 0 ? 'r' : '-') + ((bits & 2) != 0 ? 'w' : '-') + execute;
   }
@@ -58,11 +58,11 @@ final class ModeText {
   }
 
   /// Returns the type name used in JSON output.
-  static String typeWord(FileStatus status) {
-    return typeWord(status.type());
+  static String jsonType(FileStatus status) {
+    return jsonType(status.type());
   }
 
-  static String typeWord(FileType type) {
+  static String jsonType(FileType type) {
     return switch (type) {
       case REGULAR -> "file";
       case DIRECTORY -> "directory";

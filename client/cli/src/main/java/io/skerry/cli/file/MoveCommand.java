@@ -41,7 +41,7 @@ public final class MoveCommand implements Callable<Integer> {
   @Option(
       names = {"-T", "--no-target-directory"},
       description = "Treat TARGET as the new name, even if it is a directory.")
-  private boolean exact;
+  private boolean noTargetDirectory;
 
   @Option(names = "--exchange", description = "Atomically swap SOURCE and TARGET.")
   private boolean exchange;
@@ -52,10 +52,10 @@ public final class MoveCommand implements Callable<Integer> {
       description = "Paths to move, followed by the destination.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public MoveCommand(CommandContext shell) {
-    this.shell = shell;
+  public MoveCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
@@ -64,24 +64,25 @@ public final class MoveCommand implements Callable<Integer> {
       throw CommandException.usage("mv: -f and -n are mutually exclusive");
     }
     if (exchange && (noClobber || paths.size() != 2)) {
-      throw CommandException.usage("mv: --exchange requires exactly two paths and cannot be combined with -n");
+      throw CommandException.usage(
+          "mv: --exchange requires exactly two paths and cannot be combined with -n");
     }
     RemotePath target = RemotePath.parse(paths.getLast());
     List<String> sources = new ArrayList<>(paths.subList(0, paths.size() - 1));
-    if (exact && sources.size() > 1) {
+    if (noTargetDirectory && sources.size() > 1) {
       throw CommandException.usage("mv: -T requires exactly one source");
     }
     return ForEachPath.run(
-        shell, sources, List.of(paths.getLast()), (files, source) -> move(files, source, target));
+        context, sources, List.of(paths.getLast()), (files, source) -> move(files, source, target));
   }
 
   private void move(FileSystem files, RemotePath source, RemotePath target) throws IOException {
     if (source.names().size() < 2) {
       throw CommandException.of(source + ": a namespace cannot be moved");
     }
-    boolean into = !exact && !exchange && isDirectory(files, target);
+    boolean into = !noTargetDirectory && !exchange && isDirectory(files, target);
     boolean mustBeDirectory =
-        paths.size() > 2 || (target.directoryMeant() && !files.stat(source.path()).isDirectory());
+        paths.size() > 2 || (target.trailingSlash() && !files.stat(source.path()).isDirectory());
     if (!into && mustBeDirectory) {
       throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, target.path());
     }

@@ -21,7 +21,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "quota",
     header = "Show or set a directory quota.",
-    description = {"Without options, shows the nearest quota at or above PATH. With options, sets the quota of PATH (administrators only) and leaves unspecified limits unchanged.", "On a directory with more than a few thousand files, a new quota is enforced only after a background scan. Large trees must be copied into a quota directory rather than moved, as if it were a separate file system."},
+    description = {
+      "Without options, shows the nearest quota at or above PATH. With options, sets the quota of"
+          + " PATH (administrators only) and leaves unspecified limits unchanged.",
+      "On a directory with more than a few thousand files, a new quota is enforced only after a"
+          + " background scan. Large trees must be copied into a quota directory rather than moved,"
+          + " as if it were a separate file system."
+    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry quota /demo/projects/ice",
@@ -29,7 +35,10 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin quota --space none /demo/projects/ice"
     })
 public final class QuotaCommand implements Callable<Integer> {
-  @Option(names = "--space", paramLabel = "SIZE", description = "Limit on file data, such as 500G, or none.")
+  @Option(
+      names = "--space",
+      paramLabel = "SIZE",
+      description = "Limit on file data, such as 500G, or none.")
   private String space = "";
 
   @Option(
@@ -41,68 +50,71 @@ public final class QuotaCommand implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Directories, or paths inside them.")
+  @Parameters(
+      paramLabel = "PATH",
+      arity = "1..*",
+      description = "Directories, or paths inside them.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
-  private final List<Map<String, Object>> found = new ArrayList<>();
+  private final CommandContext context;
+  private final List<Map<String, Object>> results = new ArrayList<>();
 
-  public QuotaCommand(CommandContext shell) {
-    this.shell = shell;
+  public QuotaCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
-    int exitCode = ForEachPath.run(shell, paths, this::one);
+    int exitCode = ForEachPath.run(context, paths, this::process);
     if (json) {
-      shell.terminal().line(Json.text(found));
+      context.terminal().line(Json.text(results));
     }
     return exitCode;
   }
 
-  private void one(FileSystem files, RemotePath path) throws IOException {
+  private void process(FileSystem files, RemotePath path) throws IOException {
     if (!space.isEmpty() || !inodes.isEmpty()) {
-      limit(files, path.path());
+      setLimits(files, path.path());
     }
-    Optional<DirectoryQuotaStatus> quota = files.quotas().find(path.path());
+    Optional<DirectoryQuotaStatus> quota = files.quotas().lookup(path.path());
     if (json) {
-      quota.ifPresent(status -> found.add(object(path, status)));
+      quota.ifPresent(status -> results.add(toJson(path, status)));
     } else {
-      String words = quota.map(QuotaCommand::words).orElse("no directory quota applies");
-      shell.terminal().line(path + ": " + words);
+      String message = quota.map(QuotaCommand::summary).orElse("no directory quota applies");
+      context.terminal().line(path + ": " + message);
     }
   }
 
-  private void limit(FileSystem files, String directory) throws IOException {
+  private void setLimits(FileSystem files, String directory) throws IOException {
     long inode = files.stat(directory, LinkPolicy.FOLLOW).inode();
-    Optional<DirectoryQuotaStatus> own =
-        files.quotas().find(directory).filter(status -> status.inode() == inode);
+    Optional<DirectoryQuotaStatus> current =
+        files.quotas().lookup(directory).filter(status -> status.inode() == inode);
     files
         .quotas()
         .set(
             directory,
             space.isEmpty()
-                ? own.map(DirectoryQuotaStatus::quotaBytes).orElse(0L)
-                : Quantity.limit(space),
+                ? current.map(DirectoryQuotaStatus::quotaBytes).orElse(0L)
+                : Quantity.parseLimit(space),
             inodes.isEmpty()
-                ? own.map(DirectoryQuotaStatus::quotaInodes).orElse(0L)
-                : Quantity.limit(inodes));
+                ? current.map(DirectoryQuotaStatus::quotaInodes).orElse(0L)
+                : Quantity.parseLimit(inodes));
   }
 
-  private static String words(DirectoryQuotaStatus status) {
+  private static String summary(DirectoryQuotaStatus status) {
     return "directory \""
         + status.name()
         + "\" uses "
-        + Quantity.ofBytes(status.contentBytes())
-        + (status.quotaBytes() == 0 ? "" : " of " + Quantity.ofBytes(status.quotaBytes()))
+        + Quantity.formatBytes(status.contentBytes())
+        + (status.quotaBytes() == 0 ? "" : " of " + Quantity.formatBytes(status.quotaBytes()))
         + " and "
         + status.inodes()
         + (status.quotaInodes() == 0 ? "" : " of " + status.quotaInodes())
         + " inodes"
-        + (status.counting() ? " so far; quota scan in progress" : "");
+        + (status.scanning() ? " so far; quota scan in progress" : "");
   }
 
-  private static Map<String, Object> object(RemotePath path, DirectoryQuotaStatus status) {
+  private static Map<String, Object> toJson(RemotePath path, DirectoryQuotaStatus status) {
     return Json.object(
         "path",
         path.toString(),
@@ -119,6 +131,6 @@ public final class QuotaCommand implements Callable<Integer> {
         "quotaInodes",
         status.quotaInodes(),
         "scanning",
-        status.counting());
+        status.scanning());
   }
 }

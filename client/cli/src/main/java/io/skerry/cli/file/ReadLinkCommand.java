@@ -27,18 +27,18 @@ public final class ReadLinkCommand implements Callable<Integer> {
   @Parameters(paramLabel = "LINK", arity = "1..*", description = "Symbolic links.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
-  private final List<Map<String, Object>> found = new ArrayList<>();
+  private final CommandContext context;
+  private final List<Map<String, Object>> results = new ArrayList<>();
 
-  public ReadLinkCommand(CommandContext shell) {
-    this.shell = shell;
+  public ReadLinkCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
-    int exitCode = ForEachPath.run(shell, paths, this::print);
+    int exitCode = ForEachPath.run(context, paths, this::print);
     if (json) {
-      shell.terminal().line(Json.text(found));
+      context.terminal().line(Json.text(results));
     }
     return exitCode;
   }
@@ -50,9 +50,9 @@ public final class ReadLinkCommand implements Callable<Integer> {
             .linkTarget()
             .orElseThrow(() -> CommandException.of(path + ": not a symbolic link"));
     if (json) {
-      found.add(Json.object("path", path.path(), "target", target));
+      results.add(Json.object("path", path.path(), "target", target));
     } else {
-      shell.terminal().line(target);
+      context.terminal().line(target);
     }
   }
 }

@@ -44,29 +44,28 @@ public final class RemoveCommand implements Callable<Integer> {
   @Option(
       names = "--skip-trash",
       description = "Delete permanently, even if the namespace has a trash.")
-  private boolean forGood;
+  private boolean skipTrash;
 
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories to remove.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public RemoveCommand(CommandContext shell) {
-    this.shell = shell;
+  public RemoveCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
-    if (emptyDirectories && forGood && !recursive) {
+    if (emptyDirectories && skipTrash && !recursive) {
       throw CommandException.usage("rm: --skip-trash requires -r to remove a directory");
     }
-    return ForEachPath.run(shell, paths, this::remove);
+    return ForEachPath.run(context, paths, this::remove);
   }
 
   private void remove(FileSystem files, RemotePath path) throws IOException {
     if (path.names().size() < 2) {
-      throw CommandException.of(
-          path + ": refusing to remove a namespace; specify paths inside it");
+      throw CommandException.of(path + ": refusing to remove a namespace; specify paths inside it");
     }
     try {
       FileStatus status = files.stat(path.path());
@@ -75,8 +74,8 @@ public final class RemoveCommand implements Callable<Integer> {
       }
       if (status.isDirectory() && !recursive) {
         files.removeDirectory(path.path());
-      } else if (forGood) {
-        files.deleteTreeForGood(path.path());
+      } else if (skipTrash) {
+        files.deleteTreePermanently(path.path());
       } else if (status.isDirectory()) {
         files.deleteTree(path.path());
       } else {

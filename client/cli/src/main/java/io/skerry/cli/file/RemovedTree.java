@@ -13,8 +13,8 @@ import java.util.Set;
 /// Reconstructs from the trash a tree that was deleted one entry at a time.
 final class RemovedTree {
   private final Map<Long, List<TrashedFile>> byParent = new HashMap<>();
-  private final Deque<TrashedFile> next = new ArrayDeque<>();
-  private final Set<String> taken = new HashSet<>();
+  private final Deque<TrashedFile> queue = new ArrayDeque<>();
+  private final Set<String> selectedPaths = new HashSet<>();
 
   private RemovedTree() {}
 
@@ -33,22 +33,23 @@ final class RemovedTree {
         .filter(file -> file.path().equals(path))
         .findFirst()
         .ifPresentOrElse(
-            tree::take, () -> found.stream().filter(TrashedFile::inPlace).forEach(tree::take));
+            tree::select,
+            () -> found.stream().filter(TrashedFile::parentExists).forEach(tree::select));
     return tree.walk();
   }
 
-  private void take(TrashedFile file) {
-    if (taken.add(file.path())) {
-      next.add(file);
+  private void select(TrashedFile file) {
+    if (selectedPaths.add(file.path())) {
+      queue.add(file);
     }
   }
 
   private List<TrashedFile> walk() {
     List<TrashedFile> tree = new ArrayList<>();
-    while (!next.isEmpty()) {
-      TrashedFile file = next.remove();
+    while (!queue.isEmpty()) {
+      TrashedFile file = queue.remove();
       tree.add(file);
-      byParent.getOrDefault(file.status().inode(), List.of()).forEach(this::take);
+      byParent.getOrDefault(file.status().inode(), List.of()).forEach(this::select);
     }
     return tree;
   }

@@ -30,7 +30,9 @@ public final class SetAclCommand implements Callable<Integer> {
   @Option(
       names = {"-m", "--modify"},
       paramLabel = "ENTRIES",
-      description = "Add or modify entries: user:NAME:rw-, group:NAME:r-x, mask::rw-. Prefix with d: for the default ACL.")
+      description =
+          "Add or modify entries: user:NAME:rw-, group:NAME:r-x, mask::rw-. Prefix with d: for the"
+              + " default ACL.")
   private Optional<String> modify = Optional.empty();
 
   @Option(
@@ -57,10 +59,10 @@ public final class SetAclCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final ForEachPath each;
+  private final ForEachPath pathRunner;
 
-  public SetAclCommand(CommandContext shell) {
-    this.each = new ForEachPath(shell);
+  public SetAclCommand(CommandContext context) {
+    this.pathRunner = new ForEachPath(context);
   }
 
   @Override
@@ -68,51 +70,56 @@ public final class SetAclCommand implements Callable<Integer> {
     if (modify.isEmpty() && remove.isEmpty() && !removeAll && !removeDefault) {
       throw CommandException.usage("setfacl: one of -m, -x, -b or -k is required");
     }
-    List<AclText.Wish> wanted = new ArrayList<>();
-    modify.ifPresent(text -> wanted.addAll(AclText.parse(text, /* withPermissions= */ true)));
-    List<AclText.Wish> unwanted = new ArrayList<>();
-    remove.ifPresent(text -> unwanted.addAll(AclText.parse(text, /* withPermissions= */ false)));
-    return each.run(paths, (files, path) -> change(files, path, wanted, unwanted));
+    List<AclText.EntrySpec> toSet = new ArrayList<>();
+    modify.ifPresent(text -> toSet.addAll(AclText.parse(text, /* withPermissions= */ true)));
+    List<AclText.EntrySpec> toRemove = new ArrayList<>();
+    remove.ifPresent(text -> toRemove.addAll(AclText.parse(text, /* withPermissions= */ false)));
+    return pathRunner.run(paths, (files, path) -> change(files, path, toSet, toRemove));
   }
 
   private void change(
-      FileSystem files, RemotePath path, List<AclText.Wish> wanted, List<AclText.Wish> unwanted)
+      FileSystem files,
+      RemotePath path,
+      List<AclText.EntrySpec> toSet,
+      List<AclText.EntrySpec> toRemove)
       throws IOException {
-    TreeChange.Change one =
+    TreeChange.Change editAcl =
         (entry, status) -> {
           if (!status.isSymbolicLink()) {
-            change(files, entry, status.isDirectory(), new Wishes(wanted, unwanted));
+            change(files, entry, status.isDirectory(), new AclChanges(toSet, toRemove));
           }
         };
-    new TreeChange(each, files, one)
-        .run(files.stat(path.path(), recursive ? LinkPolicy.KEEP : LinkPolicy.FOLLOW), recursive);
+    new TreeChange(pathRunner, files, editAcl)
+        .run(
+            files.stat(path.path(), recursive ? LinkPolicy.NO_FOLLOW : LinkPolicy.FOLLOW),
+            recursive);
   }
 
-  private record Wishes(List<AclText.Wish> wanted, List<AclText.Wish> unwanted) {
-    boolean about(boolean byDefault) {
-      return wanted.stream().anyMatch(wish -> wish.byDefault() == byDefault)
-          || unwanted.stream().anyMatch(wish -> wish.byDefault() == byDefault);
+  private record AclChanges(List<AclText.EntrySpec> toSet, List<AclText.EntrySpec> toRemove) {
+    boolean affects(boolean defaultAcl) {
+      return toSet.stream().anyMatch(spec -> spec.defaultAcl() == defaultAcl)
+          || toRemove.stream().anyMatch(spec -> spec.defaultAcl() == defaultAcl);
     }
   }
 
-  private void change(FileSystem files, String path, boolean directory, Wishes wishes)
+  private void change(FileSystem files, String path, boolean directory, AclChanges changes)
       throws IOException {
-    FileAcls lists = files.attributes().acl(path);
-    if (removeAll || wishes.about(false)) {
-      AclEdit edit = new AclEdit(lists.access(), removeAll);
-      edit.apply(wishes.wanted(), wishes.unwanted(), /* defaultAcl= */ false);
+    FileAcls acls = files.attributes().acl(path);
+    if (removeAll || changes.affects(false)) {
+      AclEdit edit = new AclEdit(acls.access(), removeAll);
+      edit.apply(changes.toSet(), changes.toRemove(), /* defaultAcl= */ false);
       files.attributes().setAcl(path, edit.entries());
     }
-    boolean clears = removeAll || removeDefault;
-    if (!directory || (!clears && !wishes.about(true))) {
+    boolean clearDefault = removeAll || removeDefault;
+    if (!directory || (!clearDefault && !changes.affects(true))) {
       return;
     }
-    AclEdit edit = new AclEdit(clears ? List.of() : lists.defaults(), /* minimal= */ false);
-    if (wishes.about(true)) {
-      edit.complete(lists.access());
-      edit.apply(wishes.wanted(), wishes.unwanted(), /* defaultAcl= */ true);
+    AclEdit edit = new AclEdit(clearDefault ? List.of() : acls.defaults(), /* minimal= */ false);
+    if (changes.affects(true)) {
+      edit.addMissingBaseEntries(acls.access());
+      edit.apply(changes.toSet(), changes.toRemove(), /* defaultAcl= */ true);
     }
-    if (wishes.about(true) || !lists.defaults().isEmpty()) {
+    if (changes.affects(true) || !acls.defaults().isEmpty()) {
       files.attributes().setDefaultAcl(path, edit.entries());
     }
   }

@@ -34,7 +34,9 @@ public final class StatCommand implements Callable<Integer> {
       names = {"-c", "--format"},
       paramLabel = "FORMAT",
       description =
-          "Output format: %%n name, %%s size, %%a octal mode, %%A mode, %%U owner, %%G group, %%u uid, %%g gid, %%F type, %%h links, %%i inode, %%X %%Y %%Z atime, mtime and ctime in seconds since the epoch.")
+          "Output format: %%n name, %%s size, %%a octal mode, %%A mode, %%U owner, %%G group, %%u"
+              + " uid, %%g gid, %%F type, %%h links, %%i inode, %%X %%Y %%Z atime, mtime and ctime"
+              + " in seconds since the epoch.")
   private Optional<String> format = Optional.empty();
 
   @Option(
@@ -48,36 +50,36 @@ public final class StatCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files or directories.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public StatCommand(CommandContext shell) {
-    this.shell = shell;
+  public StatCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
-    List<Map<String, Object>> found = new ArrayList<>();
-    int exitCode = ForEachPath.run(shell, paths, (files, path) -> show(files, path, found));
+    List<Map<String, Object>> results = new ArrayList<>();
+    int exitCode = ForEachPath.run(context, paths, (files, path) -> show(files, path, results));
     if (json) {
-      shell.terminal().line(Json.text(found));
+      context.terminal().line(Json.text(results));
     }
     return exitCode;
   }
 
-  private void show(FileSystem files, RemotePath path, List<Map<String, Object>> found)
+  private void show(FileSystem files, RemotePath path, List<Map<String, Object>> results)
       throws IOException {
-    FileStatus status = files.stat(path.path(), follow ? LinkPolicy.FOLLOW : LinkPolicy.KEEP);
+    FileStatus status = files.stat(path.path(), follow ? LinkPolicy.FOLLOW : LinkPolicy.NO_FOLLOW);
     if (json) {
-      found.add(StatusText.json(status));
+      results.add(StatusText.json(status));
     } else if (format.isPresent()) {
-      shell.terminal().line(formatted(format.get(), status));
+      context.terminal().line(formatted(format.get(), status));
     } else {
       print(status);
     }
   }
 
   private void print(FileStatus status) {
-    Terminal terminal = shell.terminal();
+    Terminal terminal = context.terminal();
     String target = status.linkTarget().map(to -> " -> " + to).orElse("");
     terminal.line("  File: " + status.path() + target);
     terminal.line(

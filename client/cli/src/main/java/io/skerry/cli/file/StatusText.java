@@ -29,7 +29,7 @@ final class StatusText {
     return Json.object(
         "path", status.path(),
         "name", status.name(),
-        "type", ModeText.typeWord(status),
+        "type", ModeText.jsonType(status),
         "mode", ModeText.octal(status.mode()),
         "owner", status.owner(),
         "group", status.group(),
@@ -48,12 +48,12 @@ final class StatusText {
   /// Returns column-aligned lines in the style of `ls -l`.
   ///
   /// @param names the display name of each entry, in the same order
-  static List<String> lines(List<FileStatus> all, List<String> names, boolean human) {
+  static List<String> lines(List<FileStatus> entries, List<String> names, boolean human) {
     int links = 1;
     int owner = 1;
     int group = 1;
     int size = 1;
-    for (FileStatus status : all) {
+    for (FileStatus status : entries) {
       links = Math.max(links, Integer.toString(status.links()).length());
       owner = Math.max(owner, status.owner().length());
       group = Math.max(group, status.group().length());
@@ -62,8 +62,8 @@ final class StatusText {
     String format = "%s %" + links + "d %-" + owner + "s %-" + group + "s %" + size + "s %s %s%s";
     Instant now = Instant.now();
     List<String> lines = new ArrayList<>();
-    for (int i = 0; i < all.size(); i++) {
-      FileStatus status = all.get(i);
+    for (int i = 0; i < entries.size(); i++) {
+      FileStatus status = entries.get(i);
       lines.add(
           String.format(
               Locale.ROOT,
@@ -86,7 +86,7 @@ final class StatusText {
   }
 
   static String size(FileStatus status, boolean human) {
-    return human ? Quantity.ofBytes(status.size()) : Long.toString(status.size());
+    return human ? Quantity.formatBytes(status.size()) : Long.toString(status.size());
   }
 
   private static String time(Instant time, Instant now) {

@@ -45,54 +45,54 @@ public final class TailCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files to print.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
   private boolean first = true;
 
-  public TailCommand(CommandContext shell) {
-    this.shell = shell;
+  public TailCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
     long amount = amount(bytes.orElse(lines));
     boolean fromStart = bytes.orElse(lines).startsWith("+");
-    return ForEachPath.run(shell, paths, (files, path) -> write(files, path, amount, fromStart));
+    return ForEachPath.run(context, paths, (files, path) -> write(files, path, amount, fromStart));
   }
 
   private static long amount(String text) {
     String digits = text.startsWith("+") || text.startsWith("-") ? text.substring(1) : text;
-    return Quantity.bytes(digits);
+    return Quantity.parseBytes(digits);
   }
 
   private void write(FileSystem files, RemotePath path, long amount, boolean fromStart)
       throws IOException {
     try (FileReader reader = files.open(path.path())) {
       if (paths.size() > 1) {
-        shell.terminal().line((first ? "" : "\n") + "==> " + path.path() + " <==");
+        context.terminal().line((first ? "" : "\n") + "==> " + path.path() + " <==");
         first = false;
       }
-      copy(reader, start(reader, amount, fromStart));
+      copy(reader, startOffset(reader, amount, fromStart));
     }
   }
 
-  private long start(FileReader reader, long amount, boolean fromStart) throws IOException {
+  private long startOffset(FileReader reader, long amount, boolean fromStart) throws IOException {
     long skipped = Math.max(0, amount - 1);
     if (bytes.isPresent()) {
       return fromStart ? Math.min(skipped, reader.size()) : Math.max(0, reader.size() - amount);
     }
-    return fromStart ? afterLines(reader, skipped) : lastLines(reader, amount);
+    return fromStart ? offsetAfterLines(reader, skipped) : offsetOfLastLines(reader, amount);
   }
 
-  private static long afterLines(FileReader reader, long count) throws IOException {
+  private static long offsetAfterLines(FileReader reader, long count) throws IOException {
     byte[] block = new byte[BLOCK_BYTES];
     long position = 0;
-    long left = count;
+    long remaining = count;
     try (InputStream stream = reader.stream()) {
-      for (int n = stream.read(block); n >= 0 && left > 0; n = stream.read(block)) {
-        for (int i = 0; i < n && left > 0; i++) {
+      for (int n = stream.read(block); n >= 0 && remaining > 0; n = stream.read(block)) {
+        for (int i = 0; i < n && remaining > 0; i++) {
           position++;
           if (block[i] == '\n') {
-            left--;
+            remaining--;
           }
         }
       }
@@ -101,7 +101,7 @@ public final class TailCommand implements Callable<Integer> {
   }
 
   /// Scans backward and returns the offset at which the last `count` lines start.
-  private static long lastLines(FileReader reader, long count) throws IOException {
+  private static long offsetOfLastLines(FileReader reader, long count) throws IOException {
     if (count == 0) {
       return reader.size();
     }
@@ -139,8 +139,8 @@ public final class TailCommand implements Callable<Integer> {
     byte[] block = new byte[BLOCK_BYTES];
     try (InputStream stream = reader.stream(from)) {
       for (int n = stream.read(block); n >= 0; n = stream.read(block)) {
-        shell.terminal().out().write(block, 0, n);
-        if (shell.terminal().broken()) {
+        context.terminal().out().write(block, 0, n);
+        if (context.terminal().hasOutputError()) {
           return;
         }
       }

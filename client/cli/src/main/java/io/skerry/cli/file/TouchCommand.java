@@ -59,19 +59,19 @@ public final class TouchCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", arity = "1..*", description = "Files to update or create.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public TouchCommand(CommandContext shell) {
-    this.shell = shell;
+  public TouchCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
-    Optional<Instant> time = date.map(TouchCommand::time);
-    return ForEachPath.run(shell, paths, (files, path) -> touch(files, path, time));
+    Optional<Instant> time = date.map(TouchCommand::parseTime);
+    return ForEachPath.run(context, paths, (files, path) -> touch(files, path, time));
   }
 
-  static Instant time(String text) {
+  static Instant parseTime(String text) {
     try {
       TemporalAccessor parsed =
           TIME.parseBest(text, OffsetDateTime::from, LocalDateTime::from, LocalDate::from);
@@ -89,7 +89,7 @@ public final class TouchCommand implements Callable<Integer> {
 
   private void touch(FileSystem files, RemotePath path, Optional<Instant> time) throws IOException {
     try {
-      set(files, path, time);
+      setTimes(files, path, time);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_FOUND || path.names().size() < 2) {
         throw e;
@@ -100,7 +100,8 @@ public final class TouchCommand implements Callable<Integer> {
     }
   }
 
-  private void set(FileSystem files, RemotePath path, Optional<Instant> time) throws IOException {
+  private void setTimes(FileSystem files, RemotePath path, Optional<Instant> time)
+      throws IOException {
     boolean both = access == modification;
     if (both && time.isEmpty()) {
       files.touch(path.path());
@@ -125,7 +126,7 @@ public final class TouchCommand implements Callable<Integer> {
       }
     }
     if (time.isPresent()) {
-      set(files, path, time);
+      setTimes(files, path, time);
     }
   }
 }

@@ -16,30 +16,34 @@ import picocli.CommandLine.Parameters;
     name = "empty",
     header = "Permanently delete trash entries at or below a path.",
     description = {
-      "Space is freed within seconds, or later for large trees. Only administrators can purge trees",
+      "Space is freed within seconds, or later for large trees. Only administrators can purge"
+          + " trees",
       "that other users deleted. To bypass the trash, use skerry rm --skip-trash."
     },
     footerHeading = "%nExamples:%n",
     footer = {"  skerry trash empty /demo", "  skerry trash empty /demo/scratch"})
 public final class TrashEmpty implements Callable<Integer> {
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Original paths of the deleted files.")
+  @Parameters(
+      paramLabel = "PATH",
+      arity = "1..*",
+      description = "Original paths of the deleted files.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public TrashEmpty(CommandContext shell) {
-    this.shell = shell;
+  public TrashEmpty(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
-    return ForEachPath.run(shell, paths, this::empty);
+    return ForEachPath.run(context, paths, this::empty);
   }
 
   private void empty(FileSystem files, RemotePath path) throws IOException {
     List<TrashedFile> found = new ArrayList<>();
     files.trash().list(path.path()).forEach(found::add);
-    long went = files.trash().empty(path.names().getFirst(), found);
-    shell.terminal().line(path + ": " + went + " permanently deleted");
+    long purged = files.trash().purge(path.names().getFirst(), found);
+    context.terminal().line(path + ": " + purged + " permanently deleted");
   }
 }

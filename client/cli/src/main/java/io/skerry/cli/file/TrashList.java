@@ -37,7 +37,7 @@ public final class TrashList implements Callable<Integer> {
       paramLabel = "N",
       defaultValue = "100",
       description = "Maximum number of entries per PATH (default: ${DEFAULT-VALUE}).")
-  private int most;
+  private int limit;
 
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
@@ -48,24 +48,24 @@ public final class TrashList implements Callable<Integer> {
       description = "List entries deleted at or below these paths.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
   private final List<TrashedFile> found = new ArrayList<>();
-  private boolean more;
+  private boolean truncated;
 
-  public TrashList(CommandContext shell) {
-    this.shell = shell;
+  public TrashList(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
-    int exitCode = ForEachPath.run(shell, paths, this::list);
+    int exitCode = ForEachPath.run(context, paths, this::list);
     if (json) {
-      shell.terminal().line(Json.text(found.stream().map(TrashList::json).toList()));
+      context.terminal().line(Json.text(found.stream().map(TrashList::json).toList()));
     } else if (!found.isEmpty()) {
-      table().print(shell.terminal());
+      table().print(context.terminal());
     }
-    if (more) {
-      shell.terminal().error("output truncated; use -n to show more entries");
+    if (truncated) {
+      context.terminal().error("output truncated; use -n to show more entries");
     }
     return exitCode;
   }
@@ -73,8 +73,8 @@ public final class TrashList implements Callable<Integer> {
   private void list(FileSystem files, RemotePath path) throws IOException {
     int listed = 0;
     for (TrashedFile file : files.trash().list(path.path())) {
-      if (listed++ == most) {
-        more = true;
+      if (listed++ == limit) {
+        truncated = true;
         return;
       }
       found.add(file);
@@ -86,10 +86,10 @@ public final class TrashList implements Callable<Integer> {
     for (TrashedFile file : found) {
       boolean directory = file.status().isDirectory();
       table.row(
-          file.number(),
-          TIME.format(file.removed()),
+          file.id(),
+          TIME.format(file.removedAt()),
           file.removedBy(),
-          directory ? "-" : Quantity.ofBytes(file.status().size()),
+          directory ? "-" : Quantity.formatBytes(file.status().size()),
           file.path() + (directory ? "/" : ""));
     }
     return table;
@@ -97,12 +97,12 @@ public final class TrashList implements Callable<Integer> {
 
   private static Object json(TrashedFile file) {
     return Json.object(
-        "id", file.number(),
+        "id", file.id(),
         "path", file.path(),
         "type", file.status().type().name().toLowerCase(Locale.ROOT),
         "bytes", file.status().size(),
-        "removed", file.removed().toString(),
+        "removed", file.removedAt().toString(),
         "removedBy", file.removedBy(),
-        "parentExists", file.inPlace());
+        "parentExists", file.parentExists());
   }
 }

@@ -51,70 +51,79 @@ public final class TrashRestore implements Callable<Integer> {
       description = "Restore only entries deleted within this period, such as 30m, 2h or 1d.")
   private String since = "";
 
-  @Option(names = "--to", paramLabel = "TARGET", description = "Restore to this path, or into this directory.")
+  @Option(
+      names = "--to",
+      paramLabel = "TARGET",
+      description = "Restore to this path, or into this directory.")
   private String to = "";
 
   @Option(names = "--id", paramLabel = "ID", description = "Restore the entry with this ID.")
   private long id;
 
-  @Parameters(paramLabel = "PATH", arity = "1..*", description = "Original paths of the deleted files.")
+  @Parameters(
+      paramLabel = "PATH",
+      arity = "1..*",
+      description = "Original paths of the deleted files.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public TrashRestore(CommandContext shell) {
-    this.shell = shell;
+  public TrashRestore(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() {
     if (recursive && (id != 0 || !to.isEmpty())) {
-      throw CommandException.usage(
-          "trash restore: -r cannot be combined with --id or --to");
+      throw CommandException.usage("trash restore: -r cannot be combined with --id or --to");
     }
     if ((id != 0 || !to.isEmpty()) && paths.size() > 1) {
       throw CommandException.usage("trash restore: --id and --to require exactly one PATH");
     }
     List<String> targets = to.isEmpty() ? List.of() : List.of(to);
-    return ForEachPath.run(shell, paths, targets, recursive ? this::restoreAll : this::restoreOne);
+    return ForEachPath.run(
+        context, paths, targets, recursive ? this::restoreAll : this::restoreOne);
   }
 
-  private Predicate<TrashedFile> wanted() {
-    Duration age = since.isEmpty() ? Duration.ofDays(36_500) : Quantity.duration(since);
+  private Predicate<TrashedFile> ageFilter() {
+    Duration age = since.isEmpty() ? Duration.ofDays(36_500) : Quantity.parseDuration(since);
     Instant from = Instant.now().minus(age);
-    return file -> !file.removed().isBefore(from);
+    return file -> !file.removedAt().isBefore(from);
   }
 
   private void restoreOne(FileSystem files, RemotePath path) throws IOException {
-    Predicate<TrashedFile> wanted =
-        wanted().and(id != 0 ? f -> f.number() == id : f -> f.path().equals(path.path()));
+    Predicate<TrashedFile> filter =
+        ageFilter().and(id != 0 ? f -> f.id() == id : f -> f.path().equals(path.path()));
     for (TrashedFile file : files.trash().list(path.path())) {
-      if (wanted.test(file)) {
-        if (to.isEmpty() && !file.inPlace()) {
+      if (filter.test(file)) {
+        if (to.isEmpty() && !file.parentExists()) {
           throw CommandException.of(
               file.path()
-                  + ": its parent directory was also deleted; restore the parent with -r, or use --to");
+                  + ": its parent directory was also deleted; restore the parent with -r, or use"
+                  + " --to");
         }
-        say(
+        printRestored(
             to.isEmpty()
-                ? restored(files, file)
+                ? restoreInPlace(files, file)
                 : files.trash().restore(file, target(files, file)));
         return;
       }
     }
-    throw nothing(path);
+    throw notInTrash(path);
   }
 
-  private static CommandException nothing(RemotePath path) {
+  private static CommandException notInTrash(RemotePath path) {
     return CommandException.of(
-        path + ": not in the trash, or you lack permission to restore it; see: skerry trash list " + path);
+        path
+            + ": not in the trash, or you lack permission to restore it; see: skerry trash list "
+            + path);
   }
 
-  private void say(FileStatus restored) {
-    shell.terminal().line("restored " + restored.path());
+  private void printRestored(FileStatus restored) {
+    context.terminal().line("restored " + restored.path());
   }
 
-  private static FileStatus restored(FileSystem files, TrashedFile file) throws IOException {
+  private static FileStatus restoreInPlace(FileSystem files, TrashedFile file) throws IOException {
     try {
       return files.trash().restore(file);
     } catch (SkerryException e) {
@@ -135,34 +144,35 @@ public final class TrashRestore implements Callable<Integer> {
 
   private void restoreAll(FileSystem files, RemotePath path) throws IOException {
     List<TrashedFile> found = new ArrayList<>();
-    Predicate<TrashedFile> wanted = wanted();
+    Predicate<TrashedFile> filter = ageFilter();
     for (TrashedFile file : files.trash().list(path.path())) {
-      if (wanted.test(file)) {
+      if (filter.test(file)) {
         found.add(file);
       }
     }
     List<TrashedFile> tree = RemovedTree.of(found, path.path());
     if (tree.isEmpty()) {
-      throw nothing(path);
+      throw notInTrash(path);
     }
-    Set<Long> left = new HashSet<>();
+    Set<Long> failedInodes = new HashSet<>();
     for (TrashedFile file : tree) {
-      if (left.contains(file.parent())) {
-        left.add(file.status().inode()); // its parent was not restored
+      if (failedInodes.contains(file.parent())) {
+        failedInodes.add(file.status().inode()); // its parent was not restored
         continue;
       }
       try {
-        say(restored(files, file));
+        printRestored(restoreInPlace(files, file));
       } catch (SkerryException | CommandException e) {
-        if (e instanceof SkerryException lost && lost.errorCode() == ErrorCode.UNAVAILABLE) {
-          throw lost;
+        if (e instanceof SkerryException remote && remote.errorCode() == ErrorCode.UNAVAILABLE) {
+          throw remote;
         }
-        left.add(file.status().inode());
-        shell.terminal().error(FailureReason.line(e));
+        failedInodes.add(file.status().inode());
+        context.terminal().error(FailureReason.describe(e));
       }
     }
-    if (!left.isEmpty()) {
-      throw CommandException.of(path + ": " + left.size() + " of " + tree.size() + " not restored");
+    if (!failedInodes.isEmpty()) {
+      throw CommandException.of(
+          path + ": " + failedInodes.size() + " of " + tree.size() + " not restored");
     }
   }
 }

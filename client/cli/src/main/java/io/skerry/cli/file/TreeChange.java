@@ -18,23 +18,23 @@ import java.util.concurrent.CompletableFuture;
 /// links are never followed, even if an attacker swaps one in during the traversal to redirect an
 /// administrator's change.
 final class TreeChange {
-  private static final int HELPERS = 31;
+  private static final int HELPER_THREADS = 31;
 
-  private final ForEachPath each;
+  private final ForEachPath pathRunner;
   private final FileSystem files;
   private final Change change;
-  private final ParallelTraversal descents = new ParallelTraversal(HELPERS);
+  private final ParallelTraversal traversal = new ParallelTraversal(HELPER_THREADS);
   private final CompletableFuture<Void> outcome = new CompletableFuture<>();
 
   /// The change to one entry. May run on any thread.
   interface Change {
     /// Applies the change, addressing the entry only through `path`.
-    void make(String path, FileStatus entry) throws IOException;
+    void apply(String path, FileStatus entry) throws IOException;
   }
 
   /// Creates a traversal that reports per-entry errors to `pathRunner`.
-  TreeChange(ForEachPath each, FileSystem files, Change change) {
-    this.each = each;
+  TreeChange(ForEachPath pathRunner, FileSystem files, Change change) {
+    this.pathRunner = pathRunner;
     this.files = files;
     this.change = change;
   }
@@ -44,12 +44,12 @@ final class TreeChange {
   /// @throws IOException if an error that is not specific to one entry stopped the traversal
   void run(FileStatus start, boolean recursive) throws IOException {
     if (!recursive) {
-      change.make(start.path(), start);
+      change.apply(start.path(), start);
       return;
     }
     visit(start);
     try {
-      descents.drain();
+      traversal.drain();
       outcome.complete(null);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -60,7 +60,7 @@ final class TreeChange {
 
   private void visit(FileStatus status) {
     try {
-      each.entry(() -> changeAll(PinnedPath.of(status), status));
+      pathRunner.runEntry(() -> changeAll(PinnedPath.of(status), status));
     } catch (IOException | RuntimeException | Error e) {
       outcome.completeExceptionally(e);
     }
@@ -68,18 +68,18 @@ final class TreeChange {
 
   private void changeAll(String path, FileStatus status) throws IOException {
     try {
-      change.make(path, status);
+      change.apply(path, status);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_PERMITTED) {
         throw e;
       }
-      each.failed(e); // another user's directory may contain the caller's files
+      pathRunner.reportOrRethrow(e); // another user's directory may contain the caller's files
     }
     if (status.isDirectory()) {
       Iterator<FileStatus> entries = files.list(path).iterator();
       while (!outcome.isDone() && entries.hasNext()) {
         FileStatus entry = entries.next();
-        descents.run(() -> visit(entry));
+        traversal.run(() -> visit(entry));
       }
     }
   }

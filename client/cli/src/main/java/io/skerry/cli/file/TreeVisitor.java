@@ -10,7 +10,7 @@ import java.util.Iterator;
 ///
 /// @param pathRunner receives errors for directories that cannot be listed
 /// @param maxDepth maximum number of levels below the start
-record TreeVisitor(ForEachPath each, int maxDepth, Visitor visitor) {
+record TreeVisitor(ForEachPath pathRunner, int maxDepth, Visitor visitor) {
   /// Callback for each entry.
   interface Visitor {
     void visit(FileStatus status, int depth) throws IOException;
@@ -18,7 +18,7 @@ record TreeVisitor(ForEachPath each, int maxDepth, Visitor visitor) {
 
   /// Visits `start` and its descendants without following symbolic links. Listings are prefetched,
   /// so the visitor must not modify the tree.
-  void read(FileSystem files, FileStatus start) throws IOException {
+  void walk(FileSystem files, FileStatus start) throws IOException {
     visitor.visit(start, 0);
     if (start.isDirectory() && maxDepth > 0) {
       visit(files.walk(start.path(), maxDepth, /* located= */ false), 1);
@@ -30,7 +30,7 @@ record TreeVisitor(ForEachPath each, int maxDepth, Visitor visitor) {
       TreeEntry entry = entries.next();
       visitor.visit(entry.status(), depth);
       if (entry.status().isDirectory() && depth < maxDepth) {
-        each.entry(() -> visit(entry.entries(), depth + 1));
+        pathRunner.runEntry(() -> visit(entry.entries(), depth + 1));
       }
     }
   }

@@ -30,9 +30,11 @@ import picocli.CommandLine.Parameters;
     header = "Stream changes to a file or directory tree.",
     description = {
       "",
-      "Prints each change exactly once and in order, even across server failures, until interrupted. Omits changes in directories that you cannot list.",
+      "Prints each change exactly once and in order, even across server failures, until"
+          + " interrupted. Omits changes in directories that you cannot list.",
       "",
-      "Changes are retained for a week by default. To resume later, pass a cursor to --from. Each --json event has a cursor, and --cursor prints the current one."
+      "Changes are retained for a week by default. To resume later, pass a cursor to --from. Each"
+          + " --json event has a cursor, and --cursor prints the current one."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -44,7 +46,7 @@ import picocli.CommandLine.Parameters;
       "                                            print the changes since then and exit"
     })
 public final class WatchCommand implements Callable<Integer> {
-  private static final Duration WAIT = Duration.ofSeconds(30);
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(30);
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss", Locale.ROOT)
           .withZone(ZoneId.systemDefault());
@@ -56,7 +58,7 @@ public final class WatchCommand implements Callable<Integer> {
   private Optional<String> from = Optional.empty();
 
   @Option(names = "--cursor", description = "Print the current cursor and exit.")
-  private boolean place;
+  private boolean printCursor;
 
   @Option(names = "--json", description = "Print one JSON object per line.")
   private boolean json;
@@ -76,10 +78,10 @@ public final class WatchCommand implements Callable<Integer> {
   @Parameters(paramLabel = "PATH", description = "File or directory to watch.")
   private String path = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public WatchCommand(CommandContext shell) {
-    this.shell = shell;
+  public WatchCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
@@ -88,17 +90,17 @@ public final class WatchCommand implements Callable<Integer> {
       throw CommandException.usage("watch: --count and --until-idle must be positive");
     }
     RemotePath watched = RemotePath.parse(path);
-    try (Skerry skerry = new Connections(shell).open(List.of(watched));
+    try (Skerry skerry = new Connections(context).open(List.of(watched));
         ChangeFeed feed =
             from.isPresent()
                 ? skerry.files().watch(watched.path(), from.get())
                 : skerry.files().watch(watched.path())) {
-      if (place) {
-        shell.terminal().step(feed.place());
+      if (printCursor) {
+        context.terminal().step(feed.cursor());
         return ExitCode.DONE;
       }
-      if (shell.terminal().interactive()) {
-        shell.terminal().note("watching " + watched.path() + " (press Ctrl-C to stop)");
+      if (context.terminal().isInteractive()) {
+        context.terminal().note("watching " + watched.path() + " (press Ctrl-C to stop)");
       }
       return follow(feed);
     }
@@ -106,18 +108,20 @@ public final class WatchCommand implements Callable<Integer> {
 
   private int follow(ChangeFeed feed) throws IOException, InterruptedException {
     Duration wait =
-        idleSeconds.map(seconds -> Duration.ofMillis((long) (seconds * 1_000))).orElse(WAIT);
-    long left = count;
+        idleSeconds
+            .map(seconds -> Duration.ofMillis((long) (seconds * 1_000)))
+            .orElse(POLL_TIMEOUT);
+    long remaining = count;
     while (true) {
       List<ChangeEvent> events = next(feed, wait);
       for (ChangeEvent event : events) {
-        shell.terminal().line(json ? json(event) : text(event));
-        left--;
-        if (left == 0) {
+        context.terminal().line(json ? json(event) : text(event));
+        remaining--;
+        if (remaining == 0) {
           return ExitCode.DONE;
         }
       }
-      if (shell.terminal().broken() || (events.isEmpty() && idleSeconds.isPresent())) {
+      if (context.terminal().hasOutputError() || (events.isEmpty() && idleSeconds.isPresent())) {
         return ExitCode.DONE;
       }
     }
@@ -127,7 +131,7 @@ public final class WatchCommand implements Callable<Integer> {
   /// set.
   private List<ChangeEvent> next(ChangeFeed feed, Duration wait)
       throws IOException, InterruptedException {
-    boolean told = false;
+    boolean warned = false;
     while (true) {
       try {
         return feed.next(wait);
@@ -135,11 +139,11 @@ public final class WatchCommand implements Callable<Integer> {
         if (e.errorCode() != ErrorCode.UNAVAILABLE || idleSeconds.isPresent()) {
           throw e;
         }
-        if (!told) {
-          shell
+        if (!warned) {
+          context
               .terminal()
-              .error(FailureReason.line(e) + "; retrying, no changes will be missed");
-          told = true;
+              .error(FailureReason.describe(e) + "; retrying, no changes will be missed");
+          warned = true;
         }
       }
     }
@@ -148,7 +152,7 @@ public final class WatchCommand implements Callable<Integer> {
   private static String text(ChangeEvent event) {
     String before = event.from().map(from -> from.path() + " -> ").orElse("");
     return TIME.format(event.time())
-        + String.format(Locale.ROOT, " %-10s ", word(event))
+        + String.format(Locale.ROOT, " %-10s ", kindName(event))
         + before
         + event.path();
   }
@@ -157,22 +161,22 @@ public final class WatchCommand implements Callable<Integer> {
     ChangeEvent.Subject subject = event.subject();
     return Json.text(
         Json.object(
-            "event", word(event),
+            "event", kindName(event),
             "path", event.path(),
             "from", event.from().map(ChangeEvent.Origin::path),
-            "type", ModeText.typeWord(subject.type()),
+            "type", ModeText.jsonType(subject.type()),
             "inode", subject.inode(),
             "parent", subject.parent(),
             "size", subject.size(),
             "version", subject.version(),
-            "hasChildren", subject.filled(),
+            "hasChildren", subject.hasChildren(),
             "time", event.time(),
-            "principal", event.who(),
-            "sequence", event.number(),
-            "cursor", event.place()));
+            "principal", event.principal(),
+            "sequence", event.sequence(),
+            "cursor", event.cursor()));
   }
 
-  private static String word(ChangeEvent event) {
+  private static String kindName(ChangeEvent event) {
     return event.kind().name().toLowerCase(Locale.ROOT);
   }
 }

@@ -22,19 +22,19 @@ final class BackgroundMount {
   private static final long POLL_MILLIS = 20;
   private static final int LAST_LINES = 2;
 
-  private final CommandContext shell;
+  private final CommandContext context;
   private final Path log;
   private final Path dir;
 
-  BackgroundMount(CommandContext shell, Path log, Path dir) {
-    this.shell = shell;
+  BackgroundMount(CommandContext context, Path log, Path dir) {
+    this.context = context;
     this.log = log;
     this.dir = dir;
   }
 
   /// Starts the process and waits until the file system is mounted.
   void start(String path, List<String> options) throws IOException {
-    if (!new MountPoint(dir).mounted() && !Files.isDirectory(dir)) {
+    if (!new MountPoint(dir).isMounted() && !Files.isDirectory(dir)) {
       throw CommandException.of(dir + ": Not a directory");
     }
     Path parent = log.getParent();
@@ -47,16 +47,16 @@ final class BackgroundMount {
             Set.of(StandardOpenOption.CREATE, StandardOpenOption.APPEND),
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
         .close();
-    long before = Files.size(log);
+    long logOffset = Files.size(log);
     Process process =
         new ProcessBuilder(command(path, options))
-            .directory(shell.directory().toFile())
+            .directory(context.directory().toFile())
             .redirectInput(Path.of("/dev/null").toFile())
             .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
             .redirectErrorStream(true)
             .start();
     try {
-      await(process, before);
+      awaitMounted(process, logOffset);
     } catch (InterruptedException e) {
       process.destroy();
       Thread.currentThread().interrupt();
@@ -70,10 +70,10 @@ final class BackgroundMount {
       // Detach from the terminal so that Ctrl-C does not reach the process.
       command.add(SETSID.toString());
     }
-    command.add(shell.distributionOrFail().resolve("bin/skerry").toString());
+    command.add(context.distributionOrFail().resolve("bin/skerry").toString());
     command.add("mount");
     command.add("--foreground");
-    GlobalOptions globals = shell.globals();
+    GlobalOptions globals = context.globals();
     globals.cluster().ifPresent(value -> command.addAll(List.of("--cluster", value)));
     globals.as().ifPresent(value -> command.addAll(List.of("--as", value)));
     globals.site().ifPresent(value -> command.addAll(List.of("--site", value)));
@@ -84,27 +84,28 @@ final class BackgroundMount {
   }
 
   /// Polls the log until it reports the mount or the process exits.
-  private void await(Process process, long before) throws IOException, InterruptedException {
+  private void awaitMounted(Process process, long logOffset)
+      throws IOException, InterruptedException {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(START_SECONDS);
     while (System.nanoTime() < deadline) {
-      boolean ended = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
-      List<String> said = said(before);
-      if (said.stream()
+      boolean exited = process.waitFor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+      List<String> lines = readLog(logOffset);
+      if (lines.stream()
           .anyMatch(line -> line.contains(" mounted ") && line.endsWith(" on " + dir))) {
         return;
       }
-      if (ended) {
+      if (exited) {
         throw CommandException.of(
-            said.isEmpty() ? "the mount process exited; see " + log : lastOf(said));
+            lines.isEmpty() ? "the mount process exited; see " + log : errorSummary(lines));
       }
     }
     process.destroy();
     throw CommandException.of("mount timed out after " + START_SECONDS + " s; see " + log);
   }
 
-  private List<String> said(long before) throws IOException {
+  private List<String> readLog(long logOffset) throws IOException {
     byte[] all = Files.readAllBytes(log);
-    int from = (int) Math.min(before, all.length);
+    int from = (int) Math.min(logOffset, all.length);
     return new String(all, from, all.length - from, StandardCharsets.UTF_8)
         .lines()
         .filter(line -> !line.isBlank())
@@ -112,12 +113,12 @@ final class BackgroundMount {
   }
 
   /// Returns the last log lines. Helper programs print their own error before the final line.
-  private static String lastOf(List<String> said) {
-    List<String> last = said.subList(Math.max(0, said.size() - LAST_LINES), said.size());
-    return String.join("; ", last.stream().map(BackgroundMount::plain).toList());
+  private static String errorSummary(List<String> lines) {
+    List<String> last = lines.subList(Math.max(0, lines.size() - LAST_LINES), lines.size());
+    return String.join("; ", last.stream().map(BackgroundMount::stripPrefix).toList());
   }
 
-  private static String plain(String line) {
+  private static String stripPrefix(String line) {
     String stripped = line.strip();
     return stripped.startsWith("skerry: ") ? stripped.substring("skerry: ".length()) : stripped;
   }

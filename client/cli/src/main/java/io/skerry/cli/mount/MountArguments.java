@@ -22,12 +22,12 @@ final class MountArguments {
 
   private MountArguments() {}
 
-  static MountOptions parse(String path, List<String> words) {
+  static MountOptions parse(String path, List<String> arguments) {
     MountOptions options = MountOptions.of(path);
-    for (String word : words) {
-      int equals = word.indexOf('=');
-      String name = equals < 0 ? word : word.substring(0, equals);
-      String value = equals < 0 ? "" : word.substring(equals + 1);
+    for (String argument : arguments) {
+      int equals = argument.indexOf('=');
+      String name = equals < 0 ? argument : argument.substring(0, equals);
+      String value = equals < 0 ? "" : argument.substring(equals + 1);
       options =
           switch (name) {
             case "rw" -> options;
@@ -36,12 +36,14 @@ final class MountArguments {
             case "allow_other" -> with(options, MountFlag.ALLOW_OTHER);
             case "default_permissions" -> options.with(MountFlag.DEFAULT_PERMISSIONS);
             case "nolookahead" -> options.withoutLookahead();
-            case "staleness" -> stale(options, time(word, value));
-            case "commit" -> options.withCommit(time(word, value));
-            case "threads" -> threads(options, word, value);
-            case "metadata_cache" -> options.withMetadataCacheBytes(mebibytes(word, value));
-            case "content_cache" -> options.withContentCacheBytes(contents(word, value));
-            default -> throw CommandException.usage("unknown mount option \"" + word + '"');
+            case "staleness" -> withStaleness(options, parseDuration(argument, value));
+            case "commit" -> options.withCommitInterval(parseDuration(argument, value));
+            case "threads" -> threads(options, argument, value);
+            case "metadata_cache" ->
+                options.withMetadataCacheBytes(parseMebibytes(argument, value));
+            case "content_cache" ->
+                options.withContentCacheBytes(parseContentCacheSize(argument, value));
+            default -> throw CommandException.usage("unknown mount option \"" + argument + '"');
           };
     }
     return options;
@@ -55,7 +57,7 @@ final class MountArguments {
     }
   }
 
-  private static MountOptions stale(MountOptions options, Duration staleness) {
+  private static MountOptions withStaleness(MountOptions options, Duration staleness) {
     try {
       return options.withStaleness(staleness);
     } catch (IllegalArgumentException e) {
@@ -63,7 +65,7 @@ final class MountArguments {
     }
   }
 
-  private static Duration time(String word, String value) {
+  private static Duration parseDuration(String argument, String value) {
     Matcher parts = TIME.matcher(value);
     if (parts.matches()) {
       double millis =
@@ -78,54 +80,55 @@ final class MountArguments {
         return Duration.ofMillis(Math.round(millis));
       }
     }
-    throw CommandException.usage(word + ": expected a duration of at most 1h, such as 500ms, 5s or 2m");
+    throw CommandException.usage(
+        argument + ": expected a duration of at most 1h, such as 500ms, 5s or 2m");
   }
 
-  private static MountOptions threads(MountOptions options, String word, String value) {
+  private static MountOptions threads(MountOptions options, String argument, String value) {
     try {
       return options.withThreads(Integer.parseInt(value));
     } catch (IllegalArgumentException e) {
-      throw CommandException.usage(word + ": expected a number from 1 to 256");
+      throw CommandException.usage(argument + ": expected a number from 1 to 256");
     }
   }
 
-  private static long mebibytes(String word, String value) {
+  private static long parseMebibytes(String argument, String value) {
     if (!value.matches("[0-9]{1,5}")) {
-      throw CommandException.usage(word + ": expected a size in MiB from 0 to 99999");
+      throw CommandException.usage(argument + ": expected a size in MiB from 0 to 99999");
     }
     return Long.parseLong(value) << 20;
   }
 
-  private static long contents(String word, String value) {
+  private static long parseContentCacheSize(String argument, String value) {
     if (!value.matches("[0-9]{2,9}") || Long.parseLong(value) < 64) {
-      throw CommandException.usage(word + ": expected a size in MiB of at least 64");
+      throw CommandException.usage(argument + ": expected a size in MiB of at least 64");
     }
     return Long.parseLong(value) << 20;
   }
 
   /// Resolves symbolic links, giving the mount point as it appears in the mount table.
-  static Path dir(CommandContext shell, String typed) throws IOException {
-    Path absolute = shell.local(typed);
+  static Path mountPoint(CommandContext context, String argument) throws IOException {
+    Path absolute = context.localPath(argument);
     Path parent = absolute.getParent();
     if (parent == null || absolute.getFileName() == null) {
-      throw CommandException.usage(typed + ": cannot be used as a mount point");
+      throw CommandException.usage(argument + ": cannot be used as a mount point");
     }
     Path dir = parent.toRealPath().resolve(absolute.getFileName());
     // Do not stat an active mount, which may hang.
-    boolean link = !new MountPoint(dir).mounted() && Files.isSymbolicLink(dir);
+    boolean link = !new MountPoint(dir).isMounted() && Files.isSymbolicLink(dir);
     return link ? dir.toRealPath() : dir;
   }
 
   /// Returns the log file of the background process.
-  static Path log(CommandContext shell, String typed) {
-    if (!typed.isEmpty()) {
-      return shell.local(typed);
+  static Path logFile(CommandContext context, String argument) {
+    if (!argument.isEmpty()) {
+      return context.localPath(argument);
     }
     Path state =
-        shell
+        context
             .variable("XDG_STATE_HOME")
             .map(Path::of)
-            .orElseGet(() -> shell.home().resolve(".local/state"));
+            .orElseGet(() -> context.home().resolve(".local/state"));
     return state.resolve("skerry").resolve("mount.log");
   }
 }

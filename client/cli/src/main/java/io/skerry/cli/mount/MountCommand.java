@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
     name = "mount",
     header = "Mount a namespace or one of its directories through FUSE.",
     description =
-        "Runs in the background until skerry unmount DIR. Without allow_other, all access uses your identity.",
+        "Runs in the background until skerry unmount DIR. Without allow_other, all access uses your"
+            + " identity.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry mount /demo ~/demo",
@@ -39,13 +40,21 @@ public final class MountCommand implements Callable<Integer> {
       description = {
         "ro: mount read-only.",
         "noexec: do not allow executing files.",
-        "allow_other: give all local users access with their own permissions. Your user must be allowed to impersonate them (skerry user impersonate).",
-        "default_permissions: have the kernel also check permission bits, which is the only way to enforce them on FIFOs and sockets. Slower, and denies access granted only by an ACL.",
-        "staleness=TIME: let the kernel use cached results up to this age, such as 5s. Faster, but other clients' changes appear later (default: 0).",
-        "metadata_cache=MIB: size of the coherent in-memory metadata cache; 0 disables it (default: 64).",
-        "content_cache=MIB: size of the encrypted read cache on local disk (default: from the profile).",
-        "nolookahead: do not prefetch files and listings during directory scans over high-latency links.",
-        "commit=TIME: make writes durable and visible to other clients within this time; 0 waits for fsync or close (default: 30s).",
+        "allow_other: give all local users access with their own permissions. Your user must be"
+            + " allowed to impersonate them (skerry user impersonate).",
+        "default_permissions: have the kernel also check permission bits, which is the only way to"
+            + " enforce them on FIFOs and sockets. Slower, and denies access granted only by an"
+            + " ACL.",
+        "staleness=TIME: let the kernel use cached results up to this age, such as 5s. Faster, but"
+            + " other clients' changes appear later (default: 0).",
+        "metadata_cache=MIB: size of the coherent in-memory metadata cache; 0 disables it (default:"
+            + " 64).",
+        "content_cache=MIB: size of the encrypted read cache on local disk (default: from the"
+            + " profile).",
+        "nolookahead: do not prefetch files and listings during directory scans over high-latency"
+            + " links.",
+        "commit=TIME: make writes durable and visible to other clients within this time; 0 waits"
+            + " for fsync or close (default: 30s).",
         "threads=N: maximum number of concurrent requests (default: 16)."
       })
   private List<String> options = List.of();
@@ -61,41 +70,48 @@ public final class MountCommand implements Callable<Integer> {
       description = "Log of the background process (default: ~/.local/state/skerry/mount.log).")
   private String log = "";
 
-  @Parameters(index = "0", paramLabel = "PATH", description = "Namespace or directory to mount: /NAMESPACE[/PATH].")
+  @Parameters(
+      index = "0",
+      paramLabel = "PATH",
+      description = "Namespace or directory to mount: /NAMESPACE[/PATH].")
   private String path = "";
 
-  @Parameters(index = "1", paramLabel = "DIR", description = "Mount point: an existing local directory.")
+  @Parameters(
+      index = "1",
+      paramLabel = "DIR",
+      description = "Mount point: an existing local directory.")
   private String dir = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public MountCommand(CommandContext shell) {
-    this.shell = shell;
+  public MountCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
     RemotePath remote = RemotePath.parse(path);
     if (remote.isRoot()) {
-      throw CommandException.usage(
-          "/: cannot be mounted; specify a namespace, for example /demo");
+      throw CommandException.usage("/: cannot be mounted; specify a namespace, for example /demo");
     }
-    MountOptions wanted = MountArguments.parse(remote.path(), options);
-    Path local = MountArguments.dir(shell, dir);
+    MountOptions mountOptions = MountArguments.parse(remote.path(), options);
+    Path local = MountArguments.mountPoint(context, dir);
     if (!foreground) {
       BackgroundMount background =
-          new BackgroundMount(shell, MountArguments.log(shell, log), local);
+          new BackgroundMount(context, MountArguments.logFile(context, log), local);
       background.start(path, options);
       return ExitCode.DONE;
     }
     try (Skerry skerry =
-        new Connections(shell)
-            .openKeeping(
-                List.of(remote), wanted.metadataCacheBytes(), wanted.contentCacheBytes())) {
-      Mount mount = Mount.start(skerry, wanted, local, this::say);
+        new Connections(context)
+            .openWithCaches(
+                List.of(remote),
+                mountOptions.metadataCacheBytes(),
+                mountOptions.contentCacheBytes())) {
+      Mount mount = Mount.start(skerry, mountOptions, local, this::logLine);
       Runtime.getRuntime().addShutdownHook(new Thread(mount::close, "unmount"));
-      say("mounted " + remote.path() + " on " + local);
-      mount.awaitEnd();
+      logLine("mounted " + remote.path() + " on " + local);
+      mount.awaitUnmount();
       mount.close();
       return ExitCode.DONE;
     } catch (InterruptedException e) {
@@ -104,7 +120,7 @@ public final class MountCommand implements Callable<Integer> {
     }
   }
 
-  private void say(String line) {
-    shell.terminal().note(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
+  private void logLine(String line) {
+    context.terminal().note(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
   }
 }

@@ -26,21 +26,22 @@ public final class UnmountCommand implements Callable<Integer> {
   @Option(
       names = {"-l", "--lazy"},
       description = "Detach immediately. Open files remain usable until closed.")
-  private boolean lazily;
+  private boolean lazy;
 
   @Option(
       names = {"-f", "--force"},
       description =
-          "Unmount even if the mount process is unresponsive. Applications get errors, and data that was not closed or synced may be lost.")
+          "Unmount even if the mount process is unresponsive. Applications get errors, and data"
+              + " that was not closed or synced may be lost.")
   private boolean force;
 
   @Parameters(paramLabel = "DIR", arity = "1..*", description = "Mount points.")
   private List<String> dirs = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public UnmountCommand(CommandContext shell) {
-    this.shell = shell;
+  public UnmountCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
@@ -48,13 +49,13 @@ public final class UnmountCommand implements Callable<Integer> {
     int exitCode = ExitCode.DONE;
     for (String dir : dirs) {
       try {
-        MountPoint point = new MountPoint(MountArguments.dir(shell, dir));
+        MountPoint point = new MountPoint(MountArguments.mountPoint(context, dir));
         if (force) {
           point.abort();
         }
-        point.unmount(lazily || force);
+        point.unmount(lazy || force);
       } catch (IOException e) {
-        shell.terminal().error(String.valueOf(e.getMessage()));
+        context.terminal().error(String.valueOf(e.getMessage()));
         exitCode = ExitCode.FAILED;
       }
     }

@@ -6,18 +6,18 @@ import java.util.concurrent.Semaphore;
 /// takes.
 public final class ParallelTraversal {
   private final int helpers;
-  private final Semaphore free;
+  private final Semaphore permits;
 
   public ParallelTraversal(int helpers) {
     this.helpers = helpers;
-    this.free = new Semaphore(helpers);
+    this.permits = new Semaphore(helpers);
   }
 
   /// Runs the task on a helper thread if one is available, or else on the calling thread. Never
   /// queues.
-  public void run(Runnable descent) {
-    if (!free.tryAcquire()) {
-      descent.run();
+  public void run(Runnable task) {
+    if (!permits.tryAcquire()) {
+      task.run();
       return;
     }
     Thread.ofPlatform()
@@ -26,16 +26,16 @@ public final class ParallelTraversal {
         .start(
             () -> {
               try {
-                descent.run();
+                task.run();
               } finally {
-                free.release();
+                permits.release();
               }
             });
   }
 
   /// Waits for all tasks, including those started by other tasks.
   public void drain() throws InterruptedException {
-    free.acquire(helpers);
-    free.release(helpers);
+    permits.acquire(helpers);
+    permits.release(helpers);
   }
 }

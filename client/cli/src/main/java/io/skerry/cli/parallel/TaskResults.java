@@ -11,9 +11,9 @@ public final class TaskResults {
 
   /// Waits for the result, or rethrows the task's original exception. Needs no timeout because
   /// every cluster request has its own deadline.
-  public static <T> T await(Future<T> work) throws IOException {
+  public static <T> T await(Future<T> task) throws IOException {
     try {
-      return work.get();
+      return task.get();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /// Runs commands as users of the local cluster. Each command opens its own connections and shares
 /// no cache with the others.
-record Clients(CommandContext shell, Path dir, QuickstartCommand.Runner runner) {
+record Clients(CommandContext context, Path dir, QuickstartCommand.Runner runner) {
   /// The outcome of a command.
   ///
   /// @param error the first line of standard error
@@ -38,9 +38,9 @@ record Clients(CommandContext shell, Path dir, QuickstartCommand.Runner runner) 
                 new GlobalOptions(),
                 captured,
                 environment,
-                shell.directory(),
-                shell.home(),
-                shell.distribution()),
+                context.directory(),
+                context.home(),
+                context.distribution()),
             arguments);
     captured.flush();
     String error = err.toString(StandardCharsets.UTF_8).lines().findFirst().orElse("");

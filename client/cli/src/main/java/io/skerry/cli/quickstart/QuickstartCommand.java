@@ -34,7 +34,7 @@ public final class QuickstartCommand implements Callable<Integer> {
   /// Runs a command line in this process.
   public interface Runner {
     /// Returns the exit code.
-    int run(CommandContext shell, String... arguments);
+    int run(CommandContext context, String... arguments);
   }
 
   @Option(
@@ -43,21 +43,21 @@ public final class QuickstartCommand implements Callable<Integer> {
       description = "Directory of the server (default: $SKERRY_DIR, else .skerry).")
   private Optional<String> directory = Optional.empty();
 
-  private final CommandContext shell;
+  private final CommandContext context;
   private final Terminal terminal;
   private final Runner runner;
   private int steps;
 
-  public QuickstartCommand(CommandContext shell, Runner runner) {
-    this.shell = shell;
-    this.terminal = shell.terminal();
+  public QuickstartCommand(CommandContext context, Runner runner) {
+    this.context = context;
+    this.terminal = context.terminal();
     this.runner = runner;
   }
 
   @Override
   public Integer call() throws IOException {
     long begin = System.nanoTime();
-    LocalCluster cluster = DirectoryOption.cluster(shell, directory);
+    LocalCluster cluster = DirectoryOption.cluster(context, directory);
     Path dir = cluster.layout().dir();
     boolean existing = cluster.exists();
     step(
@@ -65,9 +65,9 @@ public final class QuickstartCommand implements Callable<Integer> {
             ? "Using the existing cluster in " + dir
             : "Starting a standalone server: metadata server, storage node and worker in one"
                 + " process");
-    new ClusterStart(cluster, new ShellLauncher(shell)).runDemo();
-    Clients clients = new Clients(shell, dir, runner);
-    SampleTree tree = SampleTree.choose(shell);
+    new ClusterStart(cluster, new ShellLauncher(context)).runDemo();
+    Clients clients = new Clients(context, dir, runner);
+    SampleTree tree = SampleTree.choose(context);
     if (existing) {
       clients.run("alice", "rm", "-r", "-f", TARGET).orFail();
     }
@@ -82,8 +82,9 @@ public final class QuickstartCommand implements Callable<Integer> {
     }
     showPermissions(clients, tree);
     suggest(cluster);
-    terminal.step("\nquickstart done in " + Quantity.seconds((System.nanoTime() - begin) / 1e9));
-    AotTrainingLauncher.start(shell, dir);
+    terminal.step(
+        "\nquickstart done in " + Quantity.formatSeconds((System.nanoTime() - begin) / 1e9));
+    AotTrainingLauncher.start(context, dir);
     return ExitCode.DONE;
   }
 
@@ -94,8 +95,9 @@ public final class QuickstartCommand implements Callable<Integer> {
 
   private void store(Clients clients, SampleTree tree) throws IOException {
     step("Storing " + tree.root() + " as " + TARGET + ", as user alice");
-    terminal.step("   " + clients.run("alice", tree.put(TARGET).toArray(String[]::new)).orFail());
-    if (tree.hasPrivateParts()) {
+    terminal.step(
+        "   " + clients.run("alice", tree.putArguments(TARGET).toArray(String[]::new)).orFail());
+    if (tree.hasNonWorldReadableEntries()) {
       clients.run("alice", "chmod", "-R", "a+rX", TARGET).orFail();
     }
   }
@@ -137,6 +139,6 @@ public final class QuickstartCommand implements Callable<Integer> {
   }
 
   private void suggest(String arguments, String purpose) {
-    terminal.line("   %s %-44s  # %s".formatted(shell.command(), arguments, purpose));
+    terminal.line("   %s %-44s  # %s".formatted(context.command(), arguments, purpose));
   }
 }

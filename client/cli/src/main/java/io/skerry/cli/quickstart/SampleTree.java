@@ -39,8 +39,8 @@ final class SampleTree {
     this.digests = digests(root);
   }
 
-  static SampleTree choose(CommandContext shell) throws IOException {
-    Path distribution = shell.distributionOrFail();
+  static SampleTree choose(CommandContext context) throws IOException {
+    Path distribution = context.distributionOrFail();
     Path sources = distribution.resolve("../../..").normalize();
     boolean built = Files.exists(sources.resolve("deploy/pom.xml"));
     return new SampleTree(built ? sources : distribution.resolve("lib").resolve("cli"));
@@ -59,7 +59,7 @@ final class SampleTree {
   }
 
   /// Returns the arguments of the command that uploads the tree.
-  List<String> put(String target) {
+  List<String> putArguments(String target) {
     List<String> command = new ArrayList<>(List.of("put", "-r"));
     EXCLUDED.forEach(name -> command.add("--exclude=" + name));
     command.add(root.toString());
@@ -75,11 +75,12 @@ final class SampleTree {
   }
 
   /// Returns whether any file or directory is not world-readable.
-  boolean hasPrivateParts() throws IOException {
-    for (Path part : parts(root)) {
-      Set<PosixFilePermission> rights = Files.getPosixFilePermissions(part);
-      if (!rights.contains(PosixFilePermission.OTHERS_READ)
-          || (Files.isDirectory(part) && !rights.contains(PosixFilePermission.OTHERS_EXECUTE))) {
+  boolean hasNonWorldReadableEntries() throws IOException {
+    for (Path path : listRecursively(root)) {
+      Set<PosixFilePermission> permissions = Files.getPosixFilePermissions(path);
+      if (!permissions.contains(PosixFilePermission.OTHERS_READ)
+          || (Files.isDirectory(path)
+              && !permissions.contains(PosixFilePermission.OTHERS_EXECUTE))) {
         return true;
       }
     }
@@ -104,9 +105,9 @@ final class SampleTree {
 
   private static SortedMap<String, String> digests(Path root) throws IOException {
     SortedMap<String, String> digests = new TreeMap<>();
-    for (Path part : parts(root)) {
-      if (Files.isRegularFile(part)) {
-        digests.put(root.relativize(part).toString(), digest(part));
+    for (Path path : listRecursively(root)) {
+      if (Files.isRegularFile(path)) {
+        digests.put(root.relativize(path).toString(), digest(path));
       }
     }
     if (digests.isEmpty()) {
@@ -116,21 +117,22 @@ final class SampleTree {
   }
 
   /// Lists `directory` and all directories and regular files below it that are not excluded.
-  private static List<Path> parts(Path directory) throws IOException {
-    List<Path> parts = new ArrayList<>(List.of(directory));
-    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory, it -> !excluded(it))) {
+  private static List<Path> listRecursively(Path directory) throws IOException {
+    List<Path> paths = new ArrayList<>(List.of(directory));
+    try (DirectoryStream<Path> entries =
+        Files.newDirectoryStream(directory, it -> !isExcluded(it))) {
       for (Path entry : entries) {
         if (Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)) {
-          parts.addAll(parts(entry));
+          paths.addAll(listRecursively(entry));
         } else if (Files.isRegularFile(entry, LinkOption.NOFOLLOW_LINKS)) {
-          parts.add(entry);
+          paths.add(entry);
         }
       }
     }
-    return parts;
+    return paths;
   }
 
-  private static boolean excluded(Path path) {
+  private static boolean isExcluded(Path path) {
     Path name = path.getFileName();
     return name != null && EXCLUDED.contains(name.toString());
   }

@@ -20,14 +20,17 @@ import picocli.CommandLine.Parameters;
     name = "restore",
     header = "Create new metadata servers from a backup.",
     description =
-        "First permanently stop all remaining old metadata servers. After restoring, copy DIR/NAME and DIR/keys to each new server's machine, as for skerry init. If the new servers use the old addresses, storage nodes and clients reconnect automatically. Otherwise, update the storage nodes' configuration and restart them.",
+        "First permanently stop all remaining old metadata servers. After restoring, copy DIR/NAME"
+            + " and DIR/keys to each new server's machine, as for skerry init. If the new servers"
+            + " use the old addresses, storage nodes and clients reconnect automatically."
+            + " Otherwise, update the storage nodes' configuration and restart them.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry backup restore monday.skerry --master-key /safe/master.key --dir new \\",
       "         --metadata m1=10.0.0.1@a --metadata m2=10.0.0.2@a --metadata m3=10.0.1.1@b"
     })
 public final class BackupRestore implements Callable<Integer> {
-  private static final int SECONDS = 24 * 3_600;
+  private static final int TIMEOUT_SECONDS = 24 * 3_600;
 
   @Parameters(paramLabel = "FILE", description = "Backup file to restore.")
   private String file = "";
@@ -42,34 +45,34 @@ public final class BackupRestore implements Callable<Integer> {
 
   @Mixin private final InitialServers servers = new InitialServers();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public BackupRestore(CommandContext shell) {
-    this.shell = shell;
+  public BackupRestore(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    Path backup = shell.local(file);
+    Path backup = context.localPath(file);
     if (!Files.isReadable(backup) || Files.isDirectory(backup)) {
       throw CommandException.of(backup + ": not a readable file");
     }
-    Path key = servers.masterKey(shell);
+    Path key = servers.masterKey(context);
     boolean copied = !Files.exists(key);
-    servers.takeMasterKey(shell, shell.local(masterKey));
+    servers.importMasterKey(context, context.localPath(masterKey));
     String cluster = "";
     try {
       Map<String, Object> source =
           Json.object("backup", backup.toString(), "masterKey", key.toString());
-      cluster = servers.write(shell, source, SECONDS);
+      cluster = servers.write(context, source, TIMEOUT_SECONDS);
     } finally {
       if (copied && cluster.isEmpty()) {
         Files.delete(key); // do not leave a possibly wrong key behind
       }
     }
-    Terminal terminal = shell.terminal();
-    terminal.line("restored cluster " + cluster + " in " + servers.dir(shell));
-    servers.report(shell);
+    Terminal terminal = context.terminal();
+    terminal.line("restored cluster " + cluster + " in " + servers.dir(context));
+    servers.printNextSteps(context);
     terminal.line("users, permissions and revocations have reverted to the time of the backup;");
     terminal.line("all join tokens and access tokens are invalid");
     return ExitCode.DONE;

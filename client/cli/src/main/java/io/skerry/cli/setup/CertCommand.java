@@ -6,7 +6,7 @@ import picocli.CommandLine.Command;
 @Command(
     name = "cert",
     header = "Issue certificates offline to recover from expiry.",
-    subcommands = {CertifyCommand.class},
+    subcommands = {CertIssue.class},
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry cert issue --offline admin admin /tmp/renewed --master-key /safe/master.key \\",

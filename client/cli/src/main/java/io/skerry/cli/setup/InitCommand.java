@@ -19,7 +19,8 @@ import picocli.CommandLine.Option;
     name = "init",
     header = "Create a cluster: its CA, keys and metadata server directories.",
     description =
-        "Afterward, copy DIR/NAME and DIR/keys to the same paths on each metadata server's machine and run: skerry server metadata --config DIR/NAME/conf/metadata.yaml",
+        "Afterward, copy DIR/NAME and DIR/keys to the same paths on each metadata server's machine"
+            + " and run: skerry server metadata --config DIR/NAME/conf/metadata.yaml",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry init --dir /etc/skerry --metadata m1=10.0.0.1@a --metadata m2=10.0.0.2@a \\",
@@ -29,27 +30,31 @@ import picocli.CommandLine.Option;
     })
 public final class InitCommand implements Callable<Integer> {
   private static final int MAX_DATA_GROUPS = 256;
-  private static final int SECONDS = 60;
+  private static final int TIMEOUT_SECONDS = 60;
 
   @Mixin private final InitialServers servers = new InitialServers();
 
   @Option(names = "--name", paramLabel = "CLUSTER", description = "Cluster name (default: random).")
   private Optional<String> name = Optional.empty();
 
-  @Option(names = "--data-groups", paramLabel = "N", description = "Number of metadata groups (Raft groups) that store namespaces (default: 1).")
+  @Option(
+      names = "--data-groups",
+      paramLabel = "N",
+      description = "Number of metadata groups (Raft groups) that store namespaces (default: 1).")
   private int dataGroups = 1;
 
   @Option(
       names = "--master-key",
       paramLabel = "FILE",
       description =
-          "Use an existing master key file, such as one from skerry key add --transit (default: generate a key).")
+          "Use an existing master key file, such as one from skerry key add --transit (default:"
+              + " generate a key).")
   private Optional<String> masterKey = Optional.empty();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public InitCommand(CommandContext shell) {
-    this.shell = shell;
+  public InitCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
@@ -57,18 +62,18 @@ public final class InitCommand implements Callable<Integer> {
     if (dataGroups < 1 || dataGroups > MAX_DATA_GROUPS) {
       throw CommandException.usage("--data-groups must be between 1 and " + MAX_DATA_GROUPS);
     }
-    Path dir = servers.dir(shell);
+    Path dir = servers.dir(context);
     if (masterKey.isPresent()) {
-      servers.takeMasterKey(shell, shell.local(masterKey.get()));
+      servers.importMasterKey(context, context.localPath(masterKey.get()));
     }
-    Path key = servers.masterKey(shell);
+    Path key = servers.masterKey(context);
     Map<String, Object> values = Json.object("dataGroups", dataGroups, "masterKey", key.toString());
     name.ifPresent(chosen -> values.put("cluster", chosen));
-    String cluster = servers.write(shell, values, SECONDS);
-    Terminal terminal = shell.terminal();
+    String cluster = servers.write(context, values, TIMEOUT_SECONDS);
+    Terminal terminal = context.terminal();
     terminal.line("created cluster " + cluster + " in " + dir);
     terminal.line("master key file: " + key + "; keep a copy outside the cluster");
-    servers.report(shell);
+    servers.printNextSteps(context);
     terminal.line("then add storage nodes: skerry --as admin token create storage s1 --site a");
     return ExitCode.DONE;
   }

@@ -19,21 +19,22 @@ public final class InitRun {
   private InitRun() {}
 
   /// Runs `init` on a spec file and returns the cluster name.
-  public static String run(CommandContext shell, Path spec, int seconds) throws IOException {
+  public static String run(CommandContext context, Path spec, int timeoutSeconds)
+      throws IOException {
     List<String> command =
-        ServerJvm.command(shell, ServerRole.METADATA, List.of("init", "--spec", spec.toString()));
-    Path said = Files.createTempFile("skerry-init", ".log");
+        ServerJvm.command(context, ServerRole.METADATA, List.of("init", "--spec", spec.toString()));
+    Path outputFile = Files.createTempFile("skerry-init", ".log");
     try {
       Process process =
           new ProcessBuilder(command)
               .redirectErrorStream(true)
-              .redirectOutput(said.toFile())
+              .redirectOutput(outputFile.toFile())
               .start();
-      if (!process.waitFor(seconds, TimeUnit.SECONDS)) {
+      if (!process.waitFor(timeoutSeconds, TimeUnit.SECONDS)) {
         process.destroyForcibly();
-        throw CommandException.of("init timed out after " + seconds + " s");
+        throw CommandException.of("init timed out after " + timeoutSeconds + " s");
       }
-      String text = Files.readString(said);
+      String text = Files.readString(outputFile);
       Matcher matcher = CLUSTER.matcher(text);
       if (process.exitValue() != 0 || !matcher.find()) {
         List<String> lines = text.lines().filter(line -> !line.isBlank()).toList();
@@ -45,7 +46,7 @@ public final class InitRun {
       Thread.currentThread().interrupt();
       throw CommandException.of("interrupted");
     } finally {
-      Files.deleteIfExists(said);
+      Files.deleteIfExists(outputFile);
     }
   }
 }

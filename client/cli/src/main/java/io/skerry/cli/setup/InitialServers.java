@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 final class InitialServers {
   private static final Pattern SERVER =
       Pattern.compile("([a-z0-9-]+)=([^:@\\[]+|\\[[^@\\]]+])(?::([0-9]{1,5}))?(?:@([a-z0-9-]+))?");
-  private static final int PORT = 9400;
+  private static final int DEFAULT_PORT = 9400;
   static final int MAX_PORT = 65_533;
 
   @Option(
@@ -31,35 +31,37 @@ final class InitialServers {
       paramLabel = "NAME=HOST[:PORT][@SITE]",
       required = true,
       description =
-          "A metadata server; repeat for each. Three tolerate one failure, five tolerate two. Uses PORT (default: 9400) for gRPC, PORT+1 for join requests and PORT+2 for monitoring on the loopback address.")
+          "A metadata server; repeat for each. Three tolerate one failure, five tolerate two. Uses"
+              + " PORT (default: 9400) for gRPC, PORT+1 for join requests and PORT+2 for monitoring"
+              + " on the loopback address.")
   private List<String> metadata = List.of();
 
   @Option(names = "--dir", paramLabel = "DIR", description = "Output directory (default: skerry).")
   private String directory = "skerry";
 
   /// Returns the output directory.
-  Path dir(CommandContext shell) {
-    return shell.local(directory);
+  Path dir(CommandContext context) {
+    return context.localPath(directory);
   }
 
   /// Returns the path of the master key file in the output directory. It may not exist yet.
-  Path masterKey(CommandContext shell) {
-    return dir(shell).resolve("keys").resolve("master.key");
+  Path masterKey(CommandContext context) {
+    return dir(context).resolve("keys").resolve("master.key");
   }
 
   /// Copies an existing master key file into the output directory.
-  void takeMasterKey(CommandContext shell, Path given) throws IOException {
-    if (!Files.isReadable(given) || Files.isDirectory(given)) {
-      throw CommandException.of(given + ": not a readable file");
+  void importMasterKey(CommandContext context, Path source) throws IOException {
+    if (!Files.isReadable(source) || Files.isDirectory(source)) {
+      throw CommandException.of(source + ": not a readable file");
     }
-    Path key = masterKey(shell);
-    if (Files.exists(key) && Files.mismatch(key, given) >= 0) {
+    Path key = masterKey(context);
+    if (Files.exists(key) && Files.mismatch(key, source) >= 0) {
       throw CommandException.of(key + ": already contains a different key; choose another --dir");
     }
     if (!Files.exists(key)) {
-      NodeFiles.createPrivateDir(dir(shell));
-      NodeFiles.createPrivateDir(dir(shell).resolve("keys"));
-      NodeFiles.writePrivate(key, Files.readString(given));
+      NodeFiles.createPrivateDir(dir(context));
+      NodeFiles.createPrivateDir(dir(context).resolve("keys"));
+      NodeFiles.writePrivate(key, Files.readString(source));
     }
   }
 
@@ -67,13 +69,14 @@ final class InitialServers {
   ///
   /// @param values entries of the spec file, to which the servers and the administrator are added
   /// @return the cluster name
-  String write(CommandContext shell, Map<String, Object> values, int seconds) throws IOException {
-    Path dir = dir(shell);
+  String write(CommandContext context, Map<String, Object> values, int timeoutSeconds)
+      throws IOException {
+    Path dir = dir(context);
     Path admin = dir.resolve("admin");
     List<Object> servers = new ArrayList<>();
     List<String> addresses = new ArrayList<>();
     for (String text : metadata) {
-      servers.add(server(text, dir, addresses));
+      servers.add(parseServer(text, dir, addresses));
     }
     values.put("metadata", servers);
     values.put("admin", Json.object("name", "admin", "directory", admin.toString()));
@@ -81,23 +84,26 @@ final class InitialServers {
     NodeFiles.createPrivateDir(dir.resolve("keys"));
     Path spec = dir.resolve("init.yaml");
     Files.writeString(spec, Yaml.text(values));
-    String cluster = InitRun.run(shell, spec, seconds);
-    JoinedFiles.register(shell, new JoinedFiles.Entry(cluster, addresses, "admin", admin));
+    String cluster = InitRun.run(context, spec, timeoutSeconds);
+    IdentityRegistration.register(
+        context, new IdentityRegistration.Entry(cluster, addresses, "admin", admin));
     return cluster;
   }
 
-  private Object server(String text, Path dir, List<String> addresses) {
+  private Object parseServer(String text, Path dir, List<String> addresses) {
     Matcher matcher = SERVER.matcher(text);
     if (!matcher.matches()) {
       throw CommandException.usage(
-          "--metadata " + text + ": expected NAME=HOST[:PORT][@SITE], with any IPv6 address in brackets");
+          "--metadata "
+              + text
+              + ": expected NAME=HOST[:PORT][@SITE], with any IPv6 address in brackets");
     }
-    int port = matcher.group(3) == null ? PORT : Integer.parseInt(matcher.group(3));
+    int port = matcher.group(3) == null ? DEFAULT_PORT : Integer.parseInt(matcher.group(3));
     if (port < 1 || port > MAX_PORT) {
       throw CommandException.usage(
           "--metadata " + text + ": the port must be between 1 and " + MAX_PORT);
     }
-    String host = HostPort.bare(matcher.group(2));
+    String host = HostPort.stripBrackets(matcher.group(2));
     addresses.add(new HostPort(host, port).toString());
     return Json.object(
         "node",
@@ -119,13 +125,14 @@ final class InitialServers {
   }
 
   /// Prints instructions for starting the servers.
-  void report(CommandContext shell) {
-    Terminal terminal = shell.terminal();
-    terminal.line("identity admin added to " + ClientConfigFile.of(shell.surroundings()).path());
+  void printNextSteps(CommandContext context) {
+    Terminal terminal = context.terminal();
+    terminal.line(
+        "identity admin added to " + ClientConfigFile.of(context.processEnvironment()).path());
     terminal.line("next, run skerry server metadata --config FILE on each metadata server:");
     for (String text : metadata) {
       String node = text.substring(0, text.indexOf('='));
-      Path file = dir(shell).resolve(node).resolve("conf/metadata.yaml");
+      Path file = dir(context).resolve(node).resolve("conf/metadata.yaml");
       terminal.line("  " + node + ": " + file);
     }
   }

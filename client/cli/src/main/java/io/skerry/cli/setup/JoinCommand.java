@@ -38,7 +38,8 @@ import picocli.CommandLine.Parameters;
     name = "join",
     header = "Join a cluster with a token.",
     description =
-        "A user token adds an identity to your configuration file. A server token creates DIR/conf with the server's certificates and configuration.",
+        "A user token adds an identity to your configuration file. A server token creates DIR/conf"
+            + " with the server's certificates and configuration.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry join skj1.aGVsbG8...",
@@ -47,8 +48,8 @@ import picocli.CommandLine.Parameters;
       "              --master-key /etc/skerry/keys/master.key"
     })
 public final class JoinCommand implements Callable<Integer> {
-  private static final int SECONDS = 30;
-  private static final int PORT = 9410;
+  private static final int TIMEOUT_SECONDS = 30;
+  private static final int STORAGE_PORT = 9410;
   private static final int METADATA_PORT = 9400;
   private static final int WORKER_STATUS_PORT = 9422;
   private static final String LOOPBACK = "127.0.0.1";
@@ -68,14 +69,16 @@ public final class JoinCommand implements Callable<Integer> {
       names = "--host",
       paramLabel = "HOST",
       description =
-          "Host name or address that the server advertises (default: the local address used to reach the cluster). Unless this is a local IP address, the server listens on all interfaces.")
-  private Optional<String> chosenHost = Optional.empty();
+          "Host name or address that the server advertises (default: the local address used to"
+              + " reach the cluster). Unless this is a local IP address, the server listens on all"
+              + " interfaces.")
+  private Optional<String> hostOption = Optional.empty();
 
   @Option(
       names = "--port",
       paramLabel = "PORT",
       description = "gRPC port of the server (default: 9410, or 9400 for a metadata server).")
-  private Optional<Integer> chosenPort = Optional.empty();
+  private Optional<Integer> portOption = Optional.empty();
 
   @Option(
       names = "--join-port",
@@ -87,7 +90,8 @@ public final class JoinCommand implements Callable<Integer> {
       names = "--master-key",
       paramLabel = "FILE",
       description =
-          "Metadata servers only: path of the master key file (default: keys/master.key next to DIR).")
+          "Metadata servers only: path of the master key file (default: keys/master.key next to"
+              + " DIR).")
   private Optional<String> masterKey = Optional.empty();
 
   @Option(
@@ -103,19 +107,19 @@ public final class JoinCommand implements Callable<Integer> {
           "Monitoring port on the loopback address (default: PORT+2, or 9422 for a worker).")
   private Optional<Integer> statusPort = Optional.empty();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public JoinCommand(CommandContext shell) {
-    this.shell = shell;
+  public JoinCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    if (directory.isPresent() && Files.exists(shell.local(directory.get()).resolve("conf"))) {
+    if (directory.isPresent() && Files.exists(context.localPath(directory.get()).resolve("conf"))) {
       throw CommandException.of(directory.get() + ": already contains a conf directory");
     }
-    chosenHost = chosenHost.map(HostPort::bare);
-    if (Stream.of(chosenPort, joinPort, statusPort)
+    hostOption = hostOption.map(HostPort::stripBrackets);
+    if (Stream.of(portOption, joinPort, statusPort)
         .flatMap(Optional::stream)
         .anyMatch(port -> port < 1 || port > InitialServers.MAX_PORT)) {
       throw CommandException.usage("a port must be between 1 and " + InitialServers.MAX_PORT);
@@ -128,108 +132,113 @@ public final class JoinCommand implements Callable<Integer> {
     } catch (IllegalArgumentException e) {
       throw CommandException.usage(String.valueOf(e.getMessage()));
     }
-    Duration timeout = Duration.ofSeconds(shell.globals().timeoutSeconds().orElse(SECONDS));
-    PendingKey pending = PendingKey.of(shell, token);
-    JoinedIdentity identity = ask(pending, timeout);
-    if (Role.ofWord(identity.role()).filter(Role::server).isPresent()) {
-      server(identity);
+    Duration timeout =
+        Duration.ofSeconds(context.globals().timeoutSeconds().orElse(TIMEOUT_SECONDS));
+    PendingKey pending = PendingKey.of(context, token);
+    JoinedIdentity identity = requestIdentity(pending, timeout);
+    if (Role.parse(identity.role()).filter(Role::isServer).isPresent()) {
+      configureServer(identity);
     } else {
-      user(identity);
+      configureUser(identity);
     }
-    pending.forget();
+    pending.delete();
     return ExitCode.DONE;
   }
 
-  private JoinedIdentity ask(PendingKey pending, Duration timeout) throws IOException {
+  private JoinedIdentity requestIdentity(PendingKey pending, Duration timeout) throws IOException {
     try {
-      return JoinClient.join(token, pending.load(), chosenHost.stream().toList(), timeout);
+      return JoinClient.join(token, pending.loadOrCreate(), hostOption.stream().toList(), timeout);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.UNAVAILABLE) {
         throw new SkerryException(
             e.errorCode(), e.path(), e.getMessage() + "; it is safe to retry the same command", e);
       }
       if (e.errorCode() == ErrorCode.TOKEN_REFUSED) {
-        pending.forget(); // a retry cannot succeed
+        pending.delete(); // a retry cannot succeed
       }
       throw e;
     }
   }
 
-  private void server(JoinedIdentity identity) throws IOException {
+  private void configureServer(JoinedIdentity identity) throws IOException {
     // The token is now consumed, so tolerate missing or superfluous options rather than lose the
     // identity.
-    Path dir = shell.local(directory.orElse(identity.name()));
-    boolean worker = identity.role().equals(Role.WORKER.word());
-    int port = chosenPort.orElse(identity.founded().isPresent() ? METADATA_PORT : PORT);
-    String host = chosenHost.orElseGet(() -> toward(identity.metadataServers()));
+    Path dir = context.localPath(directory.orElse(identity.name()));
+    boolean worker = identity.role().equals(Role.WORKER.label());
+    int port = portOption.orElse(identity.bootstrap().isPresent() ? METADATA_PORT : STORAGE_PORT);
+    String host = hostOption.orElseGet(() -> localAddressFor(identity.metadataServers()));
     NodeFiles.Addresses addresses =
         new NodeFiles.Addresses(
-            listening(new HostPort(host, port)).toString(),
+            listenAddress(new HostPort(host, port)).toString(),
             new HostPort(host, port).toString(),
             LOOPBACK
                 + ':'
-                + statusPort.orElse(worker && chosenPort.isEmpty() ? WORKER_STATUS_PORT : port + 2),
+                + statusPort.orElse(worker && portOption.isEmpty() ? WORKER_STATUS_PORT : port + 2),
             new HostPort(host, joinPort.orElse(port + 1)).toString());
     Path key =
         masterKey
-            .map(shell::local)
+            .map(context::localPath)
             .orElseGet(() -> dir.resolveSibling("keys").resolve("master.key"));
     NodeFiles.writeServer(dir, identity, addresses, key, learner);
-    if (identity.founded().isPresent() && !Files.exists(key)) {
-      shell.terminal().line("copy the cluster's master key to " + key + ", mode 0600");
+    if (identity.bootstrap().isPresent() && !Files.exists(key)) {
+      context.terminal().line("copy the cluster's master key to " + key + ", mode 0600");
     }
     Path config = dir.resolve("conf").resolve(identity.role() + ".yaml");
-    shell.terminal().line("joined " + identity.cluster() + " as " + identity.name());
+    context.terminal().line("joined " + identity.cluster() + " as " + identity.name());
     if (!worker) {
-      shell.terminal().line("advertised address: " + addresses.advertise());
+      context.terminal().line("advertised address: " + addresses.advertise());
     }
-    shell
+    context
         .terminal()
         .line(
-            "start the server with: " + shell.command() + " server " + identity.role() + " --config " + config);
+            "start the server with: "
+                + context.command()
+                + " server "
+                + identity.role()
+                + " --config "
+                + config);
   }
 
   /// Returns the local address that routes to one of the servers. Sends no packets.
-  private static String toward(List<String> servers) {
-    List<InetAddress> own = new ArrayList<>();
+  private static String localAddressFor(List<String> servers) {
+    List<InetAddress> localAddresses = new ArrayList<>();
     for (String server : servers) {
       try (DatagramSocket socket = new DatagramSocket()) {
         socket.connect(HostPort.parse(server).socketAddress());
-        own.add(socket.getLocalAddress());
+        localAddresses.add(socket.getLocalAddress());
       } catch (SocketException e) {
         // Try the next server.
       }
     }
-    return own.stream()
+    return localAddresses.stream()
         .min(Comparator.comparing(InetAddress::isLoopbackAddress)) // prefer non-loopback
-        .orElseThrow(
-            () -> CommandException.of("no route to " + servers + "; retry with --host"))
+        .orElseThrow(() -> CommandException.of("no route to " + servers + "; retry with --host"))
         .getHostAddress();
   }
 
   /// Returns the advertised address if it is certainly local, or else the wildcard address. An
   /// address may be behind NAT, and a host name may move or map to loopback in `/etc/hosts`.
-  static HostPort listening(HostPort advertised) throws SocketException {
+  static HostPort listenAddress(HostPort advertised) throws SocketException {
     Optional<InetAddress> literal = advertised.literal();
-    boolean here =
+    boolean local =
         literal.isPresent()
             ? literal.get().isLoopbackAddress()
                 || NetworkInterface.getByInetAddress(literal.get()) != null
             : advertised.host().equals("localhost");
-    return here ? advertised : new HostPort("0.0.0.0", advertised.port());
+    return local ? advertised : new HostPort("0.0.0.0", advertised.port());
   }
 
-  private void user(JoinedIdentity identity) throws IOException {
-    Path config = ClientConfigFile.of(shell.surroundings()).path().toAbsolutePath();
+  private void configureUser(JoinedIdentity identity) throws IOException {
+    Path config = ClientConfigFile.of(context.processEnvironment()).path().toAbsolutePath();
     Path dir =
         config.resolveSibling("identities").resolve(identity.cluster()).resolve(identity.name());
     NodeFiles.writeIdentity(dir, identity);
-    JoinedFiles.register(
-        shell,
-        new JoinedFiles.Entry(
+    IdentityRegistration.register(
+        context,
+        new IdentityRegistration.Entry(
             identity.cluster(), identity.metadataServers(), identity.name(), dir));
-    shell.terminal().line("joined " + identity.cluster() + " as " + identity.name());
-    shell.terminal().line("configuration file: " + config);
+    context.terminal().line("joined " + identity.cluster() + " as " + identity.name());
+    context.terminal().line("configuration file: " + config);
   }
 
   /// Reads only the first non-empty line, so that a pasted token does not need to be followed by

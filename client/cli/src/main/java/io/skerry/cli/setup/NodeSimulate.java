@@ -28,7 +28,8 @@ import picocli.CommandLine.Option;
     name = "simulate",
     header = "Estimate data movement from adding or draining storage nodes.",
     description = {
-      "Runs the servers' placement planners on the current cluster or, with --nodes, a hypothetical",
+      "Runs the servers' placement planners on the current cluster or, with --nodes, a"
+          + " hypothetical",
       "one. Changes nothing. Assumes that data is spread evenly over placement groups.",
       "Simulating 10,000 nodes takes about a minute."
     },
@@ -53,42 +54,61 @@ public final class NodeSimulate implements Callable<Integer> {
   @Option(names = "--drain", split = ",", paramLabel = "NODE", description = "Nodes to drain.")
   private List<String> drain = new ArrayList<>();
 
-  @Option(names = "--nodes", paramLabel = "N", description = "Simulate a hypothetical cluster with storage nodes s1 to sN.")
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "Simulate a hypothetical cluster with storage nodes s1 to sN.")
   private int nodes;
 
-  @Option(names = "--sites", paramLabel = "N", description = "With --nodes: number of sites (default: 1).")
+  @Option(
+      names = "--sites",
+      paramLabel = "N",
+      description = "With --nodes: number of sites (default: 1).")
   private int sites = 1;
 
-  @Option(names = "--racks", paramLabel = "N", description = "With --nodes: racks per site (default: 1).")
+  @Option(
+      names = "--racks",
+      paramLabel = "N",
+      description = "With --nodes: racks per site (default: 1).")
   private int racks = 1;
 
-  @Option(names = "--capacity", paramLabel = "SIZE", description = "With --nodes: capacity per node (default: 10T).")
+  @Option(
+      names = "--capacity",
+      paramLabel = "SIZE",
+      description = "With --nodes: capacity per node (default: 10T).")
   private String capacity = "10T";
 
-  @Option(names = "--used", paramLabel = "PERCENT", description = "With --nodes: percentage of capacity used (default: 50).")
+  @Option(
+      names = "--used",
+      paramLabel = "PERCENT",
+      description = "With --nodes: percentage of capacity used (default: 50).")
   private int used = 50;
 
-  @Option(names = "--replicas", paramLabel = "N", description = "Replicas of each chunk (default: 3).")
+  @Option(
+      names = "--replicas",
+      paramLabel = "N",
+      description = "Replicas of each chunk (default: 3).")
   private Optional<Integer> replicas = Optional.empty();
 
   @Option(
       names = "--site-replicas",
       paramLabel = "SITE=N,...",
       description =
-          "Constrain all data to these sites, like skerry namespace create --sites. Nodes at other sites are ignored.")
-  private Optional<String> bound = Optional.empty();
+          "Constrain all data to these sites, like skerry namespace create --sites. Nodes at other"
+              + " sites are ignored.")
+  private Optional<String> siteReplicas = Optional.empty();
 
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public NodeSimulate(CommandContext shell) {
-    this.shell = shell;
+  public NodeSimulate(CommandContext context) {
+    this.context = context;
   }
 
   /// A storage node in the simulation. Sizes are in bytes.
-  private record Place(String name, String site, String rack, long capacity, long used) {}
+  private record SimulatedNode(String name, String site, String rack, long capacity, long used) {}
 
   @Override
   public Integer call() throws IOException {
@@ -96,7 +116,7 @@ public final class NodeSimulate implements Callable<Integer> {
     Path spec = Files.createTempFile("skerry-simulate", ".json");
     try {
       Files.writeString(spec, text);
-      MetadataTool.run(shell, List.of("simulate", "--spec", spec.toString()));
+      MetadataTool.run(context, List.of("simulate", "--spec", spec.toString()));
       return ExitCode.DONE;
     } finally {
       Files.deleteIfExists(spec);
@@ -109,49 +129,52 @@ public final class NodeSimulate implements Callable<Integer> {
       throw CommandException.usage("--nodes and --add must be between 0 and " + MAX_NODES);
     }
     if (sites < 1 || racks < 1 || replicas.orElse(1) < 1 || used < 0 || used > 100) {
-      throw CommandException.usage("--sites, --racks and --replicas must be at least 1, and --used between 0 and 100");
+      throw CommandException.usage(
+          "--sites, --racks and --replicas must be at least 1, and --used between 0 and 100");
     }
-    if (replicas.isPresent() && bound.isPresent()) {
+    if (replicas.isPresent() && siteReplicas.isPresent()) {
       throw CommandException.usage("--site-replicas and --replicas are mutually exclusive");
     }
-    SiteReplicas where = bound.map(SiteReplicasFormat::parse).orElse(SiteReplicas.ANYWHERE);
-    List<Place> all = nodes > 0 ? made() : ofCluster();
-    List<Place> there = all.stream().filter(place -> where.allows(place.site())).toList();
-    if (there.isEmpty()) {
+    SiteReplicas constraint =
+        siteReplicas.map(SiteReplicasFormat::parse).orElse(SiteReplicas.ANYWHERE);
+    List<SimulatedNode> all = nodes > 0 ? syntheticNodes() : clusterNodes();
+    List<SimulatedNode> eligible =
+        all.stream().filter(node -> constraint.allows(node.site())).toList();
+    if (eligible.isEmpty()) {
       throw CommandException.of(
           all.isEmpty()
               ? "the cluster has no storage nodes; use --nodes N to simulate some"
               : "no storage nodes at these sites; available sites: "
-                  + String.join(", ", all.stream().map(Place::site).distinct().toList()));
+                  + String.join(", ", all.stream().map(SimulatedNode::site).distinct().toList()));
     }
-    return spec(there, where);
+    return spec(eligible, constraint);
   }
 
-  private List<Place> made() {
-    long bytes = Quantity.bytes(capacity);
-    List<Place> made = new ArrayList<>(nodes);
+  private List<SimulatedNode> syntheticNodes() {
+    long bytes = Quantity.parseBytes(capacity);
+    List<SimulatedNode> result = new ArrayList<>(nodes);
     for (int i = 0; i < nodes; i++) {
-      made.add(place(i, bytes, bytes / 100 * used));
+      result.add(syntheticNode(i, bytes, bytes / 100 * used));
     }
-    return made;
+    return result;
   }
 
-  private Place place(int number, long bytes, long usedBytes) {
-    String site = "site" + (1 + number % sites);
-    return new Place(
-        "s" + (number + 1), site, "r" + (1 + number / sites % racks), bytes, usedBytes);
+  private SimulatedNode syntheticNode(int index, long bytes, long usedBytes) {
+    String site = "site" + (1 + index % sites);
+    return new SimulatedNode(
+        "s" + (index + 1), site, "r" + (1 + index / sites % racks), bytes, usedBytes);
   }
 
-  private List<Place> ofCluster() throws IOException {
+  private List<SimulatedNode> clusterNodes() throws IOException {
     ClusterDescription description;
-    try (Skerry skerry = new Connections(shell).open()) {
+    try (Skerry skerry = new Connections(context).open()) {
       description = skerry.cluster().describe();
     }
     return description.nodes().stream()
         .filter(node -> node.role().equals("storage") && node.capacityBytes() > 0)
         .map(
             node ->
-                new Place(
+                new SimulatedNode(
                     node.name(),
                     node.site(),
                     node.rack(),
@@ -160,64 +183,80 @@ public final class NodeSimulate implements Callable<Integer> {
         .toList();
   }
 
-  private Map<String, Object> spec(List<Place> there, SiteReplicas where) throws CommandException {
-    Set<String> going = new HashSet<>(drain);
+  private Map<String, Object> spec(List<SimulatedNode> eligible, SiteReplicas constraint)
+      throws CommandException {
+    Set<String> toDrain = new HashSet<>(drain);
     List<Map<String, Object>> all = new ArrayList<>();
-    for (Place place : there) {
-      all.add(entry(place, going.remove(place.name()) ? "drained" : "none"));
+    for (SimulatedNode node : eligible) {
+      all.add(entry(node, toDrain.remove(node.name()) ? "drained" : "none"));
     }
-    if (!going.isEmpty()) {
-      String at = where.anywhere() ? "" : " at these sites";
+    if (!toDrain.isEmpty()) {
+      String scope = constraint.isUnconstrained() ? "" : " at these sites";
       throw CommandException.of(
-          "no storage node " + String.join(", ", going) + at + "; see: skerry node list");
+          "no storage node " + String.join(", ", toDrain) + scope + "; see: skerry node list");
     }
-    List<Place> models = models(there, where);
+    List<SimulatedNode> templates = templates(eligible, constraint);
     for (int i = 0; i < add; i++) {
-      Place like = models.get(i % models.size());
+      SimulatedNode template = templates.get(i % templates.size());
       all.add(
-          entry(new Place("new" + (i + 1), like.site(), like.rack(), like.capacity(), 0), "added"));
+          entry(
+              new SimulatedNode(
+                  "new" + (i + 1), template.site(), template.rack(), template.capacity(), 0),
+              "added"));
     }
-    int each = where.anywhere() ? replicas.orElse(REPLICAS) : where.ofReplicas().size();
+    int replicaCount =
+        constraint.isUnconstrained() ? replicas.orElse(REPLICAS) : constraint.replicaSites().size();
     Map<String, Object> spec =
         Json.object(
             "contentBytes",
-            there.stream().mapToLong(Place::used).sum() / each,
+            eligible.stream().mapToLong(SimulatedNode::used).sum() / replicaCount,
             "output",
             json ? "json" : "table",
             "nodes",
             all);
-    spec.putAll(where.anywhere() ? Json.object("replicas", each) : Json.object("sites", where));
+    spec.putAll(
+        constraint.isUnconstrained()
+            ? Json.object("replicas", replicaCount)
+            : Json.object("sites", constraint));
     return spec;
   }
 
   /// Returns templates for the added nodes, located at the site and rack that `--site` names, if
   /// any. That site or rack may be new.
-  private List<Place> models(List<Place> there, SiteReplicas where) {
-    if (add == 0 || shell.globals().site().isEmpty()) {
-      return there;
+  private List<SimulatedNode> templates(List<SimulatedNode> eligible, SiteReplicas constraint) {
+    if (add == 0 || context.globals().site().isEmpty()) {
+      return eligible;
     }
-    String[] named = shell.globals().site().get().split("/", 2);
-    String site = named[0];
-    if (!where.allows(site)) {
+    String[] location = context.globals().site().get().split("/", 2);
+    String site = location[0];
+    if (!constraint.allows(site)) {
       throw CommandException.usage(
-          "nodes at site " + site + " would receive no data under the site constraint " + where);
+          "nodes at site "
+              + site
+              + " would receive no data under the site constraint "
+              + constraint);
     }
-    List<Place> near = there.stream().filter(place -> place.site().equals(site)).toList();
-    return (near.isEmpty() ? there : near)
+    List<SimulatedNode> atSite =
+        eligible.stream().filter(node -> node.site().equals(site)).toList();
+    return (atSite.isEmpty() ? eligible : atSite)
         .stream()
             .map(
-                like ->
-                    new Place(
-                        "", site, named.length > 1 ? named[1] : like.rack(), like.capacity(), 0))
+                template ->
+                    new SimulatedNode(
+                        "",
+                        site,
+                        location.length > 1 ? location[1] : template.rack(),
+                        template.capacity(),
+                        0))
             .toList();
   }
 
-  private static Map<String, Object> entry(Place place, String change) {
+  private static Map<String, Object> entry(SimulatedNode node, String change) {
     return Json.object(
-        "name", place.name(),
-        "site", place.site(),
-        "rack", place.rack(),
-        "capacityBytes", place.capacity(),
+        "name", node.name(),
+        "site", node.site(),
+        "rack", node.rack(),
+        "capacityBytes", node.capacity(),
         "change", change);
   }
 }

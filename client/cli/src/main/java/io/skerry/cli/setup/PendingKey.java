@@ -29,15 +29,15 @@ final class PendingKey {
   }
 
   /// Returns the pending key for a token. The file name is a hash and does not reveal the token.
-  static PendingKey of(CommandContext shell, String token) {
+  static PendingKey of(CommandContext context, String token) {
     byte[] digest = sha256(token.strip().getBytes(StandardCharsets.UTF_8));
     String name = HexFormat.of().formatHex(digest, 0, NAME_BYTES) + ".pem";
-    Path config = ClientConfigFile.of(shell.surroundings()).path().toAbsolutePath();
+    Path config = ClientConfigFile.of(context.processEnvironment()).path().toAbsolutePath();
     return new PendingKey(config.resolveSibling("joining").resolve(name));
   }
 
   /// Loads the key, or generates and saves one.
-  JoinKey load() throws IOException {
+  JoinKey loadOrCreate() throws IOException {
     if (Files.exists(file)) {
       try {
         return JoinKey.parse(Files.readString(file));
@@ -52,14 +52,14 @@ final class PendingKey {
     JoinKey key = JoinKey.create();
     Path dir = file.resolveSibling("");
     NodeFiles.createPrivateDir(dir);
-    Path fresh = file.resolveSibling(file.getFileName() + ".new");
-    NodeFiles.writePrivate(fresh, key.pem());
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE);
+    Path temporary = file.resolveSibling(file.getFileName() + ".new");
+    NodeFiles.writePrivate(temporary, key.pem());
+    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
     return key;
   }
 
   /// Deletes the key file once no retry can need it.
-  void forget() throws IOException {
+  void delete() throws IOException {
     Files.deleteIfExists(file);
   }
 

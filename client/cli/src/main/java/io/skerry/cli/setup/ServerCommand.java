@@ -17,7 +17,8 @@ import picocli.CommandLine.Parameters;
     name = "server",
     header = "Run one server in the foreground.",
     description =
-        "Set SKERRY_SERVER_HEAP for the heap size (default: 512m) and SKERRY_SERVER_OPTS for other JVM options.",
+        "Set SKERRY_SERVER_HEAP for the heap size (default: 512m) and SKERRY_SERVER_OPTS for other"
+            + " JVM options.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry server standalone --dir /var/lib/skerry     (see: skerry server standalone --help)",
@@ -30,27 +31,32 @@ public final class ServerCommand implements Callable<Integer> {
       description = "metadata, storage, worker, or standalone for all three in one process.")
   private String role = "";
 
-  @Option(names = "--config", paramLabel = "FILE", required = true, description = "Server configuration file.")
+  @Option(
+      names = "--config",
+      paramLabel = "FILE",
+      required = true,
+      description = "Server configuration file.")
   private String config = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public ServerCommand(CommandContext shell) {
-    this.shell = shell;
+  public ServerCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    ServerRole wanted = ServerRole.of(role);
-    Path file = shell.local(config);
+    ServerRole serverRole = ServerRole.of(role);
+    Path file = context.localPath(config);
     if (!Files.isReadable(file)) {
       throw CommandException.of(config + ": No such file or directory");
     }
-    List<String> command = ServerJvm.command(shell, wanted, List.of("--config", file.toString()));
+    List<String> command =
+        ServerJvm.command(context, serverRole, List.of("--config", file.toString()));
     ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-    HugePages.ofMachine().askFor(wanted, builder.environment());
+    HugePages.detect().configure(serverRole, builder.environment());
     Process process = builder.start();
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> end(process), "stop-server"));
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> stopAndWait(process), "stop-server"));
     try {
       return process.waitFor();
     } catch (InterruptedException e) {
@@ -61,7 +67,7 @@ public final class ServerCommand implements Callable<Integer> {
   }
 
   /// Waits for the server to exit, so that it does not outlive this process.
-  private static void end(Process process) {
+  private static void stopAndWait(Process process) {
     process.destroy();
     try {
       process.waitFor();

@@ -18,7 +18,7 @@ public final class ServerJvm {
   /// Environment variable with additional JVM options.
   public static final String OPTIONS = "SKERRY_SERVER_OPTS";
 
-  private static final String HEAP_DEFAULT = "512m";
+  private static final String DEFAULT_HEAP = "512m";
   private static final List<String> FLAGS =
       List.of(
           "--enable-native-access=ALL-UNNAMED",
@@ -30,8 +30,8 @@ public final class ServerJvm {
 
   /// Limits inlining, because a metadata server's deep call chains otherwise take seconds to
   /// recompile whenever the workload changes. Starts with the full heap to reduce GC pauses (ADR
-  /// 0112).
-  private static final List<String> METADATA =
+  /// 0032).
+  private static final List<String> METADATA_FLAGS =
       List.of(
           "-XX:FreqInlineSize=100",
           "-XX:InlineSmallCode=800",
@@ -41,9 +41,9 @@ public final class ServerJvm {
   /// Single-threaded, because many small servers share the machine.
   private static final String COLLECTOR = "-XX:+UseSerialGC";
 
-  private static final Pattern COLLECTOR_CHOSEN = Pattern.compile("-XX:[+]Use[A-Za-z0-9]*GC");
+  private static final Pattern COLLECTOR_OPTION = Pattern.compile("-XX:[+]Use[A-Za-z0-9]*GC");
 
-  private static final Pattern COMPILER_CHOSEN = Pattern.compile("-XX:[+-]?(Tier|Compil).*");
+  private static final Pattern COMPILER_OPTION = Pattern.compile("-XX:[+-]?(Tier|Compil).*");
 
   /// Uses only C1, with low thresholds. Local servers are usually short-lived and share few CPUs,
   /// so C2 compilation would not pay off.
@@ -72,7 +72,7 @@ public final class ServerJvm {
           "-XX:Tier4BackEdgeThreshold=5000");
 
   /// Suppresses warnings about a cache from a different JDK or build, which the JVM simply ignores.
-  private static final String SILENT = "-Xlog:aot=off,cds=off,aot*=off,cds*=off";
+  private static final String NO_AOT_LOGGING = "-Xlog:aot=off,cds=off,aot*=off,cds*=off";
 
   private ServerJvm() {}
 
@@ -80,72 +80,72 @@ public final class ServerJvm {
   ///
   /// @param arguments the arguments of the main class
   public static List<String> command(
-      CommandContext shell, ServerRole role, List<String> arguments) {
-    List<String> own = options(shell);
+      CommandContext context, ServerRole role, List<String> arguments) {
+    List<String> userOptions = userOptions(context);
     List<String> options = new ArrayList<>();
     // RSA key generation in `init` is several times slower without the optimizing compiler.
-    if (!chosen(own, COMPILER_CHOSEN) && !arguments.contains("init")) {
+    if (!hasOption(userOptions, COMPILER_OPTION) && !arguments.contains("init")) {
       options.addAll(role == ServerRole.WORKER ? CIPHERS_FIRST : QUICK_COMPILER);
     }
-    Path cache = cache(shell, role);
-    if (fits(cache, libraries(shell).resolve(role.word()))) {
-      options.addAll(List.of("-XX:AOTCache=" + cache, SILENT));
+    Path cache = cache(context, role);
+    if (isCacheCurrent(cache, libraries(context).resolve(role.label()))) {
+      options.addAll(List.of("-XX:AOTCache=" + cache, NO_AOT_LOGGING));
     }
-    return command(shell, role, options, arguments);
+    return command(context, role, options, arguments);
   }
 
   /// Returns the command line of a training run, which writes an AOT cache on exit.
-  public static List<String> recording(
-      CommandContext shell, ServerRole role, Path cache, List<String> arguments) {
+  public static List<String> trainingCommand(
+      CommandContext context, ServerRole role, Path cache, List<String> arguments) {
     List<String> options = new ArrayList<>(EAGER_COMPILER);
     options.add("-XX:AOTCacheOutput=" + cache);
-    return command(shell, role, options, arguments);
+    return command(context, role, options, arguments);
   }
 
   /// Returns whether the cache is newer than the installed jars. The JVM's own check compares only
   /// sizes and modification times, which can be identical across builds of one version.
-  private static boolean fits(Path cache, Path jars) {
+  private static boolean isCacheCurrent(Path cache, Path jars) {
     try {
-      FileTime placed = (FileTime) Files.getAttribute(jars, "unix:ctime");
-      return Files.isReadable(cache) && Files.getLastModifiedTime(cache).compareTo(placed) > 0;
+      FileTime installedAt = (FileTime) Files.getAttribute(jars, "unix:ctime");
+      return Files.isReadable(cache) && Files.getLastModifiedTime(cache).compareTo(installedAt) > 0;
     } catch (IOException | UnsupportedOperationException e) {
       return false;
     }
   }
 
   /// Returns the path of a role's AOT cache.
-  public static Path cache(CommandContext shell, ServerRole role) {
-    return libraries(shell).resolve(role.word() + ".aot");
+  public static Path cache(CommandContext context, ServerRole role) {
+    return libraries(context).resolve(role.label() + ".aot");
   }
 
   /// Returns the user's JVM options, which override the defaults here.
-  private static List<String> options(CommandContext shell) {
-    return shell.variable(OPTIONS).map(o -> List.of(o.split(" +"))).orElse(List.of());
+  private static List<String> userOptions(CommandContext context) {
+    return context.variable(OPTIONS).map(o -> List.of(o.split(" +"))).orElse(List.of());
   }
 
-  private static boolean chosen(List<String> options, Pattern kind) {
+  private static boolean hasOption(List<String> options, Pattern kind) {
     return options.stream().anyMatch(option -> kind.matcher(option).matches());
   }
 
   private static List<String> command(
-      CommandContext shell, ServerRole role, List<String> options, List<String> arguments) {
-    List<String> own = options(shell);
+      CommandContext context, ServerRole role, List<String> options, List<String> arguments) {
+    List<String> userOptions = userOptions(context);
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.add("-Xmx" + shell.variable("SKERRY_SERVER_HEAP").orElse(HEAP_DEFAULT));
+    command.add("-Xmx" + context.variable("SKERRY_SERVER_HEAP").orElse(DEFAULT_HEAP));
     command.addAll(FLAGS);
-    command.addAll(HugePages.ofMachine().options());
+    command.addAll(HugePages.detect().jvmOptions());
     if (role == ServerRole.METADATA) {
-      command.addAll(METADATA);
+      command.addAll(METADATA_FLAGS);
     }
-    if (!chosen(own, COLLECTOR_CHOSEN)) {
+    if (!hasOption(userOptions, COLLECTOR_OPTION)) {
       command.add(COLLECTOR);
     }
     command.addAll(options);
-    command.add("-Djava.library.path=" + libraries(shell).resolve("native"));
-    command.addAll(own);
+    command.add("-Djava.library.path=" + libraries(context).resolve("native"));
+    command.addAll(userOptions);
     command.add("-cp");
-    command.add(classPath(libraries(shell).resolve(role.word())));
+    command.add(classPath(libraries(context).resolve(role.label())));
     command.add(role.mainClass());
     command.addAll(arguments);
     return command;
@@ -162,7 +162,7 @@ public final class ServerJvm {
     }
   }
 
-  private static Path libraries(CommandContext shell) {
-    return shell.distributionOrFail().resolve("lib");
+  private static Path libraries(CommandContext context) {
+    return context.distributionOrFail().resolve("lib");
   }
 }

@@ -28,19 +28,20 @@ public record CommandContext(
   }
 
   /// Returns the parts of this context that the client library needs.
-  public ProcessEnvironment surroundings() {
+  public ProcessEnvironment processEnvironment() {
     return new ProcessEnvironment(environment, directory, home);
   }
 
   /// Returns a copy with an additional environment variable.
-  public CommandContext with(String name, String value) {
-    Map<String, String> more = new HashMap<>(environment);
-    more.put(name, value);
-    return new CommandContext(globals, terminal, Map.copyOf(more), directory, home, distribution);
+  public CommandContext withVariable(String name, String value) {
+    Map<String, String> variables = new HashMap<>(environment);
+    variables.put(name, value);
+    return new CommandContext(
+        globals, terminal, Map.copyOf(variables), directory, home, distribution);
   }
 
   /// Returns a copy with the global options reset, for running another command line.
-  public CommandContext another() {
+  public CommandContext withFreshOptions() {
     return new CommandContext(
         new GlobalOptions(), terminal, environment, directory, home, distribution);
   }
@@ -64,7 +65,7 @@ public record CommandContext(
   }
 
   /// Resolves a local path against the working directory.
-  public Path local(String path) {
+  public Path localPath(String path) {
     return directory.resolve(path).normalize();
   }
 }

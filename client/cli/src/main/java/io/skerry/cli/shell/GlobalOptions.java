@@ -25,7 +25,8 @@ public final class GlobalOptions {
       paramLabel = "SITE",
       scope = ScopeType.INHERIT,
       description =
-          "Location of this client (SITE or SITE/RACK), used to read the nearest replica and minimize cross-site traffic.")
+          "Location of this client (SITE or SITE/RACK), used to read the nearest replica and"
+              + " minimize cross-site traffic.")
   private Optional<String> site = Optional.empty();
 
   @Option(

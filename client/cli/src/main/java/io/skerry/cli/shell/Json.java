@@ -44,23 +44,23 @@ public final class Json {
   }
 
   private void fields(Map<?, ?> map) {
-    char before = '{';
+    char separator = '{';
     for (Map.Entry<?, ?> entry : map.entrySet()) {
-      text.append(before);
+      text.append(separator);
       string(String.valueOf(entry.getKey()));
       text.append(':');
       value(entry.getValue());
-      before = ',';
+      separator = ',';
     }
     text.append(map.isEmpty() ? "{}" : "}");
   }
 
   private void elements(List<?> list) {
-    char before = '[';
+    char separator = '[';
     for (Object element : list) {
-      text.append(before);
+      text.append(separator);
       value(element);
-      before = ',';
+      separator = ',';
     }
     text.append(list.isEmpty() ? "[]" : "]");
   }

@@ -13,7 +13,7 @@ public final class Quantity {
   private Quantity() {}
 
   /// Formats a size as `ls -h` does: 0, 512, 1.5K, 20M.
-  public static String ofBytes(long bytes) {
+  public static String formatBytes(long bytes) {
     if (bytes < UNIT) {
       return Long.toString(bytes);
     }
@@ -31,7 +31,7 @@ public final class Quantity {
   /// Parses a size such as `10`, `4K`, `1.5M` or `2GiB`.
   ///
   /// @throws CommandException if the text is invalid
-  public static long bytes(String text) {
+  public static long parseBytes(String text) {
     try {
       return Units.parseSize(text);
     } catch (IllegalArgumentException e) {
@@ -42,13 +42,14 @@ public final class Quantity {
   /// Parses a positive size, or `none`, for which it returns 0.
   ///
   /// @throws CommandException if the text is invalid
-  public static long limit(String text) {
+  public static long parseLimit(String text) {
     if (text.equals(NO_LIMIT)) {
       return 0;
     }
-    long limit = bytes(text);
+    long limit = parseBytes(text);
     if (limit == 0) {
-      throw CommandException.usage("a limit must be positive; to remove it, use \"" + NO_LIMIT + '"');
+      throw CommandException.usage(
+          "a limit must be positive; to remove it, use \"" + NO_LIMIT + '"');
     }
     return limit;
   }
@@ -56,7 +57,7 @@ public final class Quantity {
   /// Parses a duration such as `90s`, `30m`, `12h` or `7d`.
   ///
   /// @throws CommandException if the text is invalid or not a whole number of seconds
-  public static Duration duration(String text) {
+  public static Duration parseDuration(String text) {
     Duration duration;
     try {
       duration = Units.parseDuration(text);
@@ -70,12 +71,12 @@ public final class Quantity {
   }
 
   /// Formats a duration in the syntax of [#parseDuration].
-  public static String ofDuration(Duration time) {
+  public static String formatDuration(Duration time) {
     return Units.formatDuration(time.withNanos(0));
   }
 
   /// Formats seconds with a precision that suits the magnitude: 0.08 s, 2.4 s, 31 s.
-  public static String seconds(double seconds) {
+  public static String formatSeconds(double seconds) {
     if (seconds < 1) {
       return String.format(Locale.ROOT, "%.2f s", seconds);
     }

@@ -33,24 +33,24 @@ public final class Terminal {
 
   /// Prints a line to standard output.
   public void line(String text) {
-    out.print(shown(text));
+    out.print(sanitize(text));
     out.print('\n');
   }
 
   /// Replaces control characters if the output is a TTY, so that untrusted file names cannot inject
   /// escape sequences. Piped output is unchanged.
-  public String shown(String text) {
-    return interactive ? harmless(text) : text;
+  public String sanitize(String text) {
+    return interactive ? replaceControlCharacters(text) : text;
   }
 
-  private static String harmless(String text) {
-    char[] signs = text.toCharArray();
-    for (int i = 0; i < signs.length; i++) {
-      if (Character.isISOControl(signs[i]) && signs[i] != '\n' && signs[i] != '\t') {
-        signs[i] = '?';
+  private static String replaceControlCharacters(String text) {
+    char[] chars = text.toCharArray();
+    for (int i = 0; i < chars.length; i++) {
+      if (Character.isISOControl(chars[i]) && chars[i] != '\n' && chars[i] != '\t') {
+        chars[i] = '?';
       }
     }
-    return new String(signs);
+    return new String(chars);
   }
 
   /// Prints a line to standard output and flushes it.
@@ -67,14 +67,15 @@ public final class Terminal {
   /// Prints `skerry: text` to standard error as a single line.
   public void error(String text) {
     flush();
-    err.print("skerry: " + harmless(text.replace('\n', ' ').replace('\r', ' ')) + '\n');
+    err.print(
+        "skerry: " + replaceControlCharacters(text.replace('\n', ' ').replace('\r', ' ')) + '\n');
     err.flush();
   }
 
   /// Prints an informational line to standard error.
   public void note(String text) {
     flush();
-    err.print(harmless(text) + '\n');
+    err.print(replaceControlCharacters(text) + '\n');
     err.flush();
   }
 
@@ -83,12 +84,12 @@ public final class Terminal {
   }
 
   /// Returns whether writing to standard output has failed, for example on a broken pipe.
-  public boolean broken() {
+  public boolean hasOutputError() {
     return out.checkError();
   }
 
   /// Returns whether the output is a TTY.
-  public boolean interactive() {
+  public boolean isInteractive() {
     return interactive;
   }
 }

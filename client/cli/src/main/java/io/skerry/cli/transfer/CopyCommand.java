@@ -38,7 +38,8 @@ public final class CopyCommand implements Callable<Integer> {
 
   @Option(
       names = "--reflink",
-      description = "Create copy-on-write clones instead of copying data. Works within a namespace.")
+      description =
+          "Create copy-on-write clones instead of copying data. Works within a namespace.")
   private boolean reflink;
 
   @Parameters(
@@ -47,10 +48,10 @@ public final class CopyCommand implements Callable<Integer> {
       description = "Paths to copy, followed by the destination.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public CopyCommand(CommandContext shell) {
-    this.shell = shell;
+  public CopyCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
@@ -59,18 +60,18 @@ public final class CopyCommand implements Callable<Integer> {
     RemotePath target = all.removeLast();
     List<RemotePath> sources = List.copyOf(all);
     all.add(target);
-    try (Skerry skerry = new Connections(shell).open(all)) {
+    try (Skerry skerry = new Connections(context).open(all)) {
       FileSystem files = skerry.files();
-      Optional<FileStatus> into = OverwritePolicy.into(files, target, sources.size());
-      TransferJob job = new TransferJob(shell, options, "copied");
+      Optional<FileStatus> into = OverwritePolicy.targetDirectory(files, target, sources.size());
+      TransferJob job = new TransferJob(context, options, "copied");
       RemoteCopy copy = new RemoteCopy(job, files, preserve, reflink);
       for (RemotePath source : sources) {
-        Target destination = Target.named(target).orEntry(into, source.name());
-        job.source(() -> copy(copy, files, source, destination));
+        Target destination = Target.ofArgument(target).orEntry(into, source.name());
+        job.runSource(() -> copy(copy, files, source, destination));
       }
       int exitCode = job.finish();
-      if (options.json() || options.statistics() || shell.terminal().interactive()) {
-        job.summary(skerry.statistics());
+      if (options.json() || options.statistics() || context.terminal().isInteractive()) {
+        job.printSummary(skerry.statistics());
       }
       return exitCode;
     }
@@ -84,6 +85,6 @@ public final class CopyCommand implements Callable<Integer> {
     if (destination.toString().startsWith(source.path() + '/')) {
       throw CommandException.of(source + ": cannot be copied into itself");
     }
-    copy.copy(Source.named(files.stat(source.path())), destination);
+    copy.copy(Source.ofArgument(files.stat(source.path())), destination);
   }
 }

@@ -30,7 +30,7 @@ final class Download {
   // entries. The final mode is set on completion.
   private static final FileAttribute<?> PRIVATE_FILE = permissions("rw-------");
   private static final FileAttribute<?> PRIVATE_DIRECTORY = permissions("rwx------");
-  private static final Set<StandardOpenOption> NEW =
+  private static final Set<StandardOpenOption> CREATE_OPTIONS =
       Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
 
   private final TransferJob job;
@@ -46,41 +46,43 @@ final class Download {
   }
 
   /// Copies a source of any type to exactly `target`.
-  void copy(Source found, Path target) {
-    FileStatus source = found.status();
+  void copy(Source remote, Path target) {
+    FileStatus source = remote.status();
     switch (source.type()) {
       case REGULAR ->
-          job.file(
-              TransferJob.named(source.path(), target), source.size(), () -> file(found, target));
+          job.submitFile(
+              TransferJob.label(source.path(), target),
+              source.size(),
+              () -> copyFile(remote, target));
       case SYMBOLIC_LINK ->
-          job.link(TransferJob.named(source.path(), target), () -> link(source, target));
-      case DIRECTORY -> job.descend(() -> directory(found, target));
+          job.submitLink(TransferJob.label(source.path(), target), () -> copyLink(source, target));
+      case DIRECTORY -> job.descend(() -> copyDirectory(remote, target));
       case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE ->
-          job.other(
+          job.runInline(
               () -> {
                 throw CommandException.of(source.path() + ": cannot download a special file");
               });
     }
   }
 
-  private void directory(Source found, Path target) throws IOException {
-    FileStatus source = found.status();
+  private void copyDirectory(Source remote, Path target) throws IOException {
+    FileStatus source = remote.status();
     if (!job.options().recursive()) {
       throw CommandException.of(source.path() + ": is a directory (use -r)");
     }
     makeDirectory(source, target);
-    job.directoryMade();
-    for (FileStatus entry : files.list(found.pinned())) {
-      if (job.stopped()) {
+    job.countDirectory();
+    for (FileStatus entry : files.list(remote.pinned())) {
+      if (job.isStopped()) {
         return;
       }
       if (job.options().excludes(entry.name())) {
         continue;
       }
-      if (Name.problem(entry.name()).isPresent()) {
-        job.problem(entry.path() + ": not a valid local file name");
+      if (Name.validate(entry.name()).isPresent()) {
+        job.reportError(entry.path() + ": not a valid local file name");
       } else {
-        copy(found.entry(entry), target.resolve(entry.name()));
+        copy(remote.entry(entry), target.resolve(entry.name()));
       }
     }
   }
@@ -90,63 +92,68 @@ final class Download {
     if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
       return;
     }
-    int mode = files.attributes().modeAlone(source);
+    int mode = files.attributes().modeWithoutAcl(source);
     Files.createDirectory(target, PRIVATE_DIRECTORY);
     Files.setAttribute(target, "unix:mode", (mode & ~OTHERS_WRITE) | OWNER_ALL);
-    job.atEnd(() -> LocalEntry.set(target, mode, source.mtime(), false));
+    job.atEnd(() -> LocalEntry.setAttributes(target, mode, source.mtime(), false));
   }
 
-  private void link(FileStatus source, Path target) throws IOException {
-    checkFree(target);
-    Path to = Path.of(source.linkTarget().orElse(""));
-    Path fresh = temporary(target);
-    Files.createSymbolicLink(fresh, to);
+  private void copyLink(FileStatus source, Path target) throws IOException {
+    checkOverwrite(target);
+    Path linkTarget = Path.of(source.linkTarget().orElse(""));
+    Path temporary = temporary(target);
+    Files.createSymbolicLink(temporary, linkTarget);
     try {
-      LocalEntry.set(fresh, source.mode(), source.mtime(), true);
-      Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
+      LocalEntry.setAttributes(temporary, source.mode(), source.mtime(), true);
+      Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
     } finally {
-      Files.deleteIfExists(fresh);
+      Files.deleteIfExists(temporary);
     }
   }
 
-  private void file(Source source, Path target) throws IOException {
-    checkFree(target);
-    Path fresh = temporary(target);
+  private void copyFile(Source source, Path target) throws IOException {
+    checkOverwrite(target);
+    Path temporary = temporary(target);
     try (FileReader reader = source.open(files);
         InputStream in = reader.stream()) {
       FileStatus opened = reader.status();
       try (OutputStream out =
-          Channels.newOutputStream(Files.newByteChannel(fresh, NEW, PRIVATE_FILE))) {
-        pump(opened, in, out);
+          Channels.newOutputStream(Files.newByteChannel(temporary, CREATE_OPTIONS, PRIVATE_FILE))) {
+        copyData(opened, in, out);
       }
-      int mode = NewFile.mode(files.attributes().modeAlone(opened));
-      LocalEntry.set(fresh, mode, opened.mtime(), false);
-      Files.move(fresh, target, StandardCopyOption.ATOMIC_MOVE);
+      int mode = NewFile.withoutSetId(files.attributes().modeWithoutAcl(opened));
+      LocalEntry.setAttributes(temporary, mode, opened.mtime(), false);
+      Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
     } finally {
-      Files.deleteIfExists(fresh);
+      Files.deleteIfExists(temporary);
     }
   }
 
-  private void pump(FileStatus source, InputStream in, OutputStream out) throws IOException {
+  private void copyData(FileStatus source, InputStream in, OutputStream out) throws IOException {
     byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, source.size() + 1)];
     long total = 0;
     for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
       out.write(buffer, 0, n);
-      job.moved(n);
+      job.countBytes(n);
       total += n;
     }
     if (total != source.size()) {
       throw CommandException.of(
-          source.path() + ": unexpected end of file after " + total + " of " + source.size() + " bytes");
+          source.path()
+              + ": unexpected end of file after "
+              + total
+              + " of "
+              + source.size()
+              + " bytes");
     }
   }
 
-  private void checkFree(Path target) throws IOException {
+  private void checkOverwrite(Path target) throws IOException {
     if (Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
       throw CommandException.of(target + ": Is a directory");
     }
     if (!job.options().force() && Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-      throw OverwritePolicy.refused(target.toString());
+      throw OverwritePolicy.alreadyExists(target.toString());
     }
   }
 

@@ -35,42 +35,41 @@ public final class GetCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "SOURCE... [TARGET]",
       arity = "1..*",
-      description = "Cluster paths, followed by a local destination (default: the current directory).")
+      description =
+          "Cluster paths, followed by a local destination (default: the current directory).")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public GetCommand(CommandContext shell) {
-    this.shell = shell;
+  public GetCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    boolean targetNamed = paths.size() > 1;
-    String typed = targetNamed ? paths.getLast() : ".";
+    boolean hasTarget = paths.size() > 1;
+    String targetArgument = hasTarget ? paths.getLast() : ".";
     List<RemotePath> sources =
-        paths.subList(0, targetNamed ? paths.size() - 1 : 1).stream()
-            .map(RemotePath::parse)
-            .toList();
-    Path target = shell.local(typed);
+        paths.subList(0, hasTarget ? paths.size() - 1 : 1).stream().map(RemotePath::parse).toList();
+    Path target = context.localPath(targetArgument);
     boolean into = Files.isDirectory(target);
-    if (!into && (sources.size() > 1 || typed.endsWith("/"))) {
-      throw CommandException.of(typed + ": Not a directory");
+    if (!into && (sources.size() > 1 || targetArgument.endsWith("/"))) {
+      throw CommandException.of(targetArgument + ": Not a directory");
     }
     Path parent = target.getParent();
     if (!into && (parent == null || !Files.isDirectory(parent))) {
-      throw CommandException.of(typed + ": No such file or directory");
+      throw CommandException.of(targetArgument + ": No such file or directory");
     }
-    try (Skerry skerry = new Connections(shell).open(sources)) {
+    try (Skerry skerry = new Connections(context).open(sources)) {
       FileSystem files = skerry.files();
-      TransferJob job = new TransferJob(shell, options, "fetched");
+      TransferJob job = new TransferJob(context, options, "fetched");
       Download download = new Download(job, files);
       for (RemotePath source : sources) {
-        job.source(
+        job.runSource(
             () -> get(download, files, source, into ? target.resolve(source.name()) : target));
       }
       int exitCode = job.finish();
-      job.summary(skerry.statistics());
+      job.printSummary(skerry.statistics());
       return exitCode;
     }
   }
@@ -80,6 +79,6 @@ public final class GetCommand implements Callable<Integer> {
     if (source.isRoot()) {
       throw CommandException.of("/: specify a namespace, for example /demo");
     }
-    download.copy(Source.named(files.stat(source.path())), target);
+    download.copy(Source.ofArgument(files.stat(source.path())), target);
   }
 }

@@ -25,24 +25,24 @@ record LocalEntry(Path path, Kind kind, int mode, long size, Instant mtime) {
     SOCKET("socket"),
     DEVICE("device");
 
-    private final String words;
+    private final String label;
 
-    Kind(String words) {
-      this.words = words;
+    Kind(String label) {
+      this.label = label;
     }
 
-    String words() {
-      return words;
+    String label() {
+      return label;
     }
   }
 
   /// Reads the attributes without following symbolic links.
   static LocalEntry of(Path path) throws IOException {
-    Map<String, Object> found =
+    Map<String, Object> attributes =
         Files.readAttributes(path, "unix:mode,size,lastModifiedTime", LinkOption.NOFOLLOW_LINKS);
-    int mode = (Integer) found.getOrDefault("mode", 0);
-    long size = (Long) found.getOrDefault("size", 0L);
-    FileTime time = (FileTime) found.getOrDefault("lastModifiedTime", FileTime.fromMillis(0));
+    int mode = (Integer) attributes.getOrDefault("mode", 0);
+    long size = (Long) attributes.getOrDefault("size", 0L);
+    FileTime time = (FileTime) attributes.getOrDefault("lastModifiedTime", FileTime.fromMillis(0));
     return new LocalEntry(path, kind(mode & TYPE_MASK), mode & PERMISSIONS, size, time.toInstant());
   }
 
@@ -61,12 +61,12 @@ record LocalEntry(Path path, Kind kind, int mode, long size, Instant mtime) {
   static Optional<String> name(Path path) {
     Path last = path.getFileName();
     String name = last == null ? "" : last.toString();
-    boolean kept = !name.contains(REPLACEMENT) || path.resolveSibling(name).equals(path);
-    return kept ? Optional.of(name) : Optional.empty();
+    boolean valid = !name.contains(REPLACEMENT) || path.resolveSibling(name).equals(path);
+    return valid ? Optional.of(name) : Optional.empty();
   }
 
   /// Sets the modification time and, except on a symbolic link, the mode.
-  static void set(Path path, int mode, Instant mtime, boolean link) throws IOException {
+  static void setAttributes(Path path, int mode, Instant mtime, boolean link) throws IOException {
     if (!link) {
       Files.setAttribute(path, "unix:mode", mode);
     }

@@ -16,26 +16,26 @@ record NewDirectory(Target target, int mode, Optional<Instant> mtime) {
   private static final int OWNER_ALL = 0700;
 
   /// Returns the status of the new or existing directory.
-  FileStatus make(TransferJob job, FileSystem files) throws SkerryException {
-    FileStatus there = makeOrFind(job, files);
-    job.directoryMade();
-    return there;
+  FileStatus create(TransferJob job, FileSystem files) throws SkerryException {
+    FileStatus directory = createOrStat(job, files);
+    job.countDirectory();
+    return directory;
   }
 
-  private FileStatus makeOrFind(TransferJob job, FileSystem files) throws SkerryException {
-    FileStatus made;
+  private FileStatus createOrStat(TransferJob job, FileSystem files) throws SkerryException {
+    FileStatus created;
     try {
-      made = files.makeDirectory(target.pinned(), mode | OWNER_ALL);
+      created = files.createDirectory(target.pinned(), mode | OWNER_ALL);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.ALREADY_EXISTS) {
         throw e;
       }
       return target.status(files).filter(FileStatus::isDirectory).orElseThrow(() -> e);
     }
-    mtime.ifPresent(time -> job.afterFiles(() -> target.setMtime(files, made, time)));
+    mtime.ifPresent(time -> job.afterFiles(() -> target.setMtime(files, created, time)));
     if ((mode | OWNER_ALL) != mode) {
-      job.atEnd(() -> files.setMode(PinnedPath.of(made), mode));
+      job.atEnd(() -> files.setMode(PinnedPath.of(created), mode));
     }
-    return made;
+    return created;
   }
 }

@@ -18,7 +18,7 @@ record NewFile(FileSystem files, Target target, CreateOptions options) {
 
   /// Clears setuid and setgid. The caller owns the copy, so these bits would run another user's
   /// program with the caller's privileges.
-  static int mode(int original) {
+  static int withoutSetId(int original) {
     return original & ~SET_ID;
   }
 
@@ -28,21 +28,21 @@ record NewFile(FileSystem files, Target target, CreateOptions options) {
       // An attacker may have planted a link to a file that only the caller can write.
       return options.overwriting().withoutFollowing();
     }
-    return size <= SMALL_BYTES ? options.appearingAtCommit() : options;
+    return size <= SMALL_BYTES ? options.creatingOnCommit() : options;
   }
 
   /// Writes the whole stream to the file.
   ///
   /// @param progress receives the byte count of each write
   /// @return the number of bytes written
-  long write(InputStream in, byte[] buffer, LongConsumer moved) throws IOException {
+  long write(InputStream in, byte[] buffer, LongConsumer progress) throws IOException {
     try {
       FileWriter writer = open();
       long total = 0;
       try {
         for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
           writer.write(buffer, 0, n);
-          moved.accept(n);
+          progress.accept(n);
           total += n;
         }
       } catch (IOException | RuntimeException e) {
@@ -53,7 +53,7 @@ record NewFile(FileSystem files, Target target, CreateOptions options) {
       return total;
     } catch (SkerryException e) {
       throw e.errorCode() == ErrorCode.ALREADY_EXISTS
-          ? OverwritePolicy.refused(target.toString())
+          ? OverwritePolicy.alreadyExists(target.toString())
           : e;
     }
   }

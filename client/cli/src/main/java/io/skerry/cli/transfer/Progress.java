@@ -17,8 +17,8 @@ final class Progress implements AutoCloseable {
     this.bar = bar;
   }
 
-  static Progress of(Terminal terminal, String task, boolean wanted) {
-    if (!wanted || !terminal.interactive()) {
+  static Progress of(Terminal terminal, String task, boolean enabled) {
+    if (!enabled || !terminal.isInteractive()) {
       return new Progress(Optional.empty());
     }
     return new Progress(
@@ -35,18 +35,18 @@ final class Progress implements AutoCloseable {
   }
 
   /// Adds newly discovered bytes to the total.
-  void planned(long bytes) {
+  void addToTotal(long bytes) {
     bar.ifPresent(
-        shown -> {
+        progressBar -> {
           synchronized (this) {
-            shown.maxHint(shown.getMax() + bytes);
+            progressBar.maxHint(progressBar.getMax() + bytes);
           }
         });
   }
 
   /// Records transferred bytes.
-  void moved(long bytes) {
-    bar.ifPresent(shown -> shown.stepBy(bytes));
+  void advance(long bytes) {
+    bar.ifPresent(progressBar -> progressBar.stepBy(bytes));
   }
 
   @Override

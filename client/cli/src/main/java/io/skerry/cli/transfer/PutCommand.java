@@ -23,8 +23,10 @@ import picocli.CommandLine.Parameters;
     name = "put",
     header = "Upload files and directories.",
     description = {
-      "Preserves modes, modification times and symbolic links. As with cp, sources are copied into TARGET if it is a directory; otherwise TARGET is the new name.",
-      "Clears the setuid and setgid bits of files. With -f, an existing symbolic link is replaced, not followed.",
+      "Preserves modes, modification times and symbolic links. As with cp, sources are copied into"
+          + " TARGET if it is a directory; otherwise TARGET is the new name.",
+      "Clears the setuid and setgid bits of files. With -f, an existing symbolic link is replaced,"
+          + " not followed.",
       "If SOURCE is -, reads standard input and writes it to the file TARGET.",
     },
     footerHeading = "%nExamples:%n",
@@ -43,26 +45,26 @@ public final class PutCommand implements Callable<Integer> {
       description = "Local paths, followed by a destination in the cluster.")
   private List<String> paths = List.of();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public PutCommand(CommandContext shell) {
-    this.shell = shell;
+  public PutCommand(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
     RemotePath target = RemotePath.parse(paths.getLast());
     List<String> sources = paths.subList(0, paths.size() - 1);
-    try (Skerry skerry = new Connections(shell).open(List.of(target))) {
+    try (Skerry skerry = new Connections(context).open(List.of(target))) {
       FileSystem files = skerry.files();
-      Optional<FileStatus> into = OverwritePolicy.into(files, target, sources.size());
-      TransferJob job = new TransferJob(shell, options, "stored");
+      Optional<FileStatus> into = OverwritePolicy.targetDirectory(files, target, sources.size());
+      TransferJob job = new TransferJob(context, options, "stored");
       Upload upload = new Upload(job, files);
       for (String source : sources) {
-        job.source(() -> put(upload, source, target, into));
+        job.runSource(() -> put(upload, source, target, into));
       }
       int exitCode = job.finish();
-      job.summary(skerry.statistics());
+      job.printSummary(skerry.statistics());
       return exitCode;
     }
   }
@@ -70,41 +72,42 @@ public final class PutCommand implements Callable<Integer> {
   /// Uploads one source argument.
   ///
   /// @param directory the status of the target, if it is an existing directory
-  private void put(Upload upload, String typed, RemotePath target, Optional<FileStatus> directory)
+  private void put(
+      Upload upload, String argument, RemotePath target, Optional<FileStatus> directory)
       throws IOException {
     boolean into = directory.isPresent();
-    Target named = Target.named(target);
-    if (typed.equals("-")) {
+    Target destination = Target.ofArgument(target);
+    if (argument.equals("-")) {
       if (into) {
         throw CommandException.of(
             target + ": Is a directory; specify a file name to upload standard input");
       }
-      upload.stream(System.in, named);
+      upload.stream(System.in, destination);
       return;
     }
-    Path source = shell.local(typed);
+    Path source = context.localPath(argument);
     if (!Files.exists(source, LinkOption.NOFOLLOW_LINKS)) {
-      throw CommandException.of(typed + ": No such file or directory");
+      throw CommandException.of(argument + ": No such file or directory");
     }
-    boolean contentOnly = typed.equals(".") || typed.endsWith("/.");
+    boolean contentOnly = argument.equals(".") || argument.endsWith("/.");
     if (contentOnly && into) {
       if (!options.recursive()) {
-        throw CommandException.of(typed + ": is a directory (use -r)");
+        throw CommandException.of(argument + ": is a directory (use -r)");
       }
-      upload.content(source, named, directory.orElseThrow());
+      upload.copyEntries(source, destination, directory.orElseThrow());
       return;
     }
-    if (!into && target.directoryMeant() && !Files.isDirectory(source)) {
+    if (!into && target.trailingSlash() && !Files.isDirectory(source)) {
       throw CommandException.of(target + "/: No such file or directory");
     }
     String name =
         LocalEntry.name(source)
-            .orElseThrow(() -> CommandException.of(typed + ": file name is not valid UTF-8"));
+            .orElseThrow(() -> CommandException.of(argument + ": file name is not valid UTF-8"));
     if (into && name.isEmpty()) {
-      throw CommandException.of(typed + ": has no file name; specify a new name as the target");
+      throw CommandException.of(argument + ": has no file name; specify a new name as the target");
     }
     // A trailing slash dereferences a symbolic link.
-    boolean through = contentOnly || typed.endsWith("/");
-    upload.copy(through ? source.toRealPath() : source, named.orEntry(directory, name));
+    boolean followLink = contentOnly || argument.endsWith("/");
+    upload.copy(followLink ? source.toRealPath() : source, destination.orEntry(directory, name));
   }
 }

@@ -19,7 +19,7 @@ import java.util.Set;
 /// and is re-encrypted with the new file's key.
 final class RemoteCopy {
   private static final int BUFFER_BYTES = 256 * 1024;
-  private static final Set<ErrorCode> ONE_BY_ONE =
+  private static final Set<ErrorCode> FALLBACK_ERRORS =
       EnumSet.of(
           ErrorCode.FILE_TOO_LARGE,
           ErrorCode.ALREADY_EXISTS,
@@ -32,7 +32,7 @@ final class RemoteCopy {
   private final boolean reflink;
 
   /// Inode of the destination directory of the current source argument.
-  private volatile long top;
+  private volatile long destinationRootInode;
 
   /// Creates a copier that clones data instead of copying it if `reflink` is set.
   RemoteCopy(TransferJob job, FileSystem files, boolean preserve, boolean reflink) {
@@ -43,96 +43,100 @@ final class RemoteCopy {
   }
 
   /// Copies a source of any type to exactly `target`.
-  void copy(Source found, Target target) {
-    FileStatus source = found.status();
+  void copy(Source remote, Target target) {
+    FileStatus source = remote.status();
     switch (source.type()) {
       case REGULAR ->
-          job.file(
-              TransferJob.named(source.path(), target), source.size(), () -> file(found, target));
+          job.submitFile(
+              TransferJob.label(source.path(), target),
+              source.size(),
+              () -> copyFile(remote, target));
       case SYMBOLIC_LINK ->
-          job.link(TransferJob.named(source.path(), target), () -> link(source, target));
-      case DIRECTORY -> job.descend(() -> directory(found, target));
+          job.submitLink(TransferJob.label(source.path(), target), () -> copyLink(source, target));
+      case DIRECTORY -> job.descend(() -> copyDirectory(remote, target));
       case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE ->
-          job.link(TransferJob.named(source.path(), target), () -> special(source, target));
+          job.submitLink(
+              TransferJob.label(source.path(), target), () -> copySpecial(source, target));
     }
   }
 
-  private void directory(Source found, Target target) throws IOException {
-    FileStatus source = found.status();
+  private void copyDirectory(Source remote, Target target) throws IOException {
+    FileStatus source = remote.status();
     if (!job.options().recursive()) {
       throw CommandException.of(source.path() + ": is a directory (use -r)");
     }
-    if (reflink && job.options().wholeTrees() && cloned(found, target)) {
+    if (reflink && job.options().allowsTreeClone() && tryCloneTree(remote, target)) {
       return;
     }
     // Through a symbolic link, the destination may be inside the source, causing endless recursion.
-    if (found.directory().isPresent() && is(source, top, target)) {
-      throw CommandException.of(source.path() + ": skipped because it is the destination directory");
+    if (remote.directory().isPresent() && isInode(source, destinationRootInode, target)) {
+      throw CommandException.of(
+          source.path() + ": skipped because it is the destination directory");
     }
-    int mode = files.attributes().modeAlone(source);
+    int mode = files.attributes().modeWithoutAcl(source);
     Optional<Instant> mtime = preserve ? Optional.of(source.mtime()) : Optional.empty();
-    FileStatus made = new NewDirectory(target, mode, mtime).make(job, files);
-    if (is(source, made.inode(), target)) {
-      throw sameFile(source, target);
+    FileStatus created = new NewDirectory(target, mode, mtime).create(job, files);
+    if (isInode(source, created.inode(), target)) {
+      throw sameFileError(source, target);
     }
-    if (found.directory().isEmpty()) {
-      top = made.inode();
+    if (remote.directory().isEmpty()) {
+      destinationRootInode = created.inode();
     }
-    for (FileStatus entry : files.list(found.pinned())) {
-      if (job.stopped()) {
+    for (FileStatus entry : files.list(remote.pinned())) {
+      if (job.isStopped()) {
         return;
       }
       if (!job.options().excludes(entry.name())) {
-        copy(found.entry(entry), target.entry(made, entry.name()));
+        copy(remote.entry(entry), target.entry(created, entry.name()));
       }
     }
   }
 
   /// Tries to clone the whole tree in one server operation. Returns false if the caller should
   /// instead clone each entry, which also identifies any entry that fails.
-  private boolean cloned(Source source, Target target) throws IOException {
+  private boolean tryCloneTree(Source source, Target target) throws IOException {
     try {
-      job.tree(files.cloneTree(source.pinned(), target.pinned(), preserve));
+      job.countClonedTree(files.cloneTree(source.pinned(), target.pinned(), preserve));
       return true;
     } catch (SkerryException e) {
-      if (ONE_BY_ONE.contains(e.errorCode())) {
+      if (FALLBACK_ERRORS.contains(e.errorCode())) {
         return false;
       }
       throw e;
     }
   }
 
-  private FileStatus make(FileStatus source, Target target, OverwritePolicy.Making make)
-      throws IOException {
+  private FileStatus createEntry(
+      FileStatus source, Target target, OverwritePolicy.EntryCreator creator) throws IOException {
     boolean force = job.options().force();
     // The target may be an alias of the source, or the file that a source link points to.
-    if (force && same(source, target)) {
-      throw sameFile(source, target);
+    if (force && isSameFile(source, target)) {
+      throw sameFileError(source, target);
     }
-    return OverwritePolicy.replace(files, target, force, make);
+    return OverwritePolicy.replace(files, target, force, creator);
   }
 
-  private static CommandException sameFile(FileStatus source, Target target) {
+  private static CommandException sameFileError(FileStatus source, Target target) {
     return CommandException.of(source.path() + " and " + target + " are the same file");
   }
 
   /// Returns whether `file` is the given inode of the target's namespace. Inode IDs are unique only
   /// within a namespace.
-  private static boolean is(FileStatus file, long inode, Target target) {
+  private static boolean isInode(FileStatus file, long inode, Target target) {
     return file.inode() == inode
         && (file.path() + '/').startsWith('/' + target.path().names().getFirst() + '/');
   }
 
-  private boolean same(FileStatus source, Target target) throws IOException {
-    Optional<FileStatus> there = target.status(files);
-    if (there.isEmpty()) {
+  private boolean isSameFile(FileStatus source, Target target) throws IOException {
+    Optional<FileStatus> existing = target.status(files);
+    if (existing.isEmpty()) {
       return false;
     }
-    long inode = there.get().inode();
+    long inode = existing.get().inode();
     try {
-      return is(source, inode, target)
+      return isInode(source, inode, target)
           || (source.isSymbolicLink()
-              && is(files.stat(source.path(), LinkPolicy.FOLLOW), inode, target));
+              && isInode(files.stat(source.path(), LinkPolicy.FOLLOW), inode, target));
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.UNAVAILABLE) {
         throw e;
@@ -141,28 +145,30 @@ final class RemoteCopy {
     }
   }
 
-  private void link(FileStatus source, Target target) throws IOException {
-    String to = source.linkTarget().orElse("");
-    make(source, target, at -> files.createSymbolicLink(at, to));
+  private void copyLink(FileStatus source, Target target) throws IOException {
+    String linkTarget = source.linkTarget().orElse("");
+    createEntry(source, target, path -> files.createSymbolicLink(path, linkTarget));
   }
 
-  private void special(FileStatus source, Target target) throws IOException {
-    int mode = files.attributes().modeAlone(source);
-    make(source, target, at -> files.createSpecial(at, source.type(), mode, source.device()));
+  private void copySpecial(FileStatus source, Target target) throws IOException {
+    int mode = files.attributes().modeWithoutAcl(source);
+    createEntry(
+        source, target, path -> files.createSpecial(path, source.type(), mode, source.device()));
   }
 
-  private void share(Source found, Target target) throws IOException {
-    FileStatus source = found.status();
-    int mode = NewFile.mode(files.attributes().modeAlone(source));
-    FileStatus made = make(source, target, at -> files.cloneFile(found.pinned(), at, mode));
+  private void cloneFile(Source remote, Target target) throws IOException {
+    FileStatus source = remote.status();
+    int mode = NewFile.withoutSetId(files.attributes().modeWithoutAcl(source));
+    FileStatus created =
+        createEntry(source, target, path -> files.cloneFile(remote.pinned(), path, mode));
     if (preserve) {
-      target.setMtime(files, made, source.mtime());
+      target.setMtime(files, created, source.mtime());
     }
   }
 
-  private void file(Source source, Target target) throws IOException {
+  private void copyFile(Source source, Target target) throws IOException {
     if (reflink) {
-      share(source, target);
+      cloneFile(source, target);
       return;
     }
     try (FileReader reader = source.open(files);
@@ -170,12 +176,12 @@ final class RemoteCopy {
       FileStatus opened = reader.status();
       CreateOptions options =
           NewFile.options(opened.size(), job.options().force())
-              .withMode(NewFile.mode(files.attributes().modeAlone(opened)));
+              .withMode(NewFile.withoutSetId(files.attributes().modeWithoutAcl(opened)));
       if (preserve) {
         options = options.withMtime(opened.mtime());
       }
       byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, reader.size() + 1)];
-      new NewFile(files, target, options).write(in, buffer, job::moved);
+      new NewFile(files, target, options).write(in, buffer, job::countBytes);
     }
   }
 }

@@ -18,7 +18,7 @@ record Source(FileStatus status, OptionalLong directory) {
   private static final int MAX_REPLACEMENTS = 8;
 
   /// Creates a source for a command-line argument from its status, taken without following links.
-  static Source named(FileStatus status) {
+  static Source ofArgument(FileStatus status) {
     return new Source(status, OptionalLong.empty());
   }
 
@@ -44,22 +44,23 @@ record Source(FileStatus status, OptionalLong directory) {
       if (e.errorCode() != ErrorCode.STALE) {
         throw e;
       }
-      return successor(files, e);
+      return openReplacement(files, e);
     }
   }
 
   /// Opens the regular file that now has this name.
   ///
   /// @param stale thrown if there is none, because it contains the user-visible path
-  private FileReader successor(FileSystem files, SkerryException gone) throws SkerryException {
+  private FileReader openReplacement(FileSystem files, SkerryException stale)
+      throws SkerryException {
     String path = InodePath.of(status.path(), directory.orElseThrow()) + '/' + status.name();
     for (int attempt = 0; attempt < MAX_REPLACEMENTS; attempt++) {
       try {
-        FileStatus now = files.stat(path);
-        if (!now.isRegular()) {
+        FileStatus current = files.stat(path);
+        if (!current.isRegular()) {
           break;
         }
-        return files.open(PinnedPath.of(status.path(), now.inode()));
+        return files.open(PinnedPath.of(status.path(), current.inode()));
       } catch (SkerryException e) {
         if (e.errorCode() == ErrorCode.NOT_FOUND) {
           break;
@@ -69,6 +70,6 @@ record Source(FileStatus status, OptionalLong directory) {
         }
       }
     }
-    throw gone;
+    throw stale;
   }
 }

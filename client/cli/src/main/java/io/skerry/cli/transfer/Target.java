@@ -15,30 +15,30 @@ import java.util.OptionalLong;
 ///
 /// @param directory inode of the parent; empty for a command-line argument
 record Target(RemotePath path, OptionalLong directory) {
-  static Target named(RemotePath path) {
+  static Target ofArgument(RemotePath path) {
     return new Target(path, OptionalLong.empty());
   }
 
   /// Returns a target inside `parent`, the directory found or created at this target.
-  Target entry(FileStatus here, String name) {
-    return new Target(path.child(name), OptionalLong.of(here.inode()));
+  Target entry(FileStatus parent, String name) {
+    return new Target(path.child(name), OptionalLong.of(parent.inode()));
   }
 
   /// Applies the rule of `cp`: returns an entry of `parent` if present, or else this target.
-  Target orEntry(Optional<FileStatus> here, String name) {
-    return here.map(directory -> entry(directory, name)).orElse(this);
+  Target orEntry(Optional<FileStatus> parent, String name) {
+    return parent.map(directory -> entry(directory, name)).orElse(this);
   }
 
   /// Returns a path that can resolve only within the pinned parent.
   String pinned() throws SkerryException {
-    return beside(path.name());
+    return pinnedSibling(path.name());
   }
 
   /// Returns the pinned path of another name in the same directory.
-  String beside(String name) throws SkerryException {
-    String own = path.path();
-    String other = own.substring(0, own.lastIndexOf('/') + 1) + name;
-    return directory.isEmpty() ? other : PinnedPath.inDirectory(other, directory.orElseThrow());
+  String pinnedSibling(String name) throws SkerryException {
+    String fullPath = path.path();
+    String sibling = fullPath.substring(0, fullPath.lastIndexOf('/') + 1) + name;
+    return directory.isEmpty() ? sibling : PinnedPath.inDirectory(sibling, directory.orElseThrow());
   }
 
   /// Returns the status, or empty if the target does not exist.
@@ -54,8 +54,9 @@ record Target(RemotePath path, OptionalLong directory) {
   }
 
   /// Sets the modification time of the inode that was created for this target.
-  void setMtime(FileSystem files, FileStatus made, Instant mtime) throws SkerryException {
-    files.setTimes(PinnedPath.of(path.path(), made.inode()), Optional.empty(), Optional.of(mtime));
+  void setMtime(FileSystem files, FileStatus created, Instant mtime) throws SkerryException {
+    files.setTimes(
+        PinnedPath.of(path.path(), created.inode()), Optional.empty(), Optional.of(mtime));
   }
 
   @Override

@@ -24,21 +24,21 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Errors are printed as they occur. The transfer skips the affected file and continues, unless the
 /// error is fatal, such as an unavailable or full cluster.
 final class TransferJob {
-  private static final int PROBLEMS_KEPT = 1000;
+  private static final int MAX_RECORDED_ERRORS = 1000;
 
   /// Bounds memory: each traversal thread holds a listing page or an open directory per tree level.
-  private static final int MAX_DESCENTS = 8;
+  private static final int MAX_TRAVERSAL_THREADS = 8;
 
   /// A unit of work.
   interface Step {
     void run() throws IOException;
   }
 
-  private final CommandContext shell;
+  private final CommandContext context;
   private final TransferOptions options;
   private final String verb;
   private final TransferPool workers;
-  private final ParallelTraversal descents;
+  private final ParallelTraversal traversal;
   private final Progress progress;
   private final long start = System.nanoTime();
   private final AtomicLong files = new AtomicLong();
@@ -51,13 +51,13 @@ final class TransferJob {
   private final Deque<Step> atEnd = new ArrayDeque<>();
   private volatile boolean stopped;
 
-  TransferJob(CommandContext shell, TransferOptions options, String verb) {
-    this.shell = shell;
+  TransferJob(CommandContext context, TransferOptions options, String verb) {
+    this.context = context;
     this.options = options;
     this.verb = verb;
     this.workers = new TransferPool(options.parallel());
-    this.descents = new ParallelTraversal(Math.min(options.parallel() - 1, MAX_DESCENTS));
-    this.progress = Progress.of(shell.terminal(), verb, !options.quiet() && !options.json());
+    this.traversal = new ParallelTraversal(Math.min(options.parallel() - 1, MAX_TRAVERSAL_THREADS));
+    this.progress = Progress.of(context.terminal(), verb, !options.quiet() && !options.json());
   }
 
   TransferOptions options() {
@@ -65,19 +65,19 @@ final class TransferJob {
   }
 
   /// Returns whether a fatal error or an interrupt has stopped the transfer.
-  boolean stopped() {
+  boolean isStopped() {
     return stopped;
   }
 
   /// Submits a file copy to the thread pool.
   ///
   /// @param label the line that `--verbose` prints on success
-  void file(String copied, long size, Step copy) {
-    progress.planned(size);
-    hand(() -> attempt(told(copied, copy), files));
+  void submitFile(String label, long size, Step copy) {
+    progress.addToTotal(size);
+    submit(() -> attempt(withVerboseOutput(label, copy), files));
   }
 
-  private void hand(Runnable work) {
+  private void submit(Runnable work) {
     try {
       workers.add(work);
     } catch (InterruptedException e) {
@@ -87,46 +87,46 @@ final class TransferJob {
   }
 
   /// Counts a directory that was created or already existed.
-  void directoryMade() {
+  void countDirectory() {
     directories.incrementAndGet();
   }
 
   /// Counts the entries of a tree that the server has cloned.
-  void tree(TreeClone made) {
-    files.addAndGet(made.files());
-    directories.addAndGet(made.directories());
-    links.addAndGet(made.others());
+  void countClonedTree(TreeClone clone) {
+    files.addAndGet(clone.files());
+    directories.addAndGet(clone.directories());
+    links.addAndGet(clone.others());
   }
 
   /// Submits the creation of a link to the thread pool.
-  void link(String copied, Step make) {
-    hand(() -> attempt(told(copied, make), links));
+  void submitLink(String label, Step create) {
+    submit(() -> attempt(withVerboseOutput(label, create), links));
   }
 
   /// Formats a source and target as `cp -v` does.
-  static String named(Object source, Object target) {
+  static String label(Object source, Object target) {
     return "'" + source + "' -> '" + target + '\'';
   }
 
   /// Wraps a step so that, with `--verbose`, it prints its label on success.
-  private Step told(String copied, Step step) {
+  private Step withVerboseOutput(String label, Step step) {
     if (!options.verbose()) {
       return step;
     }
     return () -> {
       step.run();
       synchronized (this) {
-        shell.terminal().step(copied);
+        context.terminal().step(label);
       }
     };
   }
 
   /// Traverses one source argument and waits for the traversal, because the next source may have
   /// the same target.
-  void source(Step step) {
-    other(step);
+  void runSource(Step step) {
+    runInline(step);
     try {
-      descents.drain();
+      traversal.drain();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       stopped = true;
@@ -135,11 +135,11 @@ final class TransferJob {
 
   /// Traverses a directory, possibly on another thread. Call only from within [#runSource].
   void descend(Step step) {
-    descents.run(() -> other(step));
+    traversal.run(() -> runInline(step));
   }
 
   /// Runs a step on the calling thread without counting it.
-  void other(Step step) {
+  void runInline(Step step) {
     attempt(step, new AtomicLong());
   }
 
@@ -153,9 +153,9 @@ final class TransferJob {
     atEnd.push(step);
   }
 
-  void moved(long count) {
+  void countBytes(long count) {
     bytes.addAndGet(count);
-    progress.moved(count);
+    progress.advance(count);
   }
 
   private void attempt(Step step, AtomicLong counter) {
@@ -166,29 +166,29 @@ final class TransferJob {
       step.run();
       counter.incrementAndGet();
     } catch (IOException | CommandException e) {
-      problem(FailureReason.line(e));
-      stopped |= e instanceof SkerryException remote && hopeless(remote);
+      reportError(FailureReason.describe(e));
+      stopped |= e instanceof SkerryException remote && isFatal(remote);
     } catch (RuntimeException | VirtualMachineError e) {
       // Otherwise the thread would die silently and an incomplete transfer would appear successful.
-      problem(FailureReason.line(e));
+      reportError(FailureReason.describe(e));
     }
   }
 
-  private static boolean hopeless(SkerryException failure) {
+  private static boolean isFatal(SkerryException failure) {
     return switch (failure.errorCode()) {
-      case UNAVAILABLE, NO_SPACE, NOT_ENOUGH_COPIES, UNAUTHENTICATED, WRONG_CLUSTER -> true;
+      case UNAVAILABLE, NO_SPACE, NOT_ENOUGH_REPLICAS, UNAUTHENTICATED, WRONG_CLUSTER -> true;
       default -> false;
     };
   }
 
   /// Prints and counts an error, unless the transfer has stopped.
-  synchronized void problem(String line) {
+  synchronized void reportError(String line) {
     if (stopped) {
       return;
     }
     problemCount.incrementAndGet();
-    shell.terminal().error(line);
-    if (problems.size() < PROBLEMS_KEPT) {
+    context.terminal().error(line);
+    if (problems.size() < MAX_RECORDED_ERRORS) {
       problems.add(line);
     }
   }
@@ -198,7 +198,7 @@ final class TransferJob {
     try {
       workers.drain();
       for (Step step : afterFiles) {
-        hand(() -> other(step));
+        submit(() -> runInline(step));
       }
       workers.finish();
     } catch (InterruptedException e) {
@@ -207,15 +207,15 @@ final class TransferJob {
     }
     while (!atEnd.isEmpty()) {
       Step step = atEnd.pop();
-      other(step);
+      runInline(step);
     }
     progress.close();
     return problemCount.get() == 0 && !stopped ? ExitCode.DONE : ExitCode.FAILED;
   }
 
-  void summary(TransferStatistics statistics) {
+  void printSummary(TransferStatistics statistics) {
     double seconds = (System.nanoTime() - start) / 1e9;
-    Terminal terminal = shell.terminal();
+    Terminal terminal = context.terminal();
     if (options.json()) {
       terminal.line(Json.text(json(statistics, seconds)));
       return;
@@ -232,9 +232,9 @@ final class TransferJob {
             files.get(),
             directories.get(),
             links.get(),
-            Quantity.ofBytes(bytes.get()),
-            Quantity.seconds(seconds),
-            Quantity.ofBytes((long) (bytes.get() / Math.max(seconds, 1e-3))),
+            Quantity.formatBytes(bytes.get()),
+            Quantity.formatSeconds(seconds),
+            Quantity.formatBytes((long) (bytes.get() / Math.max(seconds, 1e-3))),
             failed));
     if (options.statistics()) {
       for (TransferStatistics.NodeTransfer node : statistics.nodes()) {
@@ -248,7 +248,9 @@ final class TransferJob {
                 node.bytesWritten()));
       }
       terminal.line(
-          "  " + statistics.hedgedReads() + " hedged reads (sent to a second node because the first was slow)");
+          "  "
+              + statistics.hedgedReads()
+              + " hedged reads (sent to a second node because the first was slow)");
     }
   }
 

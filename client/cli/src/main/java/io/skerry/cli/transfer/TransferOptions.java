@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 
 /// The options that put, get and cp share.
 final class TransferOptions {
-  private static final int PARALLEL = 16;
+  private static final int DEFAULT_PARALLEL = 16;
   private static final int MAX_PARALLEL = 64;
 
   @Option(
@@ -23,7 +23,7 @@ final class TransferOptions {
       names = "--parallel",
       paramLabel = "N",
       description = "Number of files to copy concurrently (default: 16).")
-  private int parallel = PARALLEL;
+  private int parallel = DEFAULT_PARALLEL;
 
   @Option(
       names = "--exclude",
@@ -57,7 +57,7 @@ final class TransferOptions {
 
   /// Returns whether a tree can be cloned in one operation, without filtering or printing its
   /// entries.
-  boolean wholeTrees() {
+  boolean allowsTreeClone() {
     return excluded.isEmpty() && !verbose;
   }
 

@@ -13,42 +13,42 @@ final class TransferPool {
 
   private final BlockingQueue<Optional<Runnable>> queue;
   private final List<Thread> threads = new ArrayList<>();
-  private int underWay;
+  private int pending;
 
   TransferPool(int count) {
     queue = new ArrayBlockingQueue<>(count * QUEUED_PER_THREAD);
     for (int i = 0; i < count; i++) {
-      threads.add(Thread.ofPlatform().daemon().name("transfer-" + i).start(this::work));
+      threads.add(Thread.ofPlatform().daemon().name("transfer-" + i).start(this::runWorker));
     }
   }
 
   /// Submits a task, blocking while the queue is full.
   void add(Runnable job) throws InterruptedException {
     synchronized (this) {
-      underWay++;
+      pending++;
     }
     queue.put(Optional.of(job));
   }
 
   /// Waits for all submitted tasks. The pool remains usable.
   synchronized void drain() throws InterruptedException {
-    while (underWay > 0) {
+    while (pending > 0) {
       wait();
     }
   }
 
-  private synchronized void done() {
-    underWay--;
+  private synchronized void taskFinished() {
+    pending--;
     notifyAll();
   }
 
-  private void work() {
+  private void runWorker() {
     try {
       for (Optional<Runnable> job = queue.take(); job.isPresent(); job = queue.take()) {
         try {
           job.get().run();
         } finally {
-          done();
+          taskFinished();
         }
       }
     } catch (InterruptedException e) {

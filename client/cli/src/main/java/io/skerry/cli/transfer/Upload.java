@@ -26,34 +26,35 @@ final class Upload {
 
   /// Copies a source of any type to exactly `target`.
   void copy(Path source, Target target) {
-    job.other(() -> dispatch(source, target));
+    job.runInline(() -> dispatch(source, target));
   }
 
   private void dispatch(Path source, Target target) throws IOException {
     LocalEntry entry = LocalEntry.of(source);
     switch (entry.kind()) {
       case REGULAR ->
-          job.file(TransferJob.named(source, target), entry.size(), () -> file(entry, target));
-      case LINK -> job.link(TransferJob.named(source, target), () -> link(entry, target));
-      case DIRECTORY -> job.descend(() -> directory(entry, target));
-      default -> job.problem(source + ": a " + entry.kind().words() + " cannot be uploaded");
+          job.submitFile(
+              TransferJob.label(source, target), entry.size(), () -> copyFile(entry, target));
+      case LINK -> job.submitLink(TransferJob.label(source, target), () -> copyLink(entry, target));
+      case DIRECTORY -> job.descend(() -> copyDirectory(entry, target));
+      default -> job.reportError(source + ": a " + entry.kind().label() + " cannot be uploaded");
     }
   }
 
-  private void directory(LocalEntry entry, Target target) throws IOException {
+  private void copyDirectory(LocalEntry entry, Target target) throws IOException {
     if (!job.options().recursive()) {
       throw CommandException.of(entry.path() + ": is a directory (use -r)");
     }
-    FileStatus made =
-        new NewDirectory(target, entry.mode(), Optional.of(entry.mtime())).make(job, files);
-    content(entry.path(), target, made);
+    FileStatus created =
+        new NewDirectory(target, entry.mode(), Optional.of(entry.mtime())).create(job, files);
+    copyEntries(entry.path(), target, created);
   }
 
   /// Copies the entries of a local directory into the remote directory at `target`.
-  void content(Path directory, Target target, FileStatus there) throws IOException {
+  void copyEntries(Path directory, Target target, FileStatus remoteDirectory) throws IOException {
     try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
       for (Path entry : entries) {
-        if (job.stopped()) {
+        if (job.isStopped()) {
           return;
         }
         Optional<String> name = LocalEntry.name(entry);
@@ -61,26 +62,27 @@ final class Upload {
           continue;
         }
         if (name.isPresent()) {
-          copy(entry, target.entry(there, name.get()));
+          copy(entry, target.entry(remoteDirectory, name.get()));
         } else {
-          job.problem(entry + ": file name is not valid UTF-8");
+          job.reportError(entry + ": file name is not valid UTF-8");
         }
       }
     }
   }
 
-  private void link(LocalEntry entry, Target target) throws IOException {
-    String to = Files.readSymbolicLink(entry.path()).toString();
+  private void copyLink(LocalEntry entry, Target target) throws IOException {
+    String linkTarget = Files.readSymbolicLink(entry.path()).toString();
     boolean force = job.options().force();
-    FileStatus made =
-        OverwritePolicy.replace(files, target, force, at -> files.createSymbolicLink(at, to));
-    target.setMtime(files, made, entry.mtime());
+    FileStatus created =
+        OverwritePolicy.replace(
+            files, target, force, path -> files.createSymbolicLink(path, linkTarget));
+    target.setMtime(files, created, entry.mtime());
   }
 
   /// Uploads a stream of unknown length.
   void stream(InputStream in, Target target) {
-    job.file(
-        TransferJob.named("-", target),
+    job.submitFile(
+        TransferJob.label("-", target),
         0,
         () ->
             store(
@@ -90,26 +92,26 @@ final class Upload {
                 NewFile.options(Long.MAX_VALUE, job.options().force())));
   }
 
-  private void file(LocalEntry entry, Target target) throws IOException {
-    CreateOptions fresh =
+  private void copyFile(LocalEntry entry, Target target) throws IOException {
+    CreateOptions options =
         NewFile.options(entry.size(), job.options().force())
-            .withMode(NewFile.mode(entry.mode()))
+            .withMode(NewFile.withoutSetId(entry.mode()))
             .withMtime(entry.mtime());
     byte[] buffer = new byte[(int) Math.min(BUFFER_BYTES, entry.size() + 1)];
     try (InputStream in = Files.newInputStream(entry.path(), LinkOption.NOFOLLOW_LINKS)) {
-      long read = store(in, buffer, target, fresh);
-      checkUnchanged(entry, read);
+      long bytesRead = store(in, buffer, target, options);
+      checkUnchanged(entry, bytesRead);
     }
   }
 
   private long store(InputStream in, byte[] buffer, Target target, CreateOptions options)
       throws IOException {
-    return new NewFile(files, target, options).write(in, buffer, job::moved);
+    return new NewFile(files, target, options).write(in, buffer, job::countBytes);
   }
 
-  private void checkUnchanged(LocalEntry before, long read) throws IOException {
+  private void checkUnchanged(LocalEntry before, long bytesRead) throws IOException {
     LocalEntry after = LocalEntry.of(before.path());
-    if (read != before.size() || !after.mtime().equals(before.mtime())) {
+    if (bytesRead != before.size() || !after.mtime().equals(before.mtime())) {
       throw CommandException.of(before.path() + ": changed during the upload; upload it again");
     }
   }

@@ -12,7 +12,7 @@ class ExplainCommandTest {
   private static boolean shown(String node, String groups) {
     HealthReport.Problem problem =
         new HealthReport.Problem("storage node " + node, "differs: " + groups, "", "");
-    return ExplainCommand.mayName(problem, 9, Set.of("s1"));
+    return ExplainCommand.mayAffect(problem, 9, Set.of("s1"));
   }
 
   @Test

@@ -18,8 +18,8 @@ class FileReplicasTest {
   }
 
   private static ContentLocation piece(long length, String... nodes) {
-    List<ContentLocation.Holder> holders =
-        Stream.of(nodes).map(name -> new ContentLocation.Holder(name, "", "a")).toList();
+    List<ContentLocation.StorageNode> holders =
+        Stream.of(nodes).map(name -> new ContentLocation.StorageNode(name, "", "a")).toList();
     return new ContentLocation(0, length, holders, /* hole= */ false);
   }
 
@@ -34,7 +34,7 @@ class FileReplicasTest {
 
   @Test
   void aNodeThatIsUpIsNoPromiseOfACopy() {
-    String words = new FileReplicas(Set.of("s1"), 0).words().orElseThrow();
-    assertTrue(words.endsWith("may be unreadable: skerry fsck --contents"), words);
+    String words = new FileReplicas(Set.of("s1"), 0).warning().orElseThrow();
+    assertTrue(words.endsWith("may be unreadable: skerry fsck --data"), words);
   }
 }

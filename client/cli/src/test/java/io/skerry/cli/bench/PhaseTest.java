@@ -17,7 +17,7 @@ class PhaseTest {
           return true;
         };
 
-    Phase.Measured measured = new Phase("x", new Phase.Limits(2, 60, 5), starving).run();
+    Phase.Result measured = new Phase("x", new Phase.Limits(2, 60, 5), starving).run();
 
     assertEquals(5, measured.operations());
     assertEquals(1, measured.errors());
@@ -32,11 +32,11 @@ class PhaseTest {
           byte[] bytes = new byte[lengths[thread]];
           DataPattern.stamp(bytes, bytes.length, 7);
           bytes[bytes.length - 1] ^= (byte) count;
-          DataPattern.check(bytes, bytes.length, 7);
+          DataPattern.verify(bytes, bytes.length, 7);
           return true;
         };
 
-    Phase.Measured measured = new Phase("x", new Phase.Limits(2, 60, 2), spoiling).run();
+    Phase.Result measured = new Phase("x", new Phase.Limits(2, 60, 2), spoiling).run();
 
     assertEquals(2, measured.operations());
     assertEquals(2, measured.errors());

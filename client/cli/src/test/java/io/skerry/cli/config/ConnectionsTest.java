@@ -94,8 +94,8 @@ class ConnectionsTest {
         assertThrows(
             ConfigurationException.class, () -> profile.identityOrFail(Optional.of("carol")));
 
-    assertTrue(failure.line().contains("carol"), failure.line());
-    assertTrue(failure.line().contains("alice"), failure.line());
+    assertTrue(failure.message().contains("carol"), failure.message());
+    assertTrue(failure.message().contains("alice"), failure.message());
   }
 
   @Test
@@ -158,8 +158,9 @@ class ConnectionsTest {
 
   @Test
   void joiningAgainTakesTheServersOfToday() throws IOException {
-    ClientConfigFile file = ClientConfigFile.of(shell(Map.of()).surroundings());
-    Files.writeString(file.path(), file.with("prod", List.of("n:1"), "bob", home.resolve("b")));
+    ClientConfigFile file = ClientConfigFile.of(shell(Map.of()).processEnvironment());
+    Files.writeString(
+        file.path(), file.renderWith("prod", List.of("n:1"), "bob", home.resolve("b")));
 
     assertEquals(List.of("n:1"), select(Map.of(), Optional.empty()).servers());
   }
@@ -174,16 +175,16 @@ class ConnectionsTest {
             ConfigurationException.class,
             () -> select(Map.of("SKERRY_CONFIG", file.toString()), Optional.empty()));
 
-    assertTrue(failure.line().contains("clusterz"), failure.line());
+    assertTrue(failure.message().contains("clusterz"), failure.message());
   }
 
   @Test
   void joiningAnotherClusterKeepsWhatIsThere() throws IOException {
     CommandContext shell = shell(Map.of());
     String text =
-        ClientConfigFile.of(shell.surroundings())
-            .with("new", List.of("n:1"), "alice", home.resolve("identity"));
-    Files.writeString(ClientConfigFile.of(shell.surroundings()).path(), text);
+        ClientConfigFile.of(shell.processEnvironment())
+            .renderWith("new", List.of("n:1"), "alice", home.resolve("identity"));
+    Files.writeString(ClientConfigFile.of(shell.processEnvironment()).path(), text);
 
     assertEquals("prod", select(Map.of(), Optional.empty()).name());
     Identity joined = select(Map.of(), Optional.of("new")).identityOrFail(Optional.empty());

@@ -21,21 +21,21 @@ class PidFileTest {
     file.write(ProcessHandle.current().pid());
 
     assertEquals(Optional.of(ProcessHandle.current().pid()), file.pid());
-    assertTrue(file.alive());
-    assertFalse(file.paused());
+    assertTrue(file.isAlive());
+    assertFalse(file.isPaused());
   }
 
   @Test
   void anotherProcessWithTheSameIdIsNotTakenForIt() throws IOException {
     Files.writeString(node.resolve("pid"), ProcessHandle.current().pid() + " 1\n");
 
-    assertFalse(PidFile.in(node).alive());
+    assertFalse(PidFile.in(node).isAlive());
   }
 
   @Test
   void damagedOrMissingFileMeansNoProcess() throws IOException {
-    assertFalse(PidFile.in(node).alive());
+    assertFalse(PidFile.in(node).isAlive());
     Files.writeString(node.resolve("pid"), "rubbish");
-    assertFalse(PidFile.in(node).alive());
+    assertFalse(PidFile.in(node).isAlive());
   }
 }

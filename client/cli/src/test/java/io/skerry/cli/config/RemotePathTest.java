@@ -33,7 +33,7 @@ class RemotePathTest {
 
   @Test
   void trailingSlashMeansADirectory() {
-    assertTrue(RemotePath.parse("/demo/a/").directoryMeant());
+    assertTrue(RemotePath.parse("/demo/a/").trailingSlash());
     assertEquals("/demo/a", RemotePath.parse("/demo/a/").path());
   }
 

@@ -28,7 +28,7 @@ final class AotTrainingDirectoryTest {
     private Warming() {}
 
     public static void main(String[] arguments) throws IOException, InterruptedException {
-      try (AotTrainingDirectory dir = AotTrainingDirectory.in(Path.of(arguments[0]))) {
+      try (AotTrainingDirectory dir = AotTrainingDirectory.create(Path.of(arguments[0]))) {
         Files.createDirectories(dir.layout().node("m1"));
         Process server = new ProcessBuilder("sleep", "120").start();
         dir.layout().pid("m1").write(server.pid());
@@ -57,7 +57,7 @@ final class AotTrainingDirectoryTest {
     warm.destroy();
     warm.waitFor();
 
-    assertFalse(server(libraries).alive());
+    assertFalse(server(libraries).isAlive());
     assertFalse(Files.exists(dir));
   }
 
@@ -70,12 +70,12 @@ final class AotTrainingDirectoryTest {
       Path reused = Files.createDirectory(dir.resolve("cluster/nodes/s1"));
       Files.writeString(PidFile.in(reused).path(), stranger.pid() + " 1\n");
       clearAbandoned();
-      assertTrue(server(libraries).alive());
+      assertTrue(server(libraries).isAlive());
 
       warm.destroyForcibly().waitFor();
       clearAbandoned();
 
-      assertFalse(server(libraries).alive());
+      assertFalse(server(libraries).isAlive());
       assertFalse(Files.exists(dir));
       stranger.destroy();
       assertEquals(128 + 15, stranger.waitFor(), "it was not killed before");

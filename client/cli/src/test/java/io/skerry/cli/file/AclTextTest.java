@@ -33,10 +33,10 @@ class AclTextTest {
   void entriesAreReadInTheirLongAndShortForms() {
     assertEquals(
         List.of(
-            new AclText.Wish(false, new AclEntry(Tag.USER, "bob", 6)),
-            new AclText.Wish(true, new AclEntry(Tag.GROUP, "staff", 5)),
-            new AclText.Wish(false, new AclEntry(Tag.MASK, "", 4)),
-            new AclText.Wish(false, new AclEntry(Tag.OWNER, "", 7))),
+            new AclText.EntrySpec(false, new AclEntry(Tag.USER, "bob", 6)),
+            new AclText.EntrySpec(true, new AclEntry(Tag.GROUP, "staff", 5)),
+            new AclText.EntrySpec(false, new AclEntry(Tag.MASK, "", 4)),
+            new AclText.EntrySpec(false, new AclEntry(Tag.OWNER, "", 7))),
         AclText.parse("user:bob:rw-,d:g:staff:rx,mask:r,u::7", true));
   }
 

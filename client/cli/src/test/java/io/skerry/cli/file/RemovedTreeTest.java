@@ -40,7 +40,7 @@ class RemovedTreeTest {
   }
 
   private static List<Long> restored(String path, TrashedFile... found) {
-    return RemovedTree.of(List.of(found), path).stream().map(TrashedFile::number).toList();
+    return RemovedTree.of(List.of(found), path).stream().map(TrashedFile::id).toList();
   }
 
   @Test

@@ -12,16 +12,17 @@ import org.junit.jupiter.api.Test;
 class TouchCommandTest {
   @Test
   void readsTimesWithAndWithoutOffset() {
-    assertEquals(Instant.parse("2026-01-31T12:00:00Z"), TouchCommand.time("2026-01-31T12:00:00Z"));
     assertEquals(
-        Instant.parse("2026-01-31T10:00:00Z"), TouchCommand.time("2026-01-31T12:00:00+02:00"));
+        Instant.parse("2026-01-31T12:00:00Z"), TouchCommand.parseTime("2026-01-31T12:00:00Z"));
+    assertEquals(
+        Instant.parse("2026-01-31T10:00:00Z"), TouchCommand.parseTime("2026-01-31T12:00:00+02:00"));
     assertEquals(
         LocalDate.of(2026, 1, 31).atStartOfDay(ZoneId.systemDefault()).toInstant(),
-        TouchCommand.time("2026-01-31"));
+        TouchCommand.parseTime("2026-01-31"));
   }
 
   @Test
   void whatIsNoTimeIsRefused() {
-    assertThrows(CommandException.class, () -> TouchCommand.time("2026-13-01"));
+    assertThrows(CommandException.class, () -> TouchCommand.parseTime("2026-13-01"));
   }
 }

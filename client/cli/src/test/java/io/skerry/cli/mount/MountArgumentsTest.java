@@ -19,7 +19,7 @@ class MountArgumentsTest {
         MountArguments.parse("/demo", List.of("staleness=" + time, "commit=" + time));
 
     assertEquals(millis, options.staleness().toMillis());
-    assertEquals(millis, options.commit().toMillis());
+    assertEquals(millis, options.commitInterval().toMillis());
   }
 
   /// Java takes "1d" for the number 1, and rounds "NaN" to 0.

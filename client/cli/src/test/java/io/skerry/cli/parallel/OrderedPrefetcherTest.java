@@ -41,7 +41,7 @@ class OrderedPrefetcherTest {
     assertEquals(List.of(1), used);
   }
 
-  private OrderedPrefetcher.Use use(int number) {
+  private OrderedPrefetcher.Continuation use(int number) {
     return () -> used.add(number);
   }
 }

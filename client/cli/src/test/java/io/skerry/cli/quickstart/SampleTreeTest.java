@@ -35,6 +35,6 @@ final class SampleTreeTest {
           PosixFilePermissions.fromString(each.equals(name) ? rights : "rwxr-xr-x"));
     }
 
-    assertEquals(noticed, new SampleTree(root).hasPrivateParts());
+    assertEquals(noticed, new SampleTree(root).hasNonWorldReadableEntries());
   }
 }

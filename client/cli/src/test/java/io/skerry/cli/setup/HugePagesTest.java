@@ -24,32 +24,33 @@ final class HugePagesTest {
   @Test
   void theyAreAskedForOnlyWhereTheMachineHasThem() throws IOException {
     Path setting = dir.resolve("enabled");
-    assertFalse(HugePages.of(setting).offered());
-    assertTrue(HugePages.of(Files.writeString(setting, "always [madvise] never\n")).offered());
+    assertFalse(HugePages.of(setting).available());
+    assertTrue(HugePages.of(Files.writeString(setting, "always [madvise] never\n")).available());
 
     HugePages none = HugePages.of(Files.writeString(setting, "always madvise [never]\n"));
     Map<String, String> environment = new HashMap<>();
-    none.askFor(ServerRole.STORAGE, environment);
+    none.configure(ServerRole.STORAGE, environment);
     assertEquals(Map.of(), environment);
-    assertEquals(List.of(), none.options());
+    assertEquals(List.of(), none.jvmOptions());
   }
 
   @Test
   void theLauncherAsksForTheSame() throws IOException {
-    HugePages pages = HugePages.ofMachine();
+    HugePages pages = HugePages.detect();
     for (ServerRole role : ServerRole.values()) {
       Map<String, String> environment = new HashMap<>();
-      pages.askFor(role, environment);
+      pages.configure(role, environment);
       List<String> started = launched(role, Map.of());
       assertEquals(environment.getOrDefault(TUNABLES, ""), started.getFirst());
-      assertEquals(pages.options(), started.stream().filter(it -> it.endsWith("Pages")).toList());
+      assertEquals(
+          pages.jvmOptions(), started.stream().filter(it -> it.endsWith("Pages")).toList());
     }
   }
 
   @Test
   void anEmptySettingOfTheUserLeavesMallocAlone() throws IOException {
     Map<String, String> environment = new HashMap<>(Map.of(TUNABLES, ""));
-    new HugePages(true).askFor(ServerRole.STORAGE, environment);
+    new HugePages(true).configure(ServerRole.STORAGE, environment);
     assertEquals("", launched(ServerRole.STORAGE, environment).getFirst());
   }
 
@@ -61,7 +62,7 @@ final class HugePagesTest {
     assertTrue(java.toFile().setExecutable(true));
     String launcher = "../../deploy/src/dist/bin/skerry";
     ProcessBuilder builder =
-        new ProcessBuilder("sh", launcher, "server", role.word(), "--config", release.toString());
+        new ProcessBuilder("sh", launcher, "server", role.label(), "--config", release.toString());
     builder.environment().keySet().retainAll(List.of("PATH"));
     builder.environment().put("SKERRY_JAVA", dir.toString());
     builder.environment().putAll(variables);

@@ -19,6 +19,7 @@ final class JoinCommandTest {
   })
   void aServerListensEverywhereUnlessItsAddressIsSurelyHere(String advertised, String bound)
       throws SocketException {
-    assertEquals(new HostPort(bound, 9410), JoinCommand.listening(new HostPort(advertised, 9410)));
+    assertEquals(
+        new HostPort(bound, 9410), JoinCommand.listenAddress(new HostPort(advertised, 9410)));
   }
 }

@@ -54,7 +54,7 @@ class NodeSimulateTest {
 
   @ParameterizedTest
   @CsvSource({
-    "--bound site1=2 --copies 2, leave --copies out",
+    "--bound site1=2 --replicas 2, leave --replicas out",
     "--bound site1, invalid sites",
     "--bound oslo=2, there are: site1",
     "--bound site1=1 --drain s2, no storage node s2 at these sites",

@@ -80,7 +80,7 @@ final class ServerJvmTest {
     Files.writeString(cache, "cache");
     Files.setLastModifiedTime(cache, fromNow(Duration.ofSeconds(5)));
     Path made = home.resolve("made.aot");
-    List<String> command = ServerJvm.recording(shell, ServerRole.STORAGE, made, List.of());
+    List<String> command = ServerJvm.trainingCommand(shell, ServerRole.STORAGE, made, List.of());
     assertTrue(command.contains("-XX:AOTCacheOutput=" + made));
     assertFalse(mentionsCache(command));
   }
@@ -113,7 +113,8 @@ final class ServerJvmTest {
   }
 
   private List<String> command(String options) {
-    return ServerJvm.command(shell.with(ServerJvm.OPTIONS, options), ServerRole.STORAGE, List.of());
+    return ServerJvm.command(
+        shell.withVariable(ServerJvm.OPTIONS, options), ServerRole.STORAGE, List.of());
   }
 
   private static CommandContext shell(Path home) {

@@ -11,13 +11,13 @@ class QuantityTest {
   @ParameterizedTest
   @CsvSource({"0,0", "1023,1023", "1024,1.0K", "1536,1.5K", "20971520,20M", "1099511627776,1.0T"})
   void bytesArePrintedAsByLs(long bytes, String text) {
-    assertEquals(text, Quantity.ofBytes(bytes));
+    assertEquals(text, Quantity.formatBytes(bytes));
   }
 
   @ParameterizedTest
   @CsvSource({"10,10", "4K,4096", "1.5M,1572864", "2GiB,2147483648", "7B,7", "1k,1024"})
   void sizesAreRead(String text, long bytes) {
-    assertEquals(bytes, Quantity.bytes(text));
+    assertEquals(bytes, Quantity.parseBytes(text));
   }
 
   @ParameterizedTest
@@ -25,18 +25,18 @@ class QuantityTest {
   void whatIsNoSizeIsWrongUse(String text) {
     assertEquals(
         ExitCode.USAGE,
-        assertThrows(CommandException.class, () -> Quantity.bytes(text)).exitCode());
+        assertThrows(CommandException.class, () -> Quantity.parseBytes(text)).exitCode());
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"90s", "30m", "12h", "7d"})
   void aTimeIsWrittenAsItIsRead(String text) {
-    assertEquals(text, Quantity.ofDuration(Quantity.duration(text)));
+    assertEquals(text, Quantity.formatDuration(Quantity.parseDuration(text)));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "7", "d", "-1d", "1w", "1.5h", "500ms", "99999999999d"})
   void whatIsNoTimeIsRefused(String text) {
-    assertThrows(CommandException.class, () -> Quantity.duration(text));
+    assertThrows(CommandException.class, () -> Quantity.parseDuration(text));
   }
 }

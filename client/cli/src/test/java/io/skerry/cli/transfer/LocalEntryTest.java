@@ -17,7 +17,7 @@ class LocalEntryTest {
   void modeAndTimeAreReadAsTheyWereSet() throws IOException {
     Path file = Files.writeString(dir.resolve("f"), "abc");
     Instant time = Instant.parse("2020-02-03T04:05:06.123456789Z");
-    LocalEntry.set(file, 04751, time, false);
+    LocalEntry.setAttributes(file, 04751, time, false);
 
     LocalEntry entry = LocalEntry.of(file);
 

@@ -7,4 +7,4 @@ import java.time.Duration;
 /// @param name the name accepted by [ClusterAdmin#pauseJob]
 /// @param description human-readable purpose
 /// @param pausedFor remaining pause; zero if the job is not paused
-public record BackgroundJob(String name, String what, Duration paused) {}
+public record BackgroundJob(String name, String description, Duration pausedFor) {}

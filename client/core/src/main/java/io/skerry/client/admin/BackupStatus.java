@@ -9,4 +9,5 @@ import java.time.Instant;
 /// @param expires end of the retention period
 /// @param createdBy the user that created it
 /// @param complete whether it was downloaded completely
-public record BackupStatus(long id, Instant taken, Instant expires, String by, boolean complete) {}
+public record BackupStatus(
+    long id, Instant created, Instant expires, String createdBy, boolean complete) {}

@@ -18,18 +18,18 @@ public interface Backups {
   /// @param retention how long to retain the data, at most ten years; zero for 30 days
   /// @throws IOException if a request fails or the file cannot be written
   /// @throws IllegalArgumentException if `retention` is out of range
-  BackupStatus create(Path file, Duration keep) throws IOException;
+  BackupStatus create(Path file, Duration retention) throws IOException;
 
   /// Returns the backups for which data is retained, oldest first.
   List<BackupStatus> list() throws SkerryException;
 
   /// Returns the bytes of deleted data retained for backups, before replication.
-  long heldBytes() throws SkerryException;
+  long retainedBytes() throws SkerryException;
 
   /// Stops retaining data for a backup. Files changed or deleted since the backup can then no
   /// longer be restored from it.
   void release(long id) throws SkerryException;
 
   /// Confirms a restore, allowing storage nodes to delete data that was written after the backup.
-  void acceptRestored() throws SkerryException;
+  void finalizeRestore() throws SkerryException;
 }

@@ -28,7 +28,7 @@ public interface ClusterAdmin {
   ///
   /// @param onFinding called on the calling thread as findings arrive
   /// @return the number of rows scanned
-  long examine(Consumer<FsckFinding> found) throws SkerryException;
+  long fsck(Consumer<FsckFinding> onFinding) throws SkerryException;
 
   /// Reports files with data that is only on nodes that are down or has no intact replica. Uses
   /// metadata only and reads no file data. Requires the admin role. Restarts like [#fsck].
@@ -36,7 +36,7 @@ public interface ClusterAdmin {
   /// @param assumedDown additional storage nodes to treat as down: node names or `site/SITE`
   /// @param onFinding called for each path of an affected file
   /// @return the number of rows scanned
-  long examineContents(List<String> without, Consumer<FsckFinding> found) throws SkerryException;
+  long fsckData(List<String> assumedDown, Consumer<FsckFinding> onFinding) throws SkerryException;
 
   /// Returns the nodes, metadata groups and placement groups.
   ClusterDescription describe() throws SkerryException;
@@ -106,7 +106,7 @@ public interface ClusterAdmin {
   /// Takes effect immediately. Uid 0 cannot be impersonated.
   ///
   /// @param ranges replaces the previous ranges; empty disables impersonation
-  UserAccount setActing(String name, List<IdRange> ranges) throws SkerryException;
+  UserAccount setImpersonation(String name, List<IdRange> ranges) throws SkerryException;
 
   /// Replaces a user's supplementary groups. Takes effect within a minute, without reconnecting.
   /// Locks and files open for writing remain usable until they are closed or the user is revoked.
@@ -132,7 +132,7 @@ public interface ClusterAdmin {
   /// @param rack the node's rack; may be empty
   /// @param ttl validity period; zero for the default of one hour
   /// @return the token, which is a secret
-  String createToken(String role, String name, String site, String rack, Duration validFor)
+  String createJoinToken(String role, String name, String site, String rack, Duration ttl)
       throws SkerryException;
 
   /// Creates a token with which a program can authenticate as a user from any machine; see
@@ -141,13 +141,13 @@ public interface ClusterAdmin {
   /// @param user empty for the caller; only administrators may name another user
   /// @param note a description shown in listings
   /// @param ttl validity period, at most 30 days
-  default NewAccessToken createAccessToken(String user, String note, Duration validFor)
+  default NewAccessToken createAccessToken(String user, String note, Duration ttl)
       throws SkerryException {
-    return createAccessToken(user, note, validFor, TokenScope.FULL);
+    return createAccessToken(user, note, ttl, TokenScope.FULL);
   }
 
   /// Like [#createAccessToken(String, String, Duration)], but restricted to `scope`.
-  NewAccessToken createAccessToken(String user, String note, Duration validFor, TokenScope scope)
+  NewAccessToken createAccessToken(String user, String note, Duration ttl, TokenScope scope)
       throws SkerryException;
 
   /// Lists a user's access tokens.
@@ -170,11 +170,11 @@ public interface ClusterAdmin {
   /// down. Fails if a chunk on the node already lacks another replica.
   ///
   /// @param duration from one minute to 7 days, starting now
-  void maintainNode(String name, Duration away) throws SkerryException;
+  void startNodeMaintenance(String name, Duration duration) throws SkerryException;
 
   /// Makes a metadata server a voter or a learner. A learner serves reads at its site and is not
   /// part of the quorum. Fails if too few voters would remain.
-  void setNodeVote(String name, boolean votes) throws SkerryException;
+  void setNodeVote(String name, boolean voter) throws SkerryException;
 
   /// Lists the background jobs.
   List<BackgroundJob> jobs() throws SkerryException;
@@ -182,7 +182,7 @@ public interface ClusterAdmin {
   /// Pauses a background job, which resumes automatically.
   ///
   /// @param duration at most 7 days, starting now; zero resumes the job immediately
-  void pauseJob(String name, Duration pause) throws SkerryException;
+  void pauseJob(String name, Duration duration) throws SkerryException;
 
   /// Revokes all certificates issued so far to a storage node or worker. The node keeps its data
   /// and can join again with a new token.
@@ -204,7 +204,7 @@ public interface ClusterAdmin {
   UserAccount whoAmI() throws SkerryException;
 
   /// Returns the format levels of the cluster and its servers.
-  UpgradeStatus upgrade() throws SkerryException;
+  UpgradeStatus upgradeStatus() throws SkerryException;
 
   /// Irreversibly raises the cluster to the newest format level, which excludes older server
   /// versions.

@@ -58,10 +58,10 @@ public record ClusterDescription(
       long capacityBytes,
       long freeBytes,
       Duration lastSeenAgo,
-      String duty) {
+      String adminState) {
     /// Returns whether the node's data is being moved to other nodes.
-    public boolean draining() {
-      return duty.equals("draining");
+    public boolean isDraining() {
+      return adminState.equals("draining");
     }
 
     /// Returns disk usage in percent; empty if the node reports no capacity.
@@ -72,8 +72,10 @@ public record ClusterDescription(
     }
 
     /// Returns the state for display, with the admin state unless it is `serving`: "up, draining".
-    public String condition() {
-      return duty.isEmpty() || duty.equals("serving") ? state : state + ", " + duty;
+    public String displayState() {
+      return adminState.isEmpty() || adminState.equals("serving")
+          ? state
+          : state + ", " + adminState;
     }
   }
 
@@ -94,8 +96,10 @@ public record ClusterDescription(
 
     /// Returns a node's membership state; empty if it is not a member.
     public Optional<String> state(int node) {
-      int at = nodes.indexOf(node);
-      return at < 0 || at >= states.size() ? Optional.empty() : Optional.of(states.get(at));
+      int index = nodes.indexOf(node);
+      return index < 0 || index >= states.size()
+          ? Optional.empty()
+          : Optional.of(states.get(index));
     }
   }
 }

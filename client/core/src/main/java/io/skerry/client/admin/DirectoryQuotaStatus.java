@@ -16,4 +16,4 @@ public record DirectoryQuotaStatus(
     long inodes,
     long quotaBytes,
     long quotaInodes,
-    boolean counting) {}
+    boolean scanning) {}

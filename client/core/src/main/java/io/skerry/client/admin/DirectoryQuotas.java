@@ -10,7 +10,7 @@ import java.util.Optional;
 /// fails with CROSS_NAMESPACE (`EXDEV`). A tree whose root has its own quota can be moved anywhere.
 public interface DirectoryQuotas {
   /// Returns the innermost directory quota that applies to a path, if any.
-  Optional<DirectoryQuotaStatus> find(String path) throws SkerryException;
+  Optional<DirectoryQuotaStatus> lookup(String path) throws SkerryException;
 
   /// Sets a directory's quota. Requires the admin role. Existing data is unaffected even if it
   /// exceeds the quota. Usage is still tracked if both limits are 0.

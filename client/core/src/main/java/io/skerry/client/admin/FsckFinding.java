@@ -4,4 +4,4 @@ package io.skerry.client.admin;
 ///
 /// @param subject the affected object, as a path if it has one
 /// @param description a one-line explanation
-public record FsckFinding(String subject, String what) {}
+public record FsckFinding(String subject, String description) {}

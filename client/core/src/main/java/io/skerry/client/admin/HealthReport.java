@@ -30,5 +30,6 @@ public record HealthReport(
   /// @param description what is wrong
   /// @param automaticAction what the cluster is doing about it
   /// @param operatorAction what the operator should do
-  public record Problem(String subject, String what, String doing, String todo) {}
+  public record Problem(
+      String subject, String description, String automaticAction, String operatorAction) {}
 }

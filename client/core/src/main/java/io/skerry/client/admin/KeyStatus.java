@@ -8,4 +8,4 @@ package io.skerry.client.admin;
 /// @param percent percentage of file keys wrapped by the current version
 /// @param erased whether the key was destroyed, making the files unreadable
 public record KeyStatus(
-    String namespace, int version, int formerVersions, int percent, boolean erased) {}
+    String namespace, int version, int retiredVersions, int percent, boolean erased) {}

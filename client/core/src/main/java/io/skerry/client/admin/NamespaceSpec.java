@@ -33,7 +33,7 @@ public record NamespaceSpec(
     OptionalInt inlineBytes,
     Optional<Compression> compression,
     SiteReplicas sites,
-    boolean ownGroup) {
+    boolean dedicatedGroup) {
 
   /// Returns a spec with default settings.
   public static NamespaceSpec of(String name) {
@@ -65,20 +65,20 @@ public record NamespaceSpec(
   }
 
   /// Returns a spec with `count` replicas, of which a commit waits for `minCount`.
-  public NamespaceSpec withReplicas(int wanted, int toWaitFor) {
+  public NamespaceSpec withReplicas(int count, int minCount) {
     return with(
         it -> {
-          it.replicas = wanted;
-          it.minReplicas = toWaitFor;
+          it.replicas = count;
+          it.minReplicas = minCount;
         });
   }
 
   /// Returns a spec with these block and chunk sizes, in bytes.
-  public NamespaceSpec withSizes(int ofBlock, int ofChunk) {
+  public NamespaceSpec withSizes(int blockSize, int chunkSize) {
     return with(
         it -> {
-          it.blockBytes = ofBlock;
-          it.chunkBytes = ofChunk;
+          it.blockBytes = blockSize;
+          it.chunkBytes = chunkSize;
         });
   }
 
@@ -100,8 +100,8 @@ public record NamespaceSpec(
   /// Returns a spec with or without a dedicated metadata group, which isolates the namespace from
   /// the load of others and allows separate leader and voter placement. This cannot be changed
   /// later.
-  public NamespaceSpec withOwnGroup(boolean value) {
-    return with(it -> it.ownGroup = value);
+  public NamespaceSpec withDedicatedGroup(boolean value) {
+    return with(it -> it.dedicatedGroup = value);
   }
 
   private NamespaceSpec with(Consumer<Draft> change) {
@@ -119,7 +119,7 @@ public record NamespaceSpec(
         it.inlineBytes,
         it.compression,
         it.sites,
-        it.ownGroup);
+        it.dedicatedGroup);
   }
 
   /// A mutable copy for the `with` methods.
@@ -135,6 +135,6 @@ public record NamespaceSpec(
     private OptionalInt inlineBytes = inlineBytes();
     private Optional<Compression> compression = compression();
     private SiteReplicas sites = sites();
-    private boolean ownGroup = ownGroup();
+    private boolean dedicatedGroup = dedicatedGroup();
   }
 }

@@ -6,7 +6,7 @@ public enum NodeRevocation {
   CERTIFICATES,
 
   /// The certificates were revoked and the node was removed, because it never sent a heartbeat.
-  NAME,
+  REMOVED,
 
   /// Only unused tokens were revoked; an existing certificate remains valid.
   TOKENS_ONLY

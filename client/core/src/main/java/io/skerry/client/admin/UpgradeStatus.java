@@ -16,13 +16,13 @@ public record UpgradeStatus(int formatLevel, Map<String, Integer> supported) {
   }
 
   /// Returns the highest level that any server supports.
-  public int newest() {
+  public int newestLevel() {
     return supported.values().stream().reduce(formatLevel, Math::max);
   }
 
   /// Returns the servers that do not respond or do not support [#newestLevel].
-  public List<String> behind() {
-    int newest = newest();
+  public List<String> outdatedServers() {
+    int newest = newestLevel();
     return supported.entrySet().stream()
         .filter(server -> server.getValue() < newest)
         .map(Map.Entry::getKey)

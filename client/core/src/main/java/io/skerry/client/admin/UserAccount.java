@@ -19,9 +19,9 @@ public record UserAccount(
     List<String> groups,
     String role,
     Optional<Instant> revokedAt,
-    List<IdRange> actsFor) {
+    List<IdRange> impersonationRanges) {
   public UserAccount {
     groups = List.copyOf(groups);
-    actsFor = List.copyOf(actsFor);
+    impersonationRanges = List.copyOf(impersonationRanges);
   }
 }

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 /// @param certificate the certificate chain
 /// @param key the private key
 /// @param ca the cluster's CA certificate
-public record IdentityFiles(Path certificate, Path key, Path authority) {
+public record IdentityFiles(Path certificate, Path key, Path ca) {
   /// Returns the files with their default names in a directory.
   public static IdentityFiles in(Path dir) {
     return new IdentityFiles(
@@ -29,7 +29,7 @@ public record IdentityFiles(Path certificate, Path key, Path authority) {
   ///
   /// @param initial the credentials in use now
   public Supplier<MutualTls> reloading(MutualTls initial) {
-    return new IdentityReloader(this, initial)::look;
+    return new IdentityReloader(this, initial)::reload;
   }
 
   /// Loads the credentials.
@@ -37,12 +37,12 @@ public record IdentityFiles(Path certificate, Path key, Path authority) {
   /// @throws SkerryException UNAUTHENTICATED if a file cannot be read
   /// @throws GeneralSecurityException if a file is not valid PEM
   public MutualTls read() throws SkerryException, GeneralSecurityException {
-    List<X509Certificate> chain = Pem.certificates(text(certificate));
+    List<X509Certificate> chain = Pem.certificates(readFile(certificate));
     return new MutualTls(
-        Pem.privateKey(text(key)), chain, Pem.certificates(text(authority)).get(0));
+        Pem.privateKey(readFile(key)), chain, Pem.certificates(readFile(ca)).get(0));
   }
 
-  static String text(Path file) throws SkerryException {
+  static String readFile(Path file) throws SkerryException {
     try {
       return Files.readString(file);
     } catch (IOException e) {

@@ -12,38 +12,38 @@ import java.security.cert.X509Certificate;
 /// joins again. Not thread-safe.
 final class IdentityReloader {
   private final IdentityFiles files;
-  private MutualTls present;
+  private MutualTls current;
 
-  IdentityReloader(IdentityFiles files, MutualTls first) {
+  IdentityReloader(IdentityFiles files, MutualTls initial) {
     this.files = files;
-    this.present = first;
+    this.current = initial;
   }
 
   /// Returns the credentials on disk if they are a valid replacement, otherwise the current ones.
-  MutualTls look() {
+  MutualTls reload() {
     try {
-      X509Certificate found = Pem.certificates(IdentityFiles.text(files.certificate())).get(0);
-      if (!found.equals(present.chain().get(0))) {
+      X509Certificate onDisk = Pem.certificates(IdentityFiles.readFile(files.certificate())).get(0);
+      if (!onDisk.equals(current.chain().get(0))) {
         MutualTls next = files.read();
-        present = succeeds(next) ? next : present;
+        current = isValidReplacement(next) ? next : current;
       }
-      return present;
+      return current;
     } catch (SkerryException | GeneralSecurityException | IllegalArgumentException e) {
-      return present; // the files are not replaced atomically
+      return current; // the files are not replaced atomically
     }
   }
 
   /// Requires the same CA and principal, because sessions, locks and caches carry over.
-  private boolean succeeds(MutualTls next) throws GeneralSecurityException {
+  private boolean isValidReplacement(MutualTls next) throws GeneralSecurityException {
     X509Certificate certificate = next.chain().get(0);
     certificate.checkValidity();
-    certificate.verify(present.authority().getPublicKey());
-    return next.authority().equals(present.authority())
-        && PeerIdentity.of(certificate).equals(PeerIdentity.of(present.chain().get(0)))
-        && keyFits(next);
+    certificate.verify(current.ca().getPublicKey());
+    return next.ca().equals(current.ca())
+        && PeerIdentity.of(certificate).equals(PeerIdentity.of(current.chain().get(0)))
+        && keyMatchesCertificate(next);
   }
 
-  private static boolean keyFits(MutualTls tls) throws GeneralSecurityException {
+  private static boolean keyMatchesCertificate(MutualTls tls) throws GeneralSecurityException {
     Signature signature = Signature.getInstance("SHA256withECDSA");
     signature.initSign(tls.key());
     byte[] signed = signature.sign();

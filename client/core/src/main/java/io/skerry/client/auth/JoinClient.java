@@ -37,7 +37,7 @@ public final class JoinClient {
     try {
       JoinToken token = JoinToken.parse(tokenText);
       return identity(
-          token, key.pair(), new JoinCall(token, key.pair(), hosts, timeout.toMillis()).ask());
+          token, key.pair(), new JoinCall(token, key.pair(), hosts, timeout.toMillis()).execute());
     } catch (IllegalArgumentException | GeneralSecurityException e) {
       throw new SkerryException(ErrorCode.INVALID_ARGUMENT, "", String.valueOf(e.getMessage()), e);
     }
@@ -52,17 +52,17 @@ public final class JoinClient {
         reply.getRack(),
         reply.getCertificateChain(),
         Pem.encode("PRIVATE KEY", key.getPrivate().getEncoded()),
-        reply.getAuthority(),
+        reply.getCaCertificate(),
         reply.getMetadataServersList(),
-        founded(reply));
+        bootstrapConfig(reply));
   }
 
-  private static Optional<JoinedIdentity.Founded> founded(JoinReply reply) {
+  private static Optional<JoinedIdentity.BootstrapConfig> bootstrapConfig(JoinReply reply) {
     if (reply.getServersCount() == 0) {
       return Optional.empty();
     }
     return Optional.of(
-        new JoinedIdentity.Founded(
+        new JoinedIdentity.BootstrapConfig(
             reply.getIncarnation(),
             reply.getDataGroups(),
             reply.getServersList().stream()

@@ -22,16 +22,16 @@ public record JoinedIdentity(
     String rack,
     String certificateChain,
     String privateKey,
-    String authority,
+    String ca,
     List<String> metadataServers,
-    Optional<Founded> founded) {
+    Optional<BootstrapConfig> bootstrap) {
   /// The cluster-wide configuration that a new metadata server needs.
   ///
   /// @param servers the existing metadata servers
   /// @param settings values that must match on all metadata servers, by configuration key
-  public record Founded(
+  public record BootstrapConfig(
       long incarnation, int dataGroups, List<Server> servers, Map<String, String> settings) {
-    public Founded {
+    public BootstrapConfig {
       servers = List.copyOf(servers);
       settings = Collections.unmodifiableSortedMap(new TreeMap<>(settings));
     }

@@ -24,8 +24,8 @@ record TokenCertificate(
     String id,
     MutualTls tls,
     List<String> servers,
-    Duration life,
-    Instant tokenEnds,
+    Duration ttl,
+    Instant tokenExpiresAt,
     boolean last) {
   /// Requests a certificate. A token can be exchanged any number of times.
   ///
@@ -34,7 +34,7 @@ record TokenCertificate(
   static TokenCertificate of(AccessToken token, Duration timeout) throws SkerryException {
     JoinKey key = JoinKey.create();
     try {
-      JoinReply reply = new JoinCall(token, key.pair(), timeout.toMillis()).ask();
+      JoinReply reply = new JoinCall(token, key.pair(), timeout.toMillis()).execute();
       return of(token, key, reply);
     } catch (GeneralSecurityException e) {
       throw new SkerryException(
@@ -48,19 +48,19 @@ record TokenCertificate(
         new MutualTls(
             key.pair().getPrivate(),
             Pem.certificates(reply.getCertificateChain()),
-            Pem.certificates(reply.getAuthority()).get(0));
-    JoinToken place = token.place();
+            Pem.certificates(reply.getCaCertificate()).get(0));
+    JoinToken original = token.joinToken();
     // Refresh the addresses: the token's servers may all be replaced before the next renewal.
-    JoinToken moved =
+    JoinToken updated =
         reply.getJoinServersCount() == 0
-            ? place
+            ? original
             : new JoinToken(
-                place.cluster(),
-                place.authorityFingerprint(),
+                original.cluster(),
+                original.caFingerprint(),
                 reply.getJoinServersList(),
-                place.secret());
+                original.secret());
     return new TokenCertificate(
-        new AccessToken(token.user(), moved),
+        new AccessToken(token.user(), updated),
         reply.getTokenId(),
         tls,
         reply.getMetadataServersList(),

@@ -18,18 +18,18 @@ public final class TokenLogin {
   private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(10);
 
   /// A rejection is usually permanent, but may be caused by a wrong server clock.
-  private static final Duration PAUSE_AFTER_REFUSAL = Duration.ofMinutes(1);
+  private static final Duration REJECTION_BACKOFF = Duration.ofMinutes(1);
 
   private TokenCertificate certificate;
-  private long sinceNanos;
-  private long sinceMillis;
-  private Supplier<Optional<String>> successors = Optional::empty;
+  private long issuedAtNanos;
+  private long issuedAtMillis;
+  private Supplier<Optional<String>> tokenSource = Optional::empty;
 
   /// Earliest retry of each rejected token, in `System.nanoTime()` units.
-  private final Map<String, Long> refusedUntilNanos = new HashMap<>();
+  private final Map<String, Long> retryAtNanos = new HashMap<>();
 
   private TokenLogin(TokenCertificate first) {
-    take(first);
+    install(first);
   }
 
   /// Exchanges a token for its first certificate.
@@ -38,7 +38,7 @@ public final class TokenLogin {
   /// @param timeout maximum time to wait for a response
   /// @throws SkerryException INVALID_ARGUMENT if the token is malformed; TOKEN_REFUSED if it is
   ///   expired or revoked; UNAVAILABLE if no server responds
-  public static TokenLogin begin(String text, Duration timeout) throws SkerryException {
+  public static TokenLogin login(String text, Duration timeout) throws SkerryException {
     AccessToken token;
     try {
       token = AccessToken.parse(text);
@@ -48,18 +48,18 @@ public final class TokenLogin {
     return new TokenLogin(TokenCertificate.of(token, timeout));
   }
 
-  private void take(TokenCertificate next) {
+  private void install(TokenCertificate next) {
     certificate = next;
-    sinceNanos = System.nanoTime();
-    sinceMillis = System.currentTimeMillis();
+    issuedAtNanos = System.nanoTime();
+    issuedAtMillis = System.currentTimeMillis();
   }
 
   /// Enables token rotation: switches to a new token for the same user and cluster when `source`
   /// supplies one.
   ///
   /// @param source supplies the newest token; polled every few seconds
-  public synchronized void follow(Supplier<Optional<String>> source) {
-    successors = source;
+  public synchronized void setTokenSource(Supplier<Optional<String>> source) {
+    tokenSource = source;
   }
 
   /// Returns the current token, which is a secret.
@@ -79,7 +79,7 @@ public final class TokenLogin {
 
   /// Returns the ID of the token's cluster.
   public synchronized String cluster() {
-    return certificate.token().place().cluster();
+    return certificate.token().joinToken().cluster();
   }
 
   /// Returns the gRPC addresses of the metadata servers, as host:port.
@@ -88,8 +88,8 @@ public final class TokenLogin {
   }
 
   /// Returns the token's expiry time.
-  public synchronized Instant ends() {
-    return certificate.tokenEnds();
+  public synchronized Instant expiresAt() {
+    return certificate.tokenExpiresAt();
   }
 
   /// Returns the current credentials without renewing them.
@@ -99,52 +99,53 @@ public final class TokenLogin {
 
   /// Returns the credentials, renewing them first if due. If renewal fails, returns the previous
   /// credentials and retries on a later call.
-  public synchronized MutualTls renewed() {
-    Optional<AccessToken> successor = successor().filter(this::worthOffering);
-    if (successor.isPresent()) {
-      exchange(successor.get());
-    } else if (!certificate.last() && due() && worthOffering(certificate.token())) {
+  public synchronized MutualTls renewIfDue() {
+    Optional<AccessToken> replacement = replacementToken().filter(this::mayTry);
+    if (replacement.isPresent()) {
+      exchange(replacement.get());
+    } else if (!certificate.last() && isRenewalDue() && mayTry(certificate.token())) {
       exchange(certificate.token());
     }
     return certificate.tls();
   }
 
-  private Optional<AccessToken> successor() {
+  private Optional<AccessToken> replacementToken() {
     try {
-      return successors
+      return tokenSource
           .get()
           .filter(text -> !text.equals(text()))
           .map(AccessToken::parse)
-          .filter(next -> next.user().equals(user()) && next.place().cluster().equals(cluster()));
+          .filter(
+              next -> next.user().equals(user()) && next.joinToken().cluster().equals(cluster()));
     } catch (IllegalArgumentException e) {
       return Optional.empty(); // malformed; keep the current token
     }
   }
 
-  private boolean worthOffering(AccessToken token) {
-    Long until = refusedUntilNanos.get(token.text());
+  private boolean mayTry(AccessToken token) {
+    Long until = retryAtNanos.get(token.text());
     return until == null || until - System.nanoTime() <= 0;
   }
 
   private void exchange(AccessToken token) {
-    refusedUntilNanos.values().removeIf(until -> until - System.nanoTime() <= 0);
+    retryAtNanos.values().removeIf(until -> until - System.nanoTime() <= 0);
     try {
-      take(TokenCertificate.of(token, RENEWAL_TIMEOUT));
+      install(TokenCertificate.of(token, RENEWAL_TIMEOUT));
     } catch (SkerryException e) {
       // Not reported here: requests fail with the server's error once the old certificate is
       // rejected.
       if (e.errorCode() == ErrorCode.TOKEN_REFUSED) {
-        refusedUntilNanos.put(token.text(), System.nanoTime() + PAUSE_AFTER_REFUSAL.toNanos());
+        retryAtNanos.put(token.text(), System.nanoTime() + REJECTION_BACKOFF.toNanos());
       }
     }
   }
 
   /// Checks both clocks: the monotonic clock stops during suspend, and the wall clock can be set
   /// back.
-  private boolean due() {
-    Duration half = certificate.life().dividedBy(2);
-    return System.nanoTime() - sinceNanos >= half.toNanos()
-        || System.currentTimeMillis() - sinceMillis >= half.toMillis();
+  private boolean isRenewalDue() {
+    Duration half = certificate.ttl().dividedBy(2);
+    return System.nanoTime() - issuedAtNanos >= half.toNanos()
+        || System.currentTimeMillis() - issuedAtMillis >= half.toMillis();
   }
 
   @Override

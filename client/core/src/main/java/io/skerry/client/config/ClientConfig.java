@@ -57,9 +57,9 @@ public record ClientConfig(
     Optional<TokenLogin> login,
     Optional<IdentityFiles> identityFiles,
     boolean followerReads) {
-  private static final Duration CALL_TIMEOUT = Duration.ofSeconds(30);
-  private static final int PARALLELISM = 4;
-  private static final long MEMORY_BYTES = 64L << 20;
+  private static final Duration DEFAULT_CALL_TIMEOUT = Duration.ofSeconds(30);
+  private static final int DEFAULT_PARALLELISM = 4;
+  private static final long DEFAULT_MEMORY_BYTES = 64L << 20;
   private static final long MIN_MEMORY_BYTES = 4L << 20;
   private static final long MIN_METADATA_CACHE_BYTES = 1L << 20;
 
@@ -118,8 +118,8 @@ public record ClientConfig(
         tls,
         "",
         "",
-        CALL_TIMEOUT,
-        PARALLELISM,
+        DEFAULT_CALL_TIMEOUT,
+        DEFAULT_PARALLELISM,
         memoryBytesFor(HeapBudget.bytes()),
         0,
         Duration.ZERO,
@@ -132,7 +132,9 @@ public record ClientConfig(
   }
 
   private static long memoryBytesFor(long heapBytes) {
-    return heapBytes >= 3 * MEMORY_BYTES ? MEMORY_BYTES : Math.max(MIN_MEMORY_BYTES, heapBytes / 4);
+    return heapBytes >= 3 * DEFAULT_MEMORY_BYTES
+        ? DEFAULT_MEMORY_BYTES
+        : Math.max(MIN_MEMORY_BYTES, heapBytes / 4);
   }
 
   /// Returns the default configuration for an access token. Certificates are renewed automatically.

@@ -28,7 +28,7 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
     Path path =
         environment
             .variable("SKERRY_CONFIG")
-            .map(environment::local)
+            .map(environment::resolve)
             .orElseGet(() -> environment.home().resolve(".config/skerry/config.yaml"));
     if (!Files.exists(path)) {
       return new ClientConfigFile(path, Optional.empty());
@@ -65,7 +65,7 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
         yaml.section("clusters").section(name).onlyKeys(ClientKey.Section.CLUSTER.keys());
     List<String> servers = cluster.texts("servers");
     if (servers.isEmpty()) {
-      throw new ConfigurationException(cluster.where() + ": \"servers\" is missing");
+      throw new ConfigurationException(cluster.location() + ": \"servers\" is missing");
     }
     return new Profile(
         name,
@@ -79,20 +79,20 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
         Optional.of(hints));
   }
 
-  private Optional<ContentCache> content(Yaml cluster, Path usual) {
+  private Optional<ContentCache> content(Yaml cluster, Path defaultDir) {
     Optional<Path> directory = cluster.text(ClientKey.CONTENT_CACHE_DIR.key).map(dir()::resolve);
     long bytes = ClientKey.CONTENT_CACHE_SIZE.read(cluster, Units::parseSize);
     if (bytes == 0 && directory.isEmpty()) {
       return Optional.empty();
     }
     try {
-      return Optional.of(new ContentCache(directory.orElse(usual), bytes));
+      return Optional.of(new ContentCache(directory.orElse(defaultDir), bytes));
     } catch (IllegalArgumentException e) {
       throw ClientKey.CONTENT_CACHE_SIZE.invalid(cluster, "must be at least 64MiB");
     }
   }
 
-  private static Profile.KeptMetadata metadata(Yaml cluster) {
+  private static Profile.MetadataCacheSettings metadata(Yaml cluster) {
     long bytes = ClientKey.METADATA_CACHE_SIZE.read(cluster, Units::parseSize);
     Duration staleness = ClientKey.METADATA_MAX_STALENESS.read(cluster, Units::parseDuration);
     if (staleness.compareTo(ClientConfig.MAX_METADATA_STALENESS) > 0) {
@@ -104,7 +104,7 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
       ClientKey key = followers ? ClientKey.FOLLOWER_READS : ClientKey.METADATA_MAX_STALENESS;
       throw key.invalid(cluster, "requires " + ClientKey.METADATA_CACHE_SIZE.key);
     }
-    return new Profile.KeptMetadata(bytes, staleness, followers);
+    return new Profile.MetadataCacheSettings(bytes, staleness, followers);
   }
 
   /// Returns the identities available to a profile, by name without the `@PROFILE` suffix.
@@ -133,7 +133,8 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
   /// the profile's servers; everything else is preserved.
   ///
   /// @param identityDir the directory with the identity's PEM files
-  public String with(String profile, List<String> servers, String identity, Path files) {
+  public String renderWith(
+      String profile, List<String> servers, String identity, Path identityDir) {
     Map<String, Object> values = new TreeMap<>(content.map(Yaml::values).orElse(Map.of()));
     Map<String, Object> clusters = copy("clusters");
     Map<String, Object> cluster = new TreeMap<>();
@@ -148,9 +149,9 @@ public record ClientConfigFile(Path path, Optional<Yaml> content) {
         new TreeMap<>(
             Map.of(
                 "cluster", profile,
-                "certificate", files.resolve("certificate.pem").toString(),
-                "key", files.resolve("key.pem").toString(),
-                "ca", files.resolve("authority.pem").toString())));
+                "certificate", identityDir.resolve("certificate.pem").toString(),
+                "key", identityDir.resolve("key.pem").toString(),
+                "ca", identityDir.resolve("authority.pem").toString())));
     values.putIfAbsent("default", profile);
     values.put("clusters", clusters);
     values.put("identities", identities);

@@ -130,6 +130,6 @@ public enum ClientKey {
   }
 
   ConfigurationException invalid(Yaml mapping, String problem) {
-    return new ConfigurationException(mapping.where() + ": " + key + ": " + problem);
+    return new ConfigurationException(mapping.location() + ": " + key + ": " + problem);
   }
 }

@@ -10,12 +10,12 @@ import java.nio.file.NoSuchFileException;
 public final class ConfigurationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  ConfigurationException(String line) {
-    super(line);
+  ConfigurationException(String message) {
+    super(message);
   }
 
   /// Returns the message, which is never null.
-  public String line() {
+  public String message() {
     return String.valueOf(getMessage());
   }
 

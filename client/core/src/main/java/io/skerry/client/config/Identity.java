@@ -14,7 +14,7 @@ import java.time.Instant;
 import java.util.List;
 
 /// The PEM files of a configured identity: certificate chain, private key and CA certificate.
-public record Identity(Path certificate, Path key, Path authority) {
+public record Identity(Path certificate, Path key, Path ca) {
 
   /// Returns the files with their default names in a directory.
   public static Identity in(Path dir) {
@@ -30,8 +30,7 @@ public record Identity(Path certificate, Path key, Path authority) {
     try {
       List<X509Certificate> chain = Pem.certificates(read(certificate));
       chain.get(0).checkValidity();
-      return new MutualTls(
-          Pem.privateKey(read(key)), chain, Pem.certificates(read(authority)).get(0));
+      return new MutualTls(Pem.privateKey(read(key)), chain, Pem.certificates(read(ca)).get(0));
     } catch (CertificateExpiredException e) {
       throw new ConfigurationException(
           certificate

@@ -16,7 +16,7 @@ final class LeaderHintFile implements LeaderHints {
   private static final int MAX_SCOPES = 64;
 
   private final Path path;
-  private static final String ALL = "=";
+  private static final String SERVERS_PREFIX = "=";
 
   private final Map<String, String> leaders = new ConcurrentHashMap<>();
   private volatile Servers servers = new Servers(0, List.of());
@@ -26,8 +26,8 @@ final class LeaderHintFile implements LeaderHints {
     try {
       for (String line : Files.readAllLines(path)) {
         int space = line.indexOf(' ');
-        if (line.startsWith(ALL)) {
-          servers = servers(line.substring(ALL.length()));
+        if (line.startsWith(SERVERS_PREFIX)) {
+          servers = servers(line.substring(SERVERS_PREFIX.length()));
         } else if (space > 0) {
           leaders.put(line.substring(space + 1), line.substring(0, space));
         }
@@ -43,7 +43,7 @@ final class LeaderHintFile implements LeaderHints {
   }
 
   @Override
-  public synchronized void remember(String scope, String address) {
+  public synchronized void saveLeader(String scope, String address) {
     if (address.equals(leaders.get(scope)) || leaders.size() >= MAX_SCOPES) {
       return;
     }
@@ -68,7 +68,7 @@ final class LeaderHintFile implements LeaderHints {
   }
 
   @Override
-  public synchronized void rememberServers(Servers known) {
+  public synchronized void saveServers(Servers known) {
     servers = known;
     write();
   }
@@ -76,7 +76,7 @@ final class LeaderHintFile implements LeaderHints {
   private void write() {
     StringBuilder text = new StringBuilder();
     if (!servers.addresses().isEmpty()) {
-      text.append(ALL).append(servers.version()).append(' ');
+      text.append(SERVERS_PREFIX).append(servers.version()).append(' ');
       text.append(String.join(",", servers.addresses())).append('\n');
     }
     leaders.forEach((key, value) -> text.append(value).append(' ').append(key).append('\n'));
@@ -85,9 +85,10 @@ final class LeaderHintFile implements LeaderHints {
       if (dir != null) {
         Files.createDirectories(dir);
       }
-      Path fresh = path.resolveSibling(path.getFileName() + "." + ProcessHandle.current().pid());
-      Files.writeString(fresh, text);
-      Files.move(fresh, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Path tempFile = path.resolveSibling(path.getFileName() + "." + ProcessHandle.current().pid());
+      Files.writeString(tempFile, text);
+      Files.move(
+          tempFile, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       // Best effort: the next process discovers the leader again.
     }

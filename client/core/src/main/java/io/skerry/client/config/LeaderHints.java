@@ -15,7 +15,7 @@ public interface LeaderHints {
   Optional<String> leader(String scope);
 
   /// Saves the leader of a scope.
-  void remember(String scope, String address);
+  void saveLeader(String scope, String address);
 
   /// A versioned list of all metadata servers, as host:port.
   record Servers(long version, List<String> addresses) {
@@ -30,7 +30,7 @@ public interface LeaderHints {
   }
 
   /// Saves the server list after a membership change.
-  default void rememberServers(Servers servers) {}
+  default void saveServers(Servers servers) {}
 
   /// Returns a store that is not persisted.
   static LeaderHints inMemory() {
@@ -45,7 +45,7 @@ public interface LeaderHints {
     }
 
     @Override
-    public void remember(String scope, String address) {
+    public void saveLeader(String scope, String address) {
       leaders.put(scope, address);
     }
   }

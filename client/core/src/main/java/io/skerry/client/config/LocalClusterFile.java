@@ -17,23 +17,26 @@ public record LocalClusterFile(Path dir) {
   /// Returns the cluster in `SKERRY_DIR` if set, otherwise the nearest trusted one in the working
   /// directory or its ancestors. See [#isTrusted].
   public static Optional<LocalClusterFile> of(ProcessEnvironment environment) {
-    Optional<Path> named = environment.variable("SKERRY_DIR").map(environment::local);
+    Optional<Path> named = environment.variable("SKERRY_DIR").map(environment::resolve);
     return named.isPresent()
         ? named.filter(dir -> Files.isRegularFile(dir.resolve(FILE))).map(LocalClusterFile::new)
-        : near(environment, /* trusted= */ true);
+        : findNearest(environment, /* trusted= */ true);
   }
 
   /// Returns the nearest cluster that [#of] ignores because another user owns it.
-  public static Optional<LocalClusterFile> foreign(ProcessEnvironment environment) {
+  public static Optional<LocalClusterFile> findUntrusted(ProcessEnvironment environment) {
     return environment.variable("SKERRY_DIR").isPresent()
         ? Optional.empty()
-        : near(environment, /* trusted= */ false);
+        : findNearest(environment, /* trusted= */ false);
   }
 
-  private static Optional<LocalClusterFile> near(ProcessEnvironment environment, boolean trusted) {
-    for (Path at = environment.directory(); at != null; at = at.getParent()) {
-      Path dir = at.resolve(DIR);
-      if (Files.isRegularFile(dir.resolve(FILE)) && trusted(dir, environment) == trusted) {
+  private static Optional<LocalClusterFile> findNearest(
+      ProcessEnvironment environment, boolean trusted) {
+    for (Path ancestor = environment.directory();
+        ancestor != null;
+        ancestor = ancestor.getParent()) {
+      Path dir = ancestor.resolve(DIR);
+      if (Files.isRegularFile(dir.resolve(FILE)) && isTrusted(dir, environment) == trusted) {
         return Optional.of(new LocalClusterFile(dir));
       }
     }
@@ -43,16 +46,16 @@ public record LocalClusterFile(Path dir) {
   /// Returns whether a discovered directory is owned by the current user, root or the user that ran
   /// `sudo`. Without this check, an attacker could plant one in `/tmp` and receive other users'
   /// data.
-  public static boolean trusted(Path dir, ProcessEnvironment environment) {
+  public static boolean isTrusted(Path dir, ProcessEnvironment environment) {
     if (!dir.getFileSystem().supportedFileAttributeViews().contains("unix")) {
       return true;
     }
     Path process = Path.of("/proc/self");
-    Path own = Files.exists(process) ? process : Path.of(System.getProperty("user.home"));
+    Path ownedByUser = Files.exists(process) ? process : Path.of(System.getProperty("user.home"));
     try {
       Object owner = Files.getAttribute(dir, OWNER, LinkOption.NOFOLLOW_LINKS);
       return owner.equals(0)
-          || owner.equals(Files.getAttribute(own, OWNER))
+          || owner.equals(Files.getAttribute(ownedByUser, OWNER))
           || environment.variable("SUDO_UID").equals(Optional.of(owner.toString()));
     } catch (IOException e) {
       return false;
@@ -68,7 +71,7 @@ public record LocalClusterFile(Path dir) {
         Optional.empty(),
         yaml.text("identity"),
         Profile.identities(yaml.section("identities"), dir),
-        Profile.KeptMetadata.NOTHING,
+        Profile.MetadataCacheSettings.DISABLED,
         0,
         Optional.empty(),
         Optional.of(dir.resolve("hints")));

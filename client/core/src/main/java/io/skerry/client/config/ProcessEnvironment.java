@@ -21,9 +21,9 @@ public record ProcessEnvironment(Map<String, String> environment, Path directory
 
   /// Returns a copy with a variable set.
   public ProcessEnvironment with(String name, String value) {
-    Map<String, String> more = new HashMap<>(environment);
-    more.put(name, value);
-    return new ProcessEnvironment(more, directory, home);
+    Map<String, String> updated = new HashMap<>(environment);
+    updated.put(name, value);
+    return new ProcessEnvironment(updated, directory, home);
   }
 
   /// Returns a variable's value, unless it is unset or empty.
@@ -32,7 +32,7 @@ public record ProcessEnvironment(Map<String, String> environment, Path directory
   }
 
   /// Resolves a local path against the working directory.
-  public Path local(String path) {
+  public Path resolve(String path) {
     return directory.resolve(path).normalize();
   }
 }

@@ -28,7 +28,7 @@ public record Profile(
     Optional<String> site,
     Optional<String> identity,
     Map<String, Identity> identities,
-    KeptMetadata metadata,
+    MetadataCacheSettings metadata,
     long blockCacheBytes,
     Optional<ContentCache> content,
     Optional<Path> hints) {
@@ -37,8 +37,9 @@ public record Profile(
   /// @param cacheBytes cache size per namespace; 0 disables the cache
   /// @param staleness maximum staleness of metadata reads
   /// @param followerReads whether a server at the client's site serves linearizable reads
-  public record KeptMetadata(long cacheBytes, Duration staleness, boolean followerReads) {
-    static final KeptMetadata NOTHING = new KeptMetadata(0, Duration.ZERO, false);
+  public record MetadataCacheSettings(long cacheBytes, Duration staleness, boolean followerReads) {
+    static final MetadataCacheSettings DISABLED =
+        new MetadataCacheSettings(0, Duration.ZERO, false);
   }
 
   public Profile {
@@ -47,10 +48,10 @@ public record Profile(
   }
 
   /// Returns a profile that uses only these servers and ignores persisted hints.
-  Profile withServers(List<String> some) {
+  Profile withServers(List<String> addresses) {
     return new Profile(
         name,
-        some,
+        addresses,
         site,
         identity,
         identities,
@@ -63,9 +64,9 @@ public record Profile(
   /// Returns the requested identity, or else the default or only one.
   ///
   /// @throws ConfigurationException if the identity is unknown or the choice is ambiguous
-  public Identity identityOrFail(Optional<String> asked) {
-    String wanted =
-        asked
+  public Identity identityOrFail(Optional<String> requested) {
+    String identityName =
+        requested
             .or(() -> identity)
             .or(
                 () ->
@@ -73,11 +74,18 @@ public record Profile(
                         ? identities.keySet().stream().findFirst()
                         : Optional.empty())
             .orElseThrow(
-                () -> new ConfigurationException("no default identity; use --as with one of: " + known()));
-    Identity found = identities.get(wanted);
+                () ->
+                    new ConfigurationException(
+                        "no default identity; use --as with one of: " + identityNames()));
+    Identity found = identities.get(identityName);
     if (found == null) {
       throw new ConfigurationException(
-          "no identity \"" + wanted + "\" for cluster " + name + "; available: " + known());
+          "no identity \""
+              + identityName
+              + "\" for cluster "
+              + name
+              + "; available: "
+              + identityNames());
     }
     return found;
   }
@@ -85,15 +93,15 @@ public record Profile(
   /// Returns the client configuration for the requested or default identity.
   ///
   /// @throws ConfigurationException if the identity cannot be selected or loaded
-  public ClientConfig clientConfig(Optional<String> asked) {
-    Identity files = identityOrFail(asked);
+  public ClientConfig clientConfig(Optional<String> requested) {
+    Identity files = identityOrFail(requested);
     MutualTls tls = files.load();
-    LeaderHints kept = hints.<LeaderHints>map(LeaderHintFile::new).orElseGet(LeaderHints::inMemory);
+    LeaderHints leaderHints =
+        hints.<LeaderHints>map(LeaderHintFile::new).orElseGet(LeaderHints::inMemory);
     ClientConfig config =
         ClientConfig.of(Identity.cluster(tls), servers, tls)
-            .withIdentityFiles(
-                new IdentityFiles(files.certificate(), files.key(), files.authority()))
-            .withLeaderHints(kept)
+            .withIdentityFiles(new IdentityFiles(files.certificate(), files.key(), files.ca()))
+            .withLeaderHints(leaderHints)
             .withBlockCacheBytes(blockCacheBytes)
             .withMetadataCacheBytes(metadata.cacheBytes())
             .withMetadataStaleness(metadata.staleness())
@@ -109,7 +117,7 @@ public record Profile(
     return Stream.concat(servers.stream(), discovered).distinct().toList();
   }
 
-  private String known() {
+  private String identityNames() {
     return identities.isEmpty() ? "none" : String.join(", ", new TreeMap<>(identities).keySet());
   }
 
@@ -118,13 +126,13 @@ public record Profile(
   static SortedMap<String, Identity> identities(Yaml section, Path dir) {
     SortedMap<String, Identity> identities = new TreeMap<>();
     for (String name : section.values().keySet()) {
-      Yaml one = section.section(name).onlyKeys(ClientKey.Section.IDENTITY.keys());
+      Yaml entry = section.section(name).onlyKeys(ClientKey.Section.IDENTITY.keys());
       identities.put(
           name,
           new Identity(
-              dir.resolve(one.textOrFail("certificate")),
-              dir.resolve(one.textOrFail("key")),
-              dir.resolve(one.textOrFail("ca"))));
+              dir.resolve(entry.textOrFail("certificate")),
+              dir.resolve(entry.textOrFail("key")),
+              dir.resolve(entry.textOrFail("ca"))));
     }
     return identities;
   }

@@ -8,7 +8,8 @@ import java.util.regex.Pattern;
 /// Resolves a cluster name to a [Profile] from the configuration file, the local cluster or an
 /// address list. Thread-safe.
 public final class Profiles {
-  private static final String NONE = "no cluster is running here; start one with: skerry dev start";
+  private static final String NO_CLUSTER_MESSAGE =
+      "no cluster is running here; start one with: skerry dev start";
   private static final Pattern ADDRESSES =
       Pattern.compile("[^:,]+:[0-9]{1,5}(,[^:,]+:[0-9]{1,5})*");
 
@@ -22,32 +23,39 @@ public final class Profiles {
   ///
   /// @param cluster a profile name, the local cluster's name or `host:port[,host:port]`
   /// @throws ConfigurationException if the cluster is unknown or its configuration is invalid
-  public Profile named(String wanted) {
+  public Profile resolve(String cluster) {
     ClientConfigFile file = ClientConfigFile.of(environment);
-    Optional<Profile> profile = file.profile(wanted, hints(wanted));
+    Optional<Profile> profile = file.profile(cluster, hints(cluster));
     if (profile.isPresent()) {
       return profile.get();
     }
     Optional<Profile> local = LocalClusterFile.of(environment).map(LocalClusterFile::profile);
-    if (local.isPresent() && local.get().name().equals(wanted)) {
+    if (local.isPresent() && local.get().name().equals(cluster)) {
       return local.get();
     }
-    if (ADDRESSES.matcher(wanted).matches()) {
-      return byAddress(file, List.of(wanted.split(",")), local);
+    if (ADDRESSES.matcher(cluster).matches()) {
+      return byAddress(file, List.of(cluster.split(",")), local);
     }
     throw new ConfigurationException(
-        "unknown cluster \"" + wanted + "\": not in " + file.path() + " and not of the form host:port");
+        "unknown cluster \""
+            + cluster
+            + "\": not in "
+            + file.path()
+            + " and not of the form host:port");
   }
 
   /// Returns the configuration file's default profile.
   ///
   /// @throws ConfigurationException if there is none
-  public Profile preset() {
+  public Profile defaultProfile() {
     ClientConfigFile file = ClientConfigFile.of(environment);
-    String name = file.defaultProfile().orElseThrow(() -> new ConfigurationException(NONE));
+    String name =
+        file.defaultProfile().orElseThrow(() -> new ConfigurationException(NO_CLUSTER_MESSAGE));
     return file.profile(name, hints(name))
         .orElseThrow(
-            () -> new ConfigurationException(file.path() + ": default cluster \"" + name + "\" is not defined"));
+            () ->
+                new ConfigurationException(
+                    file.path() + ": default cluster \"" + name + "\" is not defined"));
   }
 
   private Profile byAddress(ClientConfigFile file, List<String> servers, Optional<Profile> local) {
@@ -61,22 +69,22 @@ public final class Profiles {
         Optional.empty(),
         Optional.empty(),
         file.allIdentities(),
-        Profile.KeptMetadata.NOTHING,
+        Profile.MetadataCacheSettings.DISABLED,
         0,
         Optional.empty(),
         Optional.of(hints(servers.get(0))));
   }
 
   private Path hints(String profile) {
-    return dir().resolve("hints-" + profile.replaceAll("[^A-Za-z0-9.-]", "_"));
+    return cacheDir().resolve("hints-" + profile.replaceAll("[^A-Za-z0-9.-]", "_"));
   }
 
   /// Returns the default content cache directory.
   public Path contentCache() {
-    return dir().resolve(ClientConfigFile.CONTENT_DIR);
+    return cacheDir().resolve(ClientConfigFile.CONTENT_DIR);
   }
 
-  private Path dir() {
+  private Path cacheDir() {
     return environment
         .variable("XDG_CACHE_HOME")
         .map(Path::of)

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /// Builds a client configuration from an access token, without a configuration file or certificate
-/// (ADR 0040).
+/// (ADR 0008).
 public final class TokenAccess {
   /// The environment variable that contains the token.
   public static final String VARIABLE = "SKERRY_TOKEN";
@@ -37,11 +37,11 @@ public final class TokenAccess {
   public static ClientConfig config(
       String source, String token, Optional<String> cluster, ProcessEnvironment environment) {
     try {
-      TokenLogin login = TokenLogin.begin(token, TIMEOUT);
+      TokenLogin login = TokenLogin.login(token, TIMEOUT);
       ClientConfig config = ClientConfig.ofToken(login);
       return cluster
-          .filter(named -> !named.equals(login.cluster()))
-          .map(named -> config.withServers(new Profiles(environment).named(named).servers()))
+          .filter(name -> !name.equals(login.cluster()))
+          .map(name -> config.withServers(new Profiles(environment).resolve(name).servers()))
           .orElse(config);
     } catch (SkerryException e) {
       throw new ConfigurationException(source + ": " + e.getMessage());

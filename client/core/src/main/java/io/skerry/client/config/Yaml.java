@@ -21,7 +21,7 @@ import org.yaml.snakeyaml.representer.Representer;
 ///
 /// @param location file and key path, for error messages
 /// @param values the entries of the mapping
-public record Yaml(String where, Map<String, Object> values) {
+public record Yaml(String location, Map<String, Object> values) {
 
   /// Reads a file whose root is a mapping.
   public static Yaml read(Path file) {
@@ -34,7 +34,7 @@ public record Yaml(String where, Map<String, Object> values) {
   }
 
   /// Parses YAML or JSON text whose root is a mapping.
-  public static Yaml parse(String where, String text) {
+  public static Yaml parse(String location, String text) {
     Object value;
     try {
       LoaderOptions options = new LoaderOptions();
@@ -42,12 +42,14 @@ public record Yaml(String where, Map<String, Object> values) {
       value = new org.yaml.snakeyaml.Yaml(new SafeConstructor(options)).load(text);
     } catch (MarkedYAMLException e) {
       int line = e.getProblemMark() == null ? 0 : e.getProblemMark().getLine() + 1;
-      throw new ConfigurationException(where + ", line " + line + ": " + e.getProblem());
+      throw new ConfigurationException(location + ", line " + line + ": " + e.getProblem());
     } catch (YAMLException e) {
       throw new ConfigurationException(
-          where + ": invalid YAML: " + String.valueOf(e.getMessage()).split("\n", 2)[0]);
+          location + ": invalid YAML: " + String.valueOf(e.getMessage()).split("\n", 2)[0]);
     }
-    return value == null ? new Yaml(where, Map.of()) : new Yaml(where, mapping(where, value));
+    return value == null
+        ? new Yaml(location, Map.of())
+        : new Yaml(location, mapping(location, value));
   }
 
   /// Writes plain maps, lists and scalars in block style.
@@ -58,9 +60,9 @@ public record Yaml(String where, Map<String, Object> values) {
     return new org.yaml.snakeyaml.Yaml(new Representer(options), options).dump(values);
   }
 
-  private static Map<String, Object> mapping(String where, Object value) {
+  private static Map<String, Object> mapping(String location, Object value) {
     if (!(value instanceof Map<?, ?> map)) {
-      throw new ConfigurationException(where + ": expected \"key: value\" lines");
+      throw new ConfigurationException(location + ": expected \"key: value\" lines");
     }
     Map<String, Object> typed = new LinkedHashMap<>();
     map.forEach((key, element) -> typed.put(String.valueOf(key), element == null ? "" : element));
@@ -73,7 +75,7 @@ public record Yaml(String where, Map<String, Object> values) {
     for (String key : values.keySet()) {
       if (!allowed.contains(key)) {
         throw new ConfigurationException(
-            where + ": unknown key \"" + key + "\"; valid keys: " + String.join(", ", known));
+            location + ": unknown key \"" + key + "\"; valid keys: " + String.join(", ", known));
       }
     }
     return this;
@@ -87,7 +89,7 @@ public record Yaml(String where, Map<String, Object> values) {
   /// Returns a required string value.
   public String textOrFail(String key) {
     return text(key)
-        .orElseThrow(() -> new ConfigurationException(where + ": \"" + key + "\" is missing"));
+        .orElseThrow(() -> new ConfigurationException(location + ": \"" + key + "\" is missing"));
   }
 
   /// Returns a required integer value.
@@ -96,19 +98,19 @@ public record Yaml(String where, Map<String, Object> values) {
     if (value instanceof Integer number) {
       return number;
     }
-    throw new ConfigurationException(where + ": \"" + key + "\" is not a number");
+    throw new ConfigurationException(location + ": \"" + key + "\" is not a number");
   }
 
   /// Returns an integer value, or `defaultValue` if the key is absent.
-  public int number(String key, int missing) {
-    return values.containsKey(key) ? number(key) : missing;
+  public int number(String key, int defaultValue) {
+    return values.containsKey(key) ? number(key) : defaultValue;
   }
 
   /// Returns a list of strings, which is empty if the key is absent.
   public List<String> texts(String key) {
     Object value = values.getOrDefault(key, List.of());
     if (!(value instanceof List<?> list)) {
-      throw new ConfigurationException(where + ": \"" + key + "\" is not a list");
+      throw new ConfigurationException(location + ": \"" + key + "\" is not a list");
     }
     return list.stream().map(String::valueOf).toList();
   }
@@ -116,20 +118,21 @@ public record Yaml(String where, Map<String, Object> values) {
   /// Returns a nested mapping, which is empty if the key is absent.
   public Yaml section(String key) {
     Object value = values.getOrDefault(key, Map.of());
-    String inside = where + ": " + key;
-    return new Yaml(inside, value.equals("") ? Map.of() : mapping(inside, value));
+    String nestedLocation = location + ": " + key;
+    return new Yaml(nestedLocation, value.equals("") ? Map.of() : mapping(nestedLocation, value));
   }
 
   /// Returns a list of mappings, which is empty if the key is absent.
   public List<Yaml> sections(String key) {
     Object value = values.getOrDefault(key, List.of());
     if (!(value instanceof List<?> list)) {
-      throw new ConfigurationException(where + ": \"" + key + "\" is not a list");
+      throw new ConfigurationException(location + ": \"" + key + "\" is not a list");
     }
     List<Yaml> sections = new ArrayList<>();
     for (Object element : list) {
-      String inside = where + ": " + key + '[' + sections.size() + ']';
-      sections.add(new Yaml(inside, mapping(inside, element == null ? "" : element)));
+      String nestedLocation = location + ": " + key + '[' + sections.size() + ']';
+      sections.add(
+          new Yaml(nestedLocation, mapping(nestedLocation, element == null ? "" : element)));
     }
     return sections;
   }
@@ -139,6 +142,6 @@ public record Yaml(String where, Map<String, Object> values) {
     if (values.getOrDefault(key, false) instanceof Boolean set) {
       return set;
     }
-    throw new ConfigurationException(where + ": \"" + key + "\" must be true or false");
+    throw new ConfigurationException(location + ": \"" + key + "\" must be true or false");
   }
 }

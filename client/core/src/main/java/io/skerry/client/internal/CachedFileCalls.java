@@ -1,6 +1,6 @@
 package io.skerry.client.internal;
 
-import static io.skerry.client.internal.path.CheckedPaths.settable;
+import static io.skerry.client.internal.path.CheckedPaths.parseInNamespace;
 
 import com.google.protobuf.Message;
 import io.skerry.client.FileLocks;
@@ -34,7 +34,7 @@ import java.util.Optional;
 final class CachedFileCalls implements CachedFiles {
   private final DataContext data;
   private final FileLocks locks;
-  private final Optional<Delegations> memory;
+  private final Optional<Delegations> delegations;
   private final Principal principal;
   private final MetadataCalls calls;
 
@@ -42,78 +42,82 @@ final class CachedFileCalls implements CachedFiles {
     this.calls = calls;
     this.data = data;
     this.locks = locks;
-    this.memory = calls.cache();
+    this.delegations = calls.cache();
     this.principal = calls.principal();
   }
 
   @Override
-  public boolean far(String path) throws SkerryException {
-    RemotePath parsed = settable(path);
-    return memory.filter(kept -> kept.far(parsed.namespace(), principal)).isPresent();
+  public boolean isHighLatency(String path) throws SkerryException {
+    RemotePath parsed = parseInNamespace(path);
+    return delegations
+        .filter(cache -> cache.isHighLatency(parsed.namespace(), principal))
+        .isPresent();
   }
 
   @Override
-  public Optional<Remembered> stat(String path) throws SkerryException {
-    RemotePath parsed = settable(path);
+  public Optional<CachedStatus> cachedStatus(String path) throws SkerryException {
+    RemotePath parsed = parseInNamespace(path);
     StatRequest request = StatRequest.newBuilder().setFile(parsed.reference()).build();
-    Optional<ClockCache.Lent> lent =
-        memory.flatMap(kept -> kept.lend(parsed.namespace(), principal, request));
-    if (lent.isEmpty()
-        || !(lent.get().response() instanceof StatReply reply)
+    Optional<ClockCache.LeasedResponse> entry =
+        delegations.flatMap(cache -> cache.getLeased(parsed.namespace(), principal, request));
+    if (entry.isEmpty()
+        || !(entry.get().response() instanceof StatReply reply)
         || reply.getAbsent()
-        || parsed.pinned()) {
+        || parsed.isPinned()) {
       return Optional.empty();
     }
     return Optional.of(
-        new Remembered(
+        new CachedStatus(
             new LeasedStatus(
-                FileStatusMapper.status(parsed, reply.getAttributes()), lent.get().untilNanos()),
+                FileStatusMapper.status(parsed, reply.getAttributes()), entry.get().untilNanos()),
             reply.getAttributes().getNoExtendedAttributes(),
-            lent.get().marks()));
+            entry.get().invalidationKeys()));
   }
 
   @Override
-  public Optional<Place> place(String path) throws SkerryException {
-    RemotePath parsed = settable(path);
+  public Optional<DentryLease> cachedDentry(String path) throws SkerryException {
+    RemotePath parsed = parseInNamespace(path);
     FileRef file = parsed.reference();
-    return place(parsed, file)
-        .or(() -> place(parsed, StatRequest.newBuilder().setFile(file).build()));
+    return cachedDentry(parsed, file)
+        .or(() -> cachedDentry(parsed, StatRequest.newBuilder().setFile(file).build()));
   }
 
-  private Optional<Place> place(RemotePath path, Message question) {
-    Optional<ClockCache.Lent> lent =
-        memory.flatMap(kept -> kept.lend(path.namespace(), principal, question));
-    if (lent.isEmpty()
-        || !(lent.get().response() instanceof StatReply reply)
+  private Optional<DentryLease> cachedDentry(RemotePath path, Message request) {
+    Optional<ClockCache.LeasedResponse> entry =
+        delegations.flatMap(cache -> cache.getLeased(path.namespace(), principal, request));
+    if (entry.isEmpty()
+        || !(entry.get().response() instanceof StatReply reply)
         || reply.getAbsent()) {
       return Optional.empty();
     }
     long inode = reply.getAttributes().getInode();
     // Adding an entry invalidates the directory's inode key. Only a dentry derived from a listing
     // needs that key.
-    List<Long> marks =
-        lent.get().marks().stream().filter(it -> it != inode || !reply.hasDelegated()).toList();
-    return Optional.of(new Place(inode, marks, lent.get().untilNanos()));
+    List<Long> invalidationKeys =
+        entry.get().invalidationKeys().stream()
+            .filter(it -> it != inode || !reply.hasDelegation())
+            .toList();
+    return Optional.of(new DentryLease(inode, invalidationKeys, entry.get().untilNanos()));
   }
 
   @Override
-  public void listAhead(String directory, String after, int count) throws SkerryException {
-    RemotePath parsed = settable(directory);
-    if (memory.isPresent()) {
+  public void prefetchListing(String directory, String after, int count) throws SkerryException {
+    RemotePath parsed = parseInNamespace(directory);
+    if (delegations.isPresent()) {
       ListRequest request = DirectoryPage.request(parsed, after).setLimit(count).build();
       try {
         var unused =
-            memory.get().askAnew(parsed.namespace(), principal, CacheableQuery.LIST, request);
+            delegations.get().refresh(parsed.namespace(), principal, CacheableQuery.LIST, request);
       } catch (CallFailedException e) {
-        throw e.about(parsed.toString());
+        throw e.forPath(parsed.toString());
       }
     }
   }
 
   @Override
-  public Optional<OpenedAhead> openAhead(String path) throws SkerryException {
-    RemotePath parsed = settable(path);
-    if (memory.isEmpty()) {
+  public Optional<PrefetchedFile> prefetchFile(String path) throws SkerryException {
+    RemotePath parsed = parseInNamespace(path);
+    if (delegations.isEmpty()) {
       return Optional.empty();
     }
     try {
@@ -121,42 +125,45 @@ final class CachedFileCalls implements CachedFiles {
       OpenFileRequest request =
           OpenFileRequest.newBuilder().setFile(parsed.reference()).setSession(session).build();
       OpenFileReply reply =
-          memory.get().askAnew(parsed.namespace(), principal, CacheableQuery.OPEN, request);
+          delegations.get().refresh(parsed.namespace(), principal, CacheableQuery.OPEN, request);
       return Optional.of(
-          new OpenedAhead(
+          new PrefetchedFile(
               new ReaderHandle(ContentReader.of(data, parsed, reply, 0, /* leased= */ true), locks),
-              () -> untilNanos(parsed, request, reply) - System.nanoTime() > 0,
-              () -> memory.get().forget(parsed.namespace(), principal, request)));
+              () -> expiresAtNanos(parsed, request, reply) - System.nanoTime() > 0,
+              () -> delegations.get().evict(parsed.namespace(), principal, request)));
     } catch (CallFailedException e) {
-      throw e.about(parsed.toString());
+      throw e.forPath(parsed.toString());
     }
   }
 
-  private long untilNanos(RemotePath path, Message question, Message response) {
-    return memory.orElseThrow().keptUntilNanos(path.namespace(), principal, question, response);
+  private long expiresAtNanos(RemotePath path, Message request, Message response) {
+    return delegations
+        .orElseThrow()
+        .leasedUntilNanos(path.namespace(), principal, request, response);
   }
 
   @Override
-  public LeasedStatus statKept(String path) throws SkerryException {
-    return leased(settable(path), CacheableQuery.STAT);
+  public LeasedStatus statWithLease(String path) throws SkerryException {
+    return queryWithLease(parseInNamespace(path), CacheableQuery.STAT);
   }
 
-  private LeasedStatus leased(RemotePath path, CacheableQuery<StatRequest, StatReply> kind)
+  private LeasedStatus queryWithLease(RemotePath path, CacheableQuery<StatRequest, StatReply> kind)
       throws SkerryException {
-    StatRequest request = StatRequest.newBuilder().setFile(path.reference(LinkPolicy.KEEP)).build();
+    StatRequest request =
+        StatRequest.newBuilder().setFile(path.reference(LinkPolicy.NO_FOLLOW)).build();
     StatReply reply = calls.query(path, kind, request);
     return new LeasedStatus(
         FileStatusMapper.status(path, reply.getAttributes()),
-        calls.keptUntilNanos(path, request, reply));
+        calls.leasedUntilNanos(path, request, reply));
   }
 
   @Override
-  public LeasedStatus find(String path) throws SkerryException {
-    return leased(settable(path), CacheableQuery.PLACE);
+  public LeasedStatus lookup(String path) throws SkerryException {
+    return queryWithLease(parseInNamespace(path), CacheableQuery.LOOKUP);
   }
 
   @Override
-  public void keeper(CacheInvalidationListener keeper) {
-    memory.ifPresent(cache -> cache.keeper(keeper));
+  public void setInvalidationListener(CacheInvalidationListener listener) {
+    delegations.ifPresent(cache -> cache.setInvalidationListener(listener));
   }
 }

@@ -37,46 +37,47 @@ public final class ClusterConnection implements Skerry {
   private final ChannelPool channels;
   private final Optional<TokenLogin> login;
   private final Optional<CertificateRenewal> renewal;
-  private final Optional<DiskBlockCache> kept;
+  private final Optional<DiskBlockCache> diskCache;
   private final Sessions sessions;
   private final Optional<Delegations> delegations;
   private final OpenFileLeaseRenewer openFiles;
   private final StorageNodeTracker nodes;
-  private final UnusedAllocationReleaser leftovers;
+  private final UnusedAllocationReleaser allocationReleaser;
   private final FileSystem files;
   private final ClusterAdmin cluster;
   private final MetadataRouter router;
   private final DataContext data;
 
   private ClusterConnection(ClientConfig config) {
-    kept = config.contentCache().map(DiskBlockCache::open);
+    diskCache = config.contentCache().map(DiskBlockCache::open);
     channels = new ChannelPool(config.tls());
     login = config.login();
-    renewal = certificates(config).map(present -> new CertificateRenewal(channels, present));
+    renewal = certificates(config).map(source -> new CertificateRenewal(channels, source));
     router =
         new MetadataRouter(
             channels, config.servers(), config.leaderHints(), config.callTimeout(), renewal);
-    boolean keeps = config.metadataCacheBytes() > 0;
-    sessions = new Sessions(router, keeps);
-    delegations = keeps ? Optional.of(new Delegations(config, router, sessions)) : Optional.empty();
+    boolean cacheEnabled = config.metadataCacheBytes() > 0;
+    sessions = new Sessions(router, cacheEnabled);
+    delegations =
+        cacheEnabled ? Optional.of(new Delegations(config, router, sessions)) : Optional.empty();
     nodes = new StorageNodeTracker(channels, config.site(), config.rack());
     MetadataCalls calls = new MetadataCalls(router, sessions, delegations);
     cluster = new AdminCalls(calls);
-    leftovers = new UnusedAllocationReleaser(calls);
-    ContentCalls content = new ContentCalls(calls, leftovers);
+    allocationReleaser = new UnusedAllocationReleaser(calls);
+    ContentCalls content = new ContentCalls(calls, allocationReleaser);
     openFiles = new OpenFileLeaseRenewer(content);
     data =
         new DataContext(
             content,
             openFiles,
-            new PreallocatedFiles(content, leftovers),
-            leftovers,
+            new PreallocatedFiles(content, allocationReleaser),
+            allocationReleaser,
             new BatchWriters(config.memoryBytes()),
             nodes,
             new MemoryBudget(config.memoryBytes()),
             new ArrayPool(config.memoryBytes() / 4),
             new ArrayPool(config.memoryBytes() / 8),
-            kept,
+            diskCache,
             MemoryBlockCache.of(config.blockCacheBytes()),
             config.parallelism(),
             config.callTimeout());
@@ -85,7 +86,7 @@ public final class ClusterConnection implements Skerry {
 
   private static Optional<Supplier<MutualTls>> certificates(ClientConfig config) {
     if (config.login().isPresent()) {
-      return Optional.of(config.login().get()::renewed);
+      return Optional.of(config.login().get()::renewIfDue);
     }
     return config.identityFiles().map(files -> files.reloading(config.tls()));
   }
@@ -101,9 +102,9 @@ public final class ClusterConnection implements Skerry {
   }
 
   @Override
-  public Instant accessEnds() {
+  public Instant credentialsExpireAt() {
     return login
-        .map(TokenLogin::ends)
+        .map(TokenLogin::expiresAt)
         .orElseGet(() -> channels.tls().chain().get(0).getNotAfter().toInstant());
   }
 
@@ -115,13 +116,14 @@ public final class ClusterConnection implements Skerry {
   @Override
   public MetadataCacheStatistics metadataCache() {
     return delegations
-        .map(Delegations::counts)
+        .map(Delegations::statistics)
         .orElseGet(() -> new MetadataCacheStatistics(0, 0, 0, 0));
   }
 
   @Override
   public ContentCacheStatistics contentCache() {
-    return kept.map(DiskBlockCache::statistics)
+    return diskCache
+        .map(DiskBlockCache::statistics)
         .orElseGet(() -> new ContentCacheStatistics(0, 0, Optional.empty()));
   }
 
@@ -129,11 +131,11 @@ public final class ClusterConnection implements Skerry {
   public void close() {
     renewal.ifPresent(CertificateRenewal::close);
     openFiles.close();
-    leftovers.close();
+    allocationReleaser.close();
     delegations.ifPresent(Delegations::close);
     sessions.close();
     channels.close();
-    kept.ifPresent(DiskBlockCache::close);
+    diskCache.ifPresent(DiskBlockCache::close);
   }
 
   public MetadataRouter router() {

@@ -1,7 +1,7 @@
 package io.skerry.client.internal;
 
-import static io.skerry.client.internal.path.CheckedPaths.changeable;
-import static io.skerry.client.internal.path.CheckedPaths.settable;
+import static io.skerry.client.internal.path.CheckedPaths.parseBelowRoot;
+import static io.skerry.client.internal.path.CheckedPaths.parseInNamespace;
 
 import io.skerry.client.ChangeFeed;
 import io.skerry.client.CreateOptions;
@@ -53,12 +53,12 @@ import io.skerry.proto.rpc.CloneRangeRequest;
 import io.skerry.proto.rpc.CloneTreeReply;
 import io.skerry.proto.rpc.CloneTreeRequest;
 import io.skerry.proto.rpc.ConcatenateRequest;
+import io.skerry.proto.rpc.CreateDirectoryRequest;
+import io.skerry.proto.rpc.CreateHardLinkRequest;
+import io.skerry.proto.rpc.CreateSpecialFileRequest;
+import io.skerry.proto.rpc.CreateSymbolicLinkRequest;
 import io.skerry.proto.rpc.DeleteTreeRequest;
 import io.skerry.proto.rpc.ListRequest;
-import io.skerry.proto.rpc.MakeDirectoryRequest;
-import io.skerry.proto.rpc.MakeLinkRequest;
-import io.skerry.proto.rpc.MakeNodeRequest;
-import io.skerry.proto.rpc.MakeSymbolicLinkRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.PunchHoleRequest;
 import io.skerry.proto.rpc.RemoveDirectoryRequest;
@@ -67,8 +67,8 @@ import io.skerry.proto.rpc.SetAttributesRequest;
 import io.skerry.proto.rpc.StatFileSystemReply;
 import io.skerry.proto.rpc.StatFileSystemRequest;
 import io.skerry.proto.rpc.StatReply;
-import io.skerry.proto.rpc.SumTreeReply;
-import io.skerry.proto.rpc.SumTreeRequest;
+import io.skerry.proto.rpc.SummarizeTreeReply;
+import io.skerry.proto.rpc.SummarizeTreeRequest;
 import io.skerry.proto.rpc.TruncateRequest;
 import io.skerry.proto.rpc.UnlinkRequest;
 import io.skerry.proto.types.ErrorCode;
@@ -83,9 +83,9 @@ import java.util.Optional;
 /// opens readers and writers. No server stores "/"; it is built from the list of namespaces.
 final class RemoteFileSystem implements FileSystem {
   /// Entries per listing page, at about 100 bytes each.
-  private static final int PAGE = 4_000;
+  private static final int PAGE_SIZE = 4_000;
 
-  private static final int LOCATED_PAGE = 1_000;
+  private static final int LOCATED_PAGE_SIZE = 1_000;
 
   /// Retries are needed because other clients may remove an ancestor concurrently.
   private static final int MKDIR_ATTEMPTS = 8;
@@ -105,22 +105,22 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   @Override
-  public FileSystem actingFor(PosixUser user) {
-    MetadataCalls other = calls.actingFor(user);
-    return new RemoteFileSystem(other, admin, data.with(data.calls().with(other)));
+  public FileSystem impersonate(PosixUser user) {
+    MetadataCalls impersonated = calls.impersonate(user);
+    return new RemoteFileSystem(impersonated, admin, data.with(data.calls().with(impersonated)));
   }
 
   @Override
   public FileStatus stat(String path, LinkPolicy links) throws SkerryException {
     RemotePath parsed = RemotePath.parse(path);
-    return parsed.isTop()
-        ? FileStatusMapper.top(admin.namespaces().size())
+    return parsed.isClusterRoot()
+        ? FileStatusMapper.clusterRoot(admin.namespaces().size())
         : calls.stat(parsed, links, 0);
   }
 
   @Override
-  public FileStatus access(String path, int rights) throws SkerryException {
-    return calls.stat(settable(path), LinkPolicy.KEEP, rights);
+  public FileStatus access(String path, int permissions) throws SkerryException {
+    return calls.stat(parseInNamespace(path), LinkPolicy.NO_FOLLOW, permissions);
   }
 
   @Override
@@ -130,12 +130,12 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public ChangeFeed watch(String path) throws SkerryException {
-    return new RemoteChangeFeed(calls, settable(path), Optional.empty());
+    return new RemoteChangeFeed(calls, parseInNamespace(path), Optional.empty());
   }
 
   @Override
-  public ChangeFeed watch(String path, String place) throws SkerryException {
-    return new RemoteChangeFeed(calls, settable(path), Optional.of(place));
+  public ChangeFeed watch(String path, String cursor) throws SkerryException {
+    return new RemoteChangeFeed(calls, parseInNamespace(path), Optional.of(cursor));
   }
 
   @Override
@@ -146,7 +146,7 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public DirectoryListing list(String path) throws SkerryException {
     RemotePath directory = RemotePath.parse(path);
-    if (directory.isTop()) {
+    if (directory.isClusterRoot()) {
       return listNamespaces();
     }
     return new PagedListing(list(directory, ""), after -> list(directory, after));
@@ -159,7 +159,7 @@ final class RemoteFileSystem implements FileSystem {
   private DirectoryPage list(RemotePath directory, String after, boolean namesOnly)
       throws SkerryException {
     ListRequest request =
-        DirectoryPage.request(directory, after).setLimit(PAGE).setNamesOnly(namesOnly).build();
+        DirectoryPage.request(directory, after).setLimit(PAGE_SIZE).setNamesOnly(namesOnly).build();
     return DirectoryPage.of(directory, after, calls.query(directory, CacheableQuery.LIST, request));
   }
 
@@ -168,7 +168,7 @@ final class RemoteFileSystem implements FileSystem {
     List<FileStatus> roots = new ArrayList<>();
     for (NamespaceStatus namespace : admin.namespaces()) {
       try {
-        roots.add(calls.stat(new RemotePath(namespace.name(), List.of()), LinkPolicy.KEEP, 0));
+        roots.add(calls.stat(new RemotePath(namespace.name(), List.of()), LinkPolicy.NO_FOLLOW, 0));
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.PERMISSION_DENIED) {
           throw e;
@@ -180,53 +180,58 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   @Override
-  public Iterator<TreeEntry> walk(String path, int levels, boolean located) throws SkerryException {
-    TreeWalk.Pages pages = pages(located);
+  public Iterator<TreeEntry> walk(String path, int levels, boolean withLocations)
+      throws SkerryException {
+    TreeWalk.Pages pages = pages(withLocations);
     return new TreeWalk(pages, levels, TreeWalk.THREADS).begin(path);
   }
 
   /// Returns the page source for a tree walk, which may start at "/".
-  private TreeWalk.Pages pages(boolean located) {
+  private TreeWalk.Pages pages(boolean withLocations) {
     return (path, after) -> {
       RemotePath directory = RemotePath.parse(path);
-      if (directory.isTop()) {
+      if (directory.isClusterRoot()) {
         return new DirectoryPage(listNamespaces().toList(), false, "");
       }
-      return located ? located(directory, after) : list(directory, after);
+      return withLocations ? listWithLocations(directory, after) : list(directory, after);
     };
   }
 
   /// Fetches a page with storage locations, bypassing the cache.
-  private DirectoryPage located(RemotePath directory, String after) throws SkerryException {
+  private DirectoryPage listWithLocations(RemotePath directory, String after)
+      throws SkerryException {
     ListRequest request =
-        DirectoryPage.request(directory, after).setLimit(LOCATED_PAGE).setLocated(true).build();
+        DirectoryPage.request(directory, after)
+            .setLimit(LOCATED_PAGE_SIZE)
+            .setIncludeLocations(true)
+            .build();
     return DirectoryPage.of(
         directory, after, calls.query(directory, CacheableQuery.LIST.method(), request));
   }
 
   @Override
   public DirectoryListing listNames(String path) throws SkerryException {
-    RemotePath directory = settable(path);
-    return new PagedListing(names(directory, ""), after -> names(directory, after));
+    RemotePath directory = parseInNamespace(path);
+    return new PagedListing(listNamesPage(directory, ""), after -> listNamesPage(directory, after));
   }
 
   /// Fetches a page with only names, inode IDs and file types.
-  private DirectoryPage names(RemotePath directory, String after) throws SkerryException {
+  private DirectoryPage listNamesPage(RemotePath directory, String after) throws SkerryException {
     return list(directory, after, /* namesOnly= */ true);
   }
 
   @Override
-  public FileStatus makeDirectory(String path, int mode) throws SkerryException {
-    return makeDirectory(changeable(path), mode, 0);
+  public FileStatus createDirectory(String path, int mode) throws SkerryException {
+    return makeDirectory(parseBelowRoot(path), mode, 0);
   }
 
   private FileStatus makeDirectory(RemotePath path, int mode, int umask) throws SkerryException {
     StatReply reply =
         calls.mutate(
             path,
-            NamespaceServiceGrpc.getMakeDirectoryMethod(),
+            NamespaceServiceGrpc.getCreateDirectoryMethod(),
             id ->
-                MakeDirectoryRequest.newBuilder()
+                CreateDirectoryRequest.newBuilder()
                     .setId(id)
                     .setDirectory(path.reference())
                     .setMode(mode)
@@ -236,16 +241,16 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   @Override
-  public FileStatus makeDirectory(String path, int mode, int umask) throws SkerryException {
-    return makeDirectory(changeable(path), mode, umask);
+  public FileStatus createDirectory(String path, int mode, int umask) throws SkerryException {
+    return makeDirectory(parseBelowRoot(path), mode, umask);
   }
 
   @Override
-  public void makeDirectories(String path, int mode, int umask) throws SkerryException {
-    RemotePath wanted = RemotePath.parse(path);
+  public void createDirectories(String path, int mode, int umask) throws SkerryException {
+    RemotePath directory = RemotePath.parse(path);
     for (int attempt = 1; ; attempt++) {
       try {
-        makeWithParents(wanted, mode, umask);
+        createWithParents(directory, mode, umask);
         return;
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.NOT_FOUND || attempt == MKDIR_ATTEMPTS) {
@@ -255,26 +260,26 @@ final class RemoteFileSystem implements FileSystem {
     }
   }
 
-  private void makeWithParents(RemotePath wanted, int mode, int umask) throws SkerryException {
-    if (wanted.isTop()) {
+  private void createWithParents(RemotePath directory, int mode, int umask) throws SkerryException {
+    if (directory.isClusterRoot()) {
       return;
     }
-    if (wanted.isNamespaceRoot()) {
-      requireDirectory(calls.stat(wanted, LinkPolicy.KEEP, 0));
+    if (directory.isNamespaceRoot()) {
+      requireDirectory(calls.stat(directory, LinkPolicy.NO_FOLLOW, 0));
       return;
     }
     try {
-      makeIfAbsent(wanted, mode, umask);
+      createIfAbsent(directory, mode, umask);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_FOUND) {
         throw e;
       }
-      makeWithParents(wanted.parent(), mode, umask);
-      makeIfAbsent(wanted, mode, umask);
+      createWithParents(directory.parent(), mode, umask);
+      createIfAbsent(directory, mode, umask);
     }
   }
 
-  private void makeIfAbsent(RemotePath path, int mode, int umask) throws SkerryException {
+  private void createIfAbsent(RemotePath path, int mode, int umask) throws SkerryException {
     try {
       FileStatus unused = makeDirectory(path, mode, umask);
     } catch (SkerryException e) {
@@ -293,7 +298,7 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public FileWriter create(String path, CreateOptions options) throws SkerryException {
-    return new WriterStream(ContentWriter.open(data, changeable(path), options));
+    return new WriterStream(ContentWriter.open(data, parseBelowRoot(path), options));
   }
 
   @Override
@@ -303,27 +308,28 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public FileEditor edit(String path, CreateOptions options) throws SkerryException {
-    return new EditorHandle(ContentEditor.open(data, changeable(path), options), locks);
+    return new EditorHandle(ContentEditor.open(data, parseBelowRoot(path), options), locks);
   }
 
   @Override
   public FileReader open(String path) throws SkerryException {
     RemotePath file = RemotePath.parse(path);
-    if (file.isTop()) {
+    if (file.isClusterRoot()) {
       throw SkerryException.of(ErrorCode.IS_A_DIRECTORY, path);
     }
     return new ReaderHandle(ContentReader.open(data, file), locks);
   }
 
   @Override
-  public FileReader openHeld(String path, long position, int length) throws SkerryException {
-    return new ReaderHandle(ContentReader.openHeld(data, settable(path), position, length), locks);
+  public FileReader openWithLease(String path, long position, int length) throws SkerryException {
+    return new ReaderHandle(
+        ContentReader.openWithLease(data, parseInNamespace(path), position, length), locks);
   }
 
   @Override
   public void rename(String source, String target, boolean replace) throws SkerryException {
-    RemotePath sourcePath = changeable(source);
-    RemotePath targetPath = changeable(target);
+    RemotePath sourcePath = parseBelowRoot(source);
+    RemotePath targetPath = parseBelowRoot(target);
     rename(sourcePath, targetPath, RenameRequest.newBuilder().setNoReplace(!replace));
   }
 
@@ -339,15 +345,15 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   @Override
-  public void exchange(String one, String other) throws SkerryException {
-    RemotePath onePath = changeable(one);
-    RemotePath otherPath = changeable(other);
-    rename(onePath, otherPath, RenameRequest.newBuilder().setExchange(true));
+  public void exchange(String first, String second) throws SkerryException {
+    RemotePath firstPath = parseBelowRoot(first);
+    RemotePath secondPath = parseBelowRoot(second);
+    rename(firstPath, secondPath, RenameRequest.newBuilder().setExchange(true));
   }
 
   @Override
   public void delete(String path) throws SkerryException {
-    RemotePath parsed = changeable(path);
+    RemotePath parsed = parseBelowRoot(path);
     calls.mutate(
         parsed,
         NamespaceServiceGrpc.getUnlinkMethod(),
@@ -356,7 +362,7 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public void removeDirectory(String path) throws SkerryException {
-    RemotePath parsed = changeable(path);
+    RemotePath parsed = parseBelowRoot(path);
     calls.mutate(
         parsed,
         NamespaceServiceGrpc.getRemoveDirectoryMethod(),
@@ -366,11 +372,11 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public void deleteTree(String path) throws SkerryException {
-    deleteTree(changeable(path), /* permanent= */ false);
+    deleteTree(parseBelowRoot(path), /* permanent= */ false);
   }
 
   /// @param permanent whether to bypass the trash
-  private void deleteTree(RemotePath path, boolean forGood) throws SkerryException {
+  private void deleteTree(RemotePath path, boolean permanent) throws SkerryException {
     calls.mutate(
         path,
         NamespaceServiceGrpc.getDeleteTreeMethod(),
@@ -378,13 +384,13 @@ final class RemoteFileSystem implements FileSystem {
             DeleteTreeRequest.newBuilder()
                 .setId(id)
                 .setTree(path.reference())
-                .setForGood(forGood)
+                .setSkipTrash(permanent)
                 .build());
   }
 
   @Override
-  public void deleteTreeForGood(String path) throws SkerryException {
-    deleteTree(changeable(path), /* permanent= */ true);
+  public void deleteTreePermanently(String path) throws SkerryException {
+    deleteTree(parseBelowRoot(path), /* permanent= */ true);
   }
 
   @Override
@@ -394,17 +400,17 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public FileStatus createLink(String link, String existing) throws SkerryException {
-    RemotePath existingPath = changeable(existing);
-    RemotePath linkPath = changeable(link);
+    RemotePath existingPath = parseBelowRoot(existing);
+    RemotePath linkPath = parseBelowRoot(link);
     StatReply reply =
         calls.mutate(
             existingPath,
             () -> linkPath + " -> " + existingPath,
-            NamespaceServiceGrpc.getMakeLinkMethod(),
+            NamespaceServiceGrpc.getCreateHardLinkMethod(),
             id ->
-                MakeLinkRequest.newBuilder()
+                CreateHardLinkRequest.newBuilder()
                     .setId(id)
-                    .setExisting(existingPath.reference(LinkPolicy.KEEP))
+                    .setExisting(existingPath.reference(LinkPolicy.NO_FOLLOW))
                     .setLink(linkPath.reference())
                     .build());
     return FileStatusMapper.status(linkPath, reply.getAttributes());
@@ -413,13 +419,13 @@ final class RemoteFileSystem implements FileSystem {
   @Override
   public FileStatus createSpecial(String path, FileType type, int mode, int umask, long device)
       throws SkerryException {
-    RemotePath parsed = changeable(path);
+    RemotePath parsed = parseBelowRoot(path);
     StatReply reply =
         calls.mutate(
             parsed,
-            NamespaceServiceGrpc.getMakeNodeMethod(),
+            NamespaceServiceGrpc.getCreateSpecialFileMethod(),
             id ->
-                MakeNodeRequest.newBuilder()
+                CreateSpecialFileRequest.newBuilder()
                     .setId(id)
                     .setFile(parsed.reference())
                     .setTypeValue(type.number())
@@ -432,13 +438,13 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public FileStatus createSymbolicLink(String link, String target) throws SkerryException {
-    RemotePath parsed = changeable(link);
+    RemotePath parsed = parseBelowRoot(link);
     StatReply reply =
         calls.mutate(
             parsed,
-            NamespaceServiceGrpc.getMakeSymbolicLinkMethod(),
+            NamespaceServiceGrpc.getCreateSymbolicLinkMethod(),
             id ->
-                MakeSymbolicLinkRequest.newBuilder()
+                CreateSymbolicLinkRequest.newBuilder()
                     .setId(id)
                     .setLink(parsed.reference())
                     .setTarget(target)
@@ -448,11 +454,13 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public FileStatus setMode(String path, int mode) throws SkerryException {
-    RemotePath parsed = settable(path);
-    return set(parsed, LinkPolicy.FOLLOW, SetAttributesRequest.newBuilder().setMode(mode));
+    RemotePath parsed = parseInNamespace(path);
+    return setAttributes(
+        parsed, LinkPolicy.FOLLOW, SetAttributesRequest.newBuilder().setMode(mode));
   }
 
-  private FileStatus set(RemotePath path, LinkPolicy links, SetAttributesRequest.Builder request)
+  private FileStatus setAttributes(
+      RemotePath path, LinkPolicy links, SetAttributesRequest.Builder request)
       throws SkerryException {
     SetAttributesRequest template = request.setFile(path.reference(links)).build();
     StatReply reply =
@@ -467,28 +475,28 @@ final class RemoteFileSystem implements FileSystem {
   public FileStatus setOwner(
       String path, Optional<String> owner, Optional<String> group, LinkPolicy links)
       throws SkerryException {
-    RemotePath parsed = settable(path);
+    RemotePath parsed = parseInNamespace(path);
     SetAttributesRequest.Builder request = SetAttributesRequest.newBuilder();
     owner.ifPresent(request::setOwner);
     group.ifPresent(request::setGroup);
-    return set(parsed, links, request);
+    return setAttributes(parsed, links, request);
   }
 
   @Override
   public FileStatus setTimes(
       String path, Optional<Instant> atime, Optional<Instant> mtime, LinkPolicy links)
       throws SkerryException {
-    RemotePath parsed = settable(path);
+    RemotePath parsed = parseInNamespace(path);
     SetAttributesRequest.Builder request = SetAttributesRequest.newBuilder();
     atime.map(FileStatusMapper::nanos).ifPresent(request::setAtimeNanos);
     mtime.map(FileStatusMapper::nanos).ifPresent(request::setMtimeNanos);
-    return set(parsed, links, request);
+    return setAttributes(parsed, links, request);
   }
 
   @Override
   public FileStatus touch(String path) throws SkerryException {
-    RemotePath parsed = settable(path);
-    return set(
+    RemotePath parsed = parseInNamespace(path);
+    return setAttributes(
         parsed,
         LinkPolicy.FOLLOW,
         SetAttributesRequest.newBuilder().setAtimeNow(true).setMtimeNow(true));
@@ -496,12 +504,14 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public FileStatus truncate(String path, long size) throws SkerryException {
-    RemotePath parsed = changeable(path);
+    RemotePath parsed = parseBelowRoot(path);
     return IncrementalExtentRemoval.truncate(
-        size, part -> cut(parsed, part), () -> calls.stat(parsed, LinkPolicy.FOLLOW, 0).size());
+        size,
+        part -> sendTruncate(parsed, part),
+        () -> calls.stat(parsed, LinkPolicy.FOLLOW, 0).size());
   }
 
-  private FileStatus cut(RemotePath path, long size) throws SkerryException {
+  private FileStatus sendTruncate(RemotePath path, long size) throws SkerryException {
     StatReply reply =
         calls.mutate(
             path,
@@ -517,11 +527,11 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public FileStatus extend(String path, long size) throws SkerryException {
-    RemotePath parsed = changeable(path);
-    return hole(parsed, PunchHoleRequest.newBuilder().setOffset(size).setExtend(true));
+    RemotePath parsed = parseBelowRoot(path);
+    return sendPunchHole(parsed, PunchHoleRequest.newBuilder().setOffset(size).setExtend(true));
   }
 
-  private FileStatus hole(RemotePath path, PunchHoleRequest.Builder request)
+  private FileStatus sendPunchHole(RemotePath path, PunchHoleRequest.Builder request)
       throws SkerryException {
     PunchHoleRequest template = request.setFile(path.reference(LinkPolicy.FOLLOW)).build();
     StatReply reply =
@@ -534,18 +544,18 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public FileStatus punchHole(String path, long offset, long length) throws SkerryException {
-    RemotePath parsed = changeable(path);
+    RemotePath parsed = parseBelowRoot(path);
     return IncrementalExtentRemoval.punch(
         offset,
         length,
         (from, part) ->
-            hole(parsed, PunchHoleRequest.newBuilder().setOffset(from).setLength(part)));
+            sendPunchHole(parsed, PunchHoleRequest.newBuilder().setOffset(from).setLength(part)));
   }
 
   @Override
   public FileStatus cloneFile(String source, String target, int mode) throws SkerryException {
-    RemotePath sourcePath = changeable(source);
-    RemotePath targetPath = changeable(target);
+    RemotePath sourcePath = parseBelowRoot(source);
+    RemotePath targetPath = parseBelowRoot(target);
     StatReply reply =
         calls.mutate(
             sourcePath,
@@ -562,10 +572,10 @@ final class RemoteFileSystem implements FileSystem {
   }
 
   @Override
-  public TreeClone cloneTree(String source, String target, boolean keepTimes)
+  public TreeClone cloneTree(String source, String target, boolean preserveTimes)
       throws SkerryException {
-    RemotePath sourcePath = changeable(source);
-    RemotePath targetPath = changeable(target);
+    RemotePath sourcePath = parseBelowRoot(source);
+    RemotePath targetPath = parseBelowRoot(target);
     CloneTreeReply reply =
         calls.mutate(
             sourcePath,
@@ -576,7 +586,7 @@ final class RemoteFileSystem implements FileSystem {
                     .setId(id)
                     .setSource(sourcePath.reference(LinkPolicy.FOLLOW))
                     .setTarget(targetPath.reference())
-                    .setKeepTimes(keepTimes)
+                    .setPreserveTimes(preserveTimes)
                     .build());
     return new TreeClone(
         FileStatusMapper.status(targetPath, reply.getDirectory().getAttributes()),
@@ -590,8 +600,8 @@ final class RemoteFileSystem implements FileSystem {
   public FileStatus cloneRange(
       String source, long offset, long length, String target, long targetOffset)
       throws SkerryException {
-    RemotePath sourcePath = changeable(source);
-    RemotePath targetPath = changeable(target);
+    RemotePath sourcePath = parseBelowRoot(source);
+    RemotePath targetPath = parseBelowRoot(target);
     StatReply reply =
         calls.mutate(
             targetPath,
@@ -613,9 +623,9 @@ final class RemoteFileSystem implements FileSystem {
   public FileStatus concatenate(String path, List<String> sources) throws SkerryException {
     List<RemotePath> sourcePaths = new ArrayList<>();
     for (String source : sources) {
-      sourcePaths.add(changeable(source));
+      sourcePaths.add(parseBelowRoot(source));
     }
-    RemotePath parsed = changeable(path);
+    RemotePath parsed = parseBelowRoot(path);
     ConcatenateRequest.Builder request =
         ConcatenateRequest.newBuilder().setFile(parsed.reference(LinkPolicy.FOLLOW));
     sourcePaths.forEach(source -> request.addSources(source.reference()));
@@ -630,27 +640,28 @@ final class RemoteFileSystem implements FileSystem {
 
   @Override
   public TreeUsage usage(String path, LinkPolicy links) throws SkerryException {
-    RemotePath tree = settable(path);
-    SumTreeRequest.Builder request = SumTreeRequest.newBuilder().setTree(tree.reference(links));
+    RemotePath tree = parseInNamespace(path);
+    SummarizeTreeRequest.Builder request =
+        SummarizeTreeRequest.newBuilder().setTree(tree.reference(links));
     TreeUsage sum = new TreeUsage(0, 0, 0, 0);
-    SumTreeReply reply;
+    SummarizeTreeReply reply;
     do {
-      reply = calls.query(tree, NamespaceServiceGrpc.getSumTreeMethod(), request.build());
+      reply = calls.query(tree, NamespaceServiceGrpc.getSummarizeTreeMethod(), request.build());
       sum =
           new TreeUsage(
               sum.files() + reply.getFiles(),
               sum.directories() + reply.getDirectories(),
               sum.bytes() + reply.getBytes(),
-              sum.closed() + reply.getClosed());
-      request.clearCounted().addAllCounted(reply.getCountedList());
-    } while (reply.getCountedCount() > 0);
+              sum.inaccessible() + reply.getUnreadableDirectories());
+      request.clearCursor().addAllCursor(reply.getCursorList());
+    } while (reply.getCursorCount() > 0);
     return sum;
   }
 
   @Override
   public SpaceStatus space(String namespace) throws SkerryException {
     String path = namespace.startsWith("/") ? namespace : "/" + namespace;
-    RemotePath parsed = settable(path);
+    RemotePath parsed = parseInNamespace(path);
     StatFileSystemRequest.Builder request =
         StatFileSystemRequest.newBuilder().setNamespace(parsed.namespace());
     if (!parsed.isNamespaceRoot()) {
@@ -661,7 +672,7 @@ final class RemoteFileSystem implements FileSystem {
     return new SpaceStatus(
         reply.getCapacityBytes(),
         reply.getFreeBytes(),
-        reply.getCopies(),
+        reply.getReplicas(),
         reply.getInodes(),
         reply.getUsedBytes(),
         reply.getQuotaBytes(),

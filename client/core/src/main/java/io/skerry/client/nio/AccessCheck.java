@@ -18,25 +18,25 @@ final class AccessCheck {
   /// @throws IOException if the file does not exist or any of the modes is denied
   static void check(SkerryPath path, AccessMode... modes) throws IOException {
     FileStatus file = Attributes.stat(path, LinkPolicy.FOLLOW);
-    int wanted = 0;
+    int requestedBits = 0;
     for (AccessMode mode : modes) {
-      wanted |=
+      requestedBits |=
           switch (mode) {
             case READ -> 4;
             case WRITE -> 2;
             case EXECUTE -> 1;
           };
     }
-    if (wanted == 0) {
+    if (requestedBits == 0) {
       return;
     }
-    UserAccount caller = NioExceptions.about(path, () -> path.getFileSystem().accounts().caller());
+    UserAccount caller = NioExceptions.call(path, () -> path.getFileSystem().accounts().caller());
     List<AclEntry> acl =
         file.hasAcl()
-            ? NioExceptions.about(
+            ? NioExceptions.call(
                 path, () -> path.getFileSystem().files().attributes().acl(file.path()).access())
             : List.of();
-    if (!new FileAcls(file, acl, List.of()).allow(caller, wanted)) {
+    if (!new FileAcls(file, acl, List.of()).allows(caller, requestedBits)) {
       throw new AccessDeniedException(path.toString());
     }
   }

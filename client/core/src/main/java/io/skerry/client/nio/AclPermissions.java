@@ -13,7 +13,7 @@ final class AclPermissions {
 
   private static final Set<AclEntryPermission> READING =
       EnumSet.of(AclEntryPermission.READ_DATA, AclEntryPermission.READ_NAMED_ATTRS);
-  private static final Set<AclEntryPermission> CHANGING =
+  private static final Set<AclEntryPermission> DATA_WRITES =
       EnumSet.of(AclEntryPermission.WRITE_DATA, AclEntryPermission.APPEND_DATA);
   private static final Set<AclEntryPermission> WRITING =
       EnumSet.of(
@@ -23,40 +23,40 @@ final class AclPermissions {
           AclEntryPermission.DELETE_CHILD);
 
   /// Implied by the ability to look up the file.
-  private static final Set<AclEntryPermission> EVERYBODY =
+  private static final Set<AclEntryPermission> ALWAYS_GRANTED =
       EnumSet.of(
           AclEntryPermission.READ_ATTRIBUTES,
           AclEntryPermission.READ_ACL,
           AclEntryPermission.SYNCHRONIZE);
 
-  private static final Set<AclEntryPermission> OWNER =
+  private static final Set<AclEntryPermission> OWNER_ONLY =
       EnumSet.of(AclEntryPermission.WRITE_ATTRIBUTES, AclEntryPermission.WRITE_ACL);
 
   private AclPermissions() {}
 
   /// Returns the permissions of an ALLOW entry for the given rwx bits.
-  static Set<AclEntryPermission> allowed(int rights, boolean owner) {
-    Set<AclEntryPermission> all = denied(rights);
-    all.addAll(EVERYBODY);
+  static Set<AclEntryPermission> allowed(int bits, boolean owner) {
+    Set<AclEntryPermission> result = denied(bits);
+    result.addAll(ALWAYS_GRANTED);
     if (owner) {
-      all.addAll(OWNER);
+      result.addAll(OWNER_ONLY);
     }
-    return all;
+    return result;
   }
 
   /// Returns the permissions of a DENY entry for the given rwx bits.
-  static Set<AclEntryPermission> denied(int rights) {
-    Set<AclEntryPermission> all = EnumSet.noneOf(AclEntryPermission.class);
-    if ((rights & READ) != 0) {
-      all.addAll(READING);
+  static Set<AclEntryPermission> denied(int bits) {
+    Set<AclEntryPermission> result = EnumSet.noneOf(AclEntryPermission.class);
+    if ((bits & READ) != 0) {
+      result.addAll(READING);
     }
-    if ((rights & WRITE) != 0) {
-      all.addAll(WRITING);
+    if ((bits & WRITE) != 0) {
+      result.addAll(WRITING);
     }
-    if ((rights & EXECUTE) != 0) {
-      all.add(AclEntryPermission.EXECUTE);
+    if ((bits & EXECUTE) != 0) {
+      result.add(AclEntryPermission.EXECUTE);
     }
-    return all;
+    return result;
   }
 
   /// Converts NFSv4 permissions to rwx bits.
@@ -64,37 +64,38 @@ final class AclPermissions {
   /// @param allows true for an ALLOW entry, false for a DENY entry
   /// @param owner whether the entry applies to the file's owner
   /// @throws AclMapping.UnmappableAclException if rwx bits cannot express the permissions
-  static int rights(Set<AclEntryPermission> permissions, boolean allows, boolean owner)
-      throws AclMapping.Inexpressible {
-    int rights = 0;
+  static int toBits(Set<AclEntryPermission> permissions, boolean allows, boolean owner)
+      throws AclMapping.UnmappableAclException {
+    int bits = 0;
     if (permissions.contains(AclEntryPermission.READ_DATA)) {
-      rights |= READ;
+      bits |= READ;
     }
-    if (permissions.containsAll(CHANGING)) {
-      rights |= WRITE;
-    } else if (permissions.stream().anyMatch(CHANGING::contains)) {
-      throw new AclMapping.Inexpressible("WRITE_DATA and APPEND_DATA must be set together");
+    if (permissions.containsAll(DATA_WRITES)) {
+      bits |= WRITE;
+    } else if (permissions.stream().anyMatch(DATA_WRITES::contains)) {
+      throw new AclMapping.UnmappableAclException(
+          "WRITE_DATA and APPEND_DATA must be set together");
     }
     if (permissions.contains(AclEntryPermission.EXECUTE)) {
-      rights |= EXECUTE;
+      bits |= EXECUTE;
     }
-    Set<AclEntryPermission> rest = EnumSet.noneOf(AclEntryPermission.class);
-    rest.addAll(permissions);
-    rest.removeAll(denied(rights));
+    Set<AclEntryPermission> unmapped = EnumSet.noneOf(AclEntryPermission.class);
+    unmapped.addAll(permissions);
+    unmapped.removeAll(denied(bits));
     if (allows) {
-      rest.removeAll(EVERYBODY);
+      unmapped.removeAll(ALWAYS_GRANTED);
     }
     if (allows == owner) {
       // The owner always has these permissions; other users never do.
-      rest.removeAll(OWNER);
+      unmapped.removeAll(OWNER_ONLY);
     }
     if (!allows) {
-      rest.remove(AclEntryPermission.WRITE_OWNER);
+      unmapped.remove(AclEntryPermission.WRITE_OWNER);
     }
-    if (!rest.isEmpty()) {
-      throw new AclMapping.Inexpressible(
-          "cannot " + (allows ? "allow " : "deny ") + rest + " separately");
+    if (!unmapped.isEmpty()) {
+      throw new AclMapping.UnmappableAclException(
+          "cannot " + (allows ? "allow " : "deny ") + unmapped + " separately");
     }
-    return rights;
+    return bits;
   }
 }

@@ -26,26 +26,26 @@ record AclView(SkerryPath path, LinkPolicy links) implements AclFileAttributeVie
 
   /// Returns the client library path. Fails for a symbolic link that is not followed, because links
   /// have no ACL.
-  private String located() throws IOException {
-    if (links == LinkPolicy.KEEP && Attributes.stat(path, links).isSymbolicLink()) {
+  private String clientPath() throws IOException {
+    if (links == LinkPolicy.NO_FOLLOW && Attributes.stat(path, links).isSymbolicLink()) {
       throw NioExceptions.of(ErrorCode.SYMBOLIC_LINK_LOOP, path);
     }
-    return path.located();
+    return path.clientPath();
   }
 
   @Override
   public List<AclEntry> getAcl() throws IOException {
-    return shown(lists(located()));
+    return toNfs(readAcls(clientPath()));
   }
 
-  private FileAcls lists(String located) throws IOException {
-    return NioExceptions.about(path, () -> attributes().acl(located));
+  private FileAcls readAcls(String clientPath) throws IOException {
+    return NioExceptions.call(path, () -> attributes().acl(clientPath));
   }
 
-  private static List<AclEntry> shown(FileAcls lists) {
-    List<AclEntry> all = new ArrayList<>(AclMapping.toNfs(lists.access(), /* inherited= */ false));
-    if (!lists.defaults().isEmpty()) {
-      all.addAll(AclMapping.toNfs(lists.defaults(), /* inherited= */ true));
+  private static List<AclEntry> toNfs(FileAcls acls) {
+    List<AclEntry> all = new ArrayList<>(AclMapping.toNfs(acls.access(), /* inherited= */ false));
+    if (!acls.defaults().isEmpty()) {
+      all.addAll(AclMapping.toNfs(acls.defaults(), /* inherited= */ true));
     }
     return all;
   }
@@ -53,45 +53,47 @@ record AclView(SkerryPath path, LinkPolicy links) implements AclFileAttributeVie
   /// Writing back the result of {@link #getAcl} is a no-op, so it preserves the POSIX mask, which
   /// this view does not expose.
   @Override
-  public void setAcl(List<AclEntry> wanted) throws IOException {
-    String located = located();
-    FileAcls before = lists(located);
+  public void setAcl(List<AclEntry> requested) throws IOException {
+    String clientPath = clientPath();
+    FileAcls before = readAcls(clientPath);
     try {
-      List<io.skerry.client.AclEntry> access = AclMapping.toPosix(wanted, /* inherited= */ false);
-      List<io.skerry.client.AclEntry> defaults = AclMapping.toPosix(wanted, /* inherited= */ true);
-      if (!same(access, before.access())) {
-        NioExceptions.doing(path, () -> attributes().setAcl(located, access));
+      List<io.skerry.client.AclEntry> access =
+          AclMapping.toPosix(requested, /* inherited= */ false);
+      List<io.skerry.client.AclEntry> defaults =
+          AclMapping.toPosix(requested, /* inherited= */ true);
+      if (!isEquivalent(access, before.access())) {
+        NioExceptions.run(path, () -> attributes().setAcl(clientPath, access));
       }
-      if (!same(defaults, before.defaults())) {
-        NioExceptions.doing(path, () -> attributes().setDefaultAcl(located, defaults));
+      if (!isEquivalent(defaults, before.defaults())) {
+        NioExceptions.run(path, () -> attributes().setDefaultAcl(clientPath, defaults));
       }
-    } catch (AclMapping.Inexpressible e) {
-      FileSystemException refused =
+    } catch (AclMapping.UnmappableAclException e) {
+      FileSystemException failure =
           new FileSystemException(
               path.toString(), null, "no equivalent POSIX ACL: " + e.getMessage());
-      refused.initCause(e);
-      throw refused;
+      failure.initCause(e);
+      throw failure;
     }
   }
 
-  private static boolean same(
-      List<io.skerry.client.AclEntry> wanted, List<io.skerry.client.AclEntry> present) {
-    return wanted.isEmpty() == present.isEmpty()
-        && AclMapping.toNfs(wanted, /* inherited= */ false)
-            .equals(AclMapping.toNfs(present, /* inherited= */ false));
+  private static boolean isEquivalent(
+      List<io.skerry.client.AclEntry> requested, List<io.skerry.client.AclEntry> current) {
+    return requested.isEmpty() == current.isEmpty()
+        && AclMapping.toNfs(requested, /* inherited= */ false)
+            .equals(AclMapping.toNfs(current, /* inherited= */ false));
   }
 
-  private AttributeViews owned() {
+  private AttributeViews ownerView() {
     return new AttributeViews("owner", path, links);
   }
 
   @Override
   public UserPrincipal getOwner() throws IOException {
-    return owned().getOwner();
+    return ownerView().getOwner();
   }
 
   @Override
   public void setOwner(UserPrincipal owner) throws IOException {
-    owned().setOwner(owner);
+    ownerView().setOwner(owner);
   }
 }

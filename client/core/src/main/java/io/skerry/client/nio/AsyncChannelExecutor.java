@@ -10,28 +10,28 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// is full, tasks run on the calling thread.
 final class AsyncChannelExecutor {
   private static final int THREADS = 8;
-  private static final int QUEUE = 256;
+  private static final int QUEUE_CAPACITY = 256;
   private static final long IDLE_SECONDS = 10;
 
   private AsyncChannelExecutor() {}
 
-  static ExecutorService executor() {
-    AtomicInteger number = new AtomicInteger();
+  static ExecutorService create() {
+    AtomicInteger threadCounter = new AtomicInteger();
     ThreadPoolExecutor executor =
         new ThreadPoolExecutor(
             THREADS,
             THREADS,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(QUEUE),
+            new ArrayBlockingQueue<>(QUEUE_CAPACITY),
             task -> {
-              Thread thread = new Thread(task, "skerry-channel-" + number.incrementAndGet());
+              Thread thread = new Thread(task, "skerry-channel-" + threadCounter.incrementAndGet());
               thread.setDaemon(true);
               return thread;
             },
             // Unlike CallerRunsPolicy, also run the task after shutdown, so its future fails
             // instead of hanging.
-            (work, full) -> work.run());
+            (work, pool) -> work.run());
     executor.allowCoreThreadTimeOut(true);
     return executor;
   }

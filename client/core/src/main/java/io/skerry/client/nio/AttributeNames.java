@@ -29,82 +29,82 @@ final class AttributeNames {
   private AttributeNames() {}
 
   private static Map<String, Function<Attributes, Object>> basic() {
-    Map<String, Function<Attributes, Object>> known = new LinkedHashMap<>();
-    known.put("size", Attributes::size);
-    known.put("creationTime", Attributes::creationTime);
-    known.put("lastAccessTime", Attributes::lastAccessTime);
-    known.put("lastModifiedTime", Attributes::lastModifiedTime);
-    known.put("isDirectory", Attributes::isDirectory);
-    known.put("isRegularFile", Attributes::isRegularFile);
-    known.put("isSymbolicLink", Attributes::isSymbolicLink);
-    known.put("isOther", Attributes::isOther);
-    known.put("fileKey", Attributes::fileKey);
-    return known;
+    Map<String, Function<Attributes, Object>> getters = new LinkedHashMap<>();
+    getters.put("size", Attributes::size);
+    getters.put("creationTime", Attributes::creationTime);
+    getters.put("lastAccessTime", Attributes::lastAccessTime);
+    getters.put("lastModifiedTime", Attributes::lastModifiedTime);
+    getters.put("isDirectory", Attributes::isDirectory);
+    getters.put("isRegularFile", Attributes::isRegularFile);
+    getters.put("isSymbolicLink", Attributes::isSymbolicLink);
+    getters.put("isOther", Attributes::isOther);
+    getters.put("fileKey", Attributes::fileKey);
+    return getters;
   }
 
   private static Map<String, Function<Attributes, Object>> posix() {
-    Map<String, Function<Attributes, Object>> known = new LinkedHashMap<>(BASIC);
-    known.put("permissions", Attributes::permissions);
-    known.put("owner", Attributes::owner);
-    known.put("group", Attributes::group);
-    return known;
+    Map<String, Function<Attributes, Object>> getters = new LinkedHashMap<>(BASIC);
+    getters.put("permissions", Attributes::permissions);
+    getters.put("owner", Attributes::owner);
+    getters.put("group", Attributes::group);
+    return getters;
   }
 
   private static Map<String, Function<Attributes, Object>> unix() {
-    Map<String, Function<Attributes, Object>> known = new LinkedHashMap<>(POSIX);
-    known.put("mode", Attributes::modeWithType);
-    known.put("ino", attributes -> attributes.status().inode());
-    known.put("dev", attributes -> attributes.fileKey().volume());
-    known.put("rdev", Attributes::device);
-    known.put("nlink", attributes -> attributes.status().links());
-    known.put("uid", attributes -> attributes.status().uid());
-    known.put("gid", attributes -> attributes.status().gid());
-    known.put("ctime", Attributes::changeTime);
-    return known;
+    Map<String, Function<Attributes, Object>> getters = new LinkedHashMap<>(POSIX);
+    getters.put("mode", Attributes::modeWithType);
+    getters.put("ino", attributes -> attributes.status().inode());
+    getters.put("dev", attributes -> attributes.fileKey().deviceId());
+    getters.put("rdev", Attributes::device);
+    getters.put("nlink", attributes -> attributes.status().links());
+    getters.put("uid", attributes -> attributes.status().uid());
+    getters.put("gid", attributes -> attributes.status().gid());
+    getters.put("ctime", Attributes::changeTime);
+    return getters;
   }
 
   /// A parsed `[view:]names` string. The view defaults to "basic".
-  private record Asked(String view, String names) {
-    static Asked of(String text) {
+  private record AttributeSpec(String view, String names) {
+    static AttributeSpec of(String text) {
       int colon = text.indexOf(':');
       return colon < 0
-          ? new Asked("basic", text)
-          : new Asked(text.substring(0, colon), text.substring(colon + 1));
+          ? new AttributeSpec("basic", text)
+          : new AttributeSpec(text.substring(0, colon), text.substring(colon + 1));
     }
   }
 
   static Map<String, Object> read(SkerryPath path, String text, LinkPolicy links)
       throws IOException {
-    Asked asked = Asked.of(text);
-    List<String> names = List.of(asked.names().split(",", -1));
-    if (asked.view().equals("user")) {
-      return userDefined(new UserView(path, links), names);
+    AttributeSpec spec = AttributeSpec.of(text);
+    List<String> names = List.of(spec.names().split(",", -1));
+    if (spec.view().equals("user")) {
+      return readUserAttributes(new UserView(path, links), names);
     }
-    if (asked.view().equals("acl")) {
-      return accessLists(new AclView(path, links), names);
+    if (spec.view().equals("acl")) {
+      return readAclAttributes(new AclView(path, links), names);
     }
-    Map<String, Function<Attributes, Object>> known =
-        switch (asked.view()) {
+    Map<String, Function<Attributes, Object>> getters =
+        switch (spec.view()) {
           case "basic" -> BASIC;
           case "posix" -> POSIX;
           case "unix" -> UNIX;
           case "owner" -> OWNER;
-          default -> throw noView(asked.view());
+          default -> throw unsupportedView(spec.view());
         };
-    Set<String> wanted = new LinkedHashSet<>();
+    Set<String> selected = new LinkedHashSet<>();
     for (String name : names) {
       if (name.equals(ALL)) {
-        wanted.addAll(known.keySet());
-      } else if (known.containsKey(name)) {
-        wanted.add(name);
+        selected.addAll(getters.keySet());
+      } else if (getters.containsKey(name)) {
+        selected.add(name);
       } else {
         throw new IllegalArgumentException("'" + name + "' not recognized");
       }
     }
     Attributes attributes = Attributes.read(path, links);
     Map<String, Object> values = new LinkedHashMap<>();
-    for (String name : wanted) {
-      Function<Attributes, Object> reader = known.get(name);
+    for (String name : selected) {
+      Function<Attributes, Object> reader = getters.get(name);
       if (reader != null) {
         values.put(name, reader.apply(attributes));
       }
@@ -112,7 +112,7 @@ final class AttributeNames {
     return values;
   }
 
-  private static Map<String, Object> accessLists(AclView view, List<String> names)
+  private static Map<String, Object> readAclAttributes(AclView view, List<String> names)
       throws IOException {
     Map<String, Object> values = new LinkedHashMap<>();
     for (String name : names.contains(ALL) ? List.of("acl", "owner") : names) {
@@ -125,27 +125,27 @@ final class AttributeNames {
     return values;
   }
 
-  private static Map<String, Object> userDefined(UserView view, List<String> names)
+  private static Map<String, Object> readUserAttributes(UserView view, List<String> names)
       throws IOException {
     if (names.contains(ALL)) {
-      return new LinkedHashMap<>(view.all());
+      return new LinkedHashMap<>(view.readAll());
     }
-    List<String> wanted = new ArrayList<>(names);
-    wanted.retainAll(view.list());
+    List<String> selected = new ArrayList<>(names);
+    selected.retainAll(view.list());
     Map<String, Object> values = new LinkedHashMap<>();
-    for (String name : wanted) {
+    for (String name : selected) {
       values.put(name, view.value(name));
     }
     return values;
   }
 
   static void set(SkerryPath path, String text, Object value, LinkPolicy links) throws IOException {
-    Asked asked = Asked.of(text);
-    String view = asked.view();
+    AttributeSpec spec = AttributeSpec.of(text);
+    String view = spec.view();
     if (view.equals("user")) {
       ByteBuffer bytes =
           value instanceof byte[] array ? ByteBuffer.wrap(array) : (ByteBuffer) value;
-      int unused = new UserView(path, links).write(asked.names(), bytes);
+      int unused = new UserView(path, links).write(spec.names(), bytes);
       return;
     }
     if (text.equals("acl:acl")) {
@@ -158,10 +158,10 @@ final class AttributeNames {
     boolean unix = view.equals("unix");
     boolean posix = unix || view.equals("posix");
     if (!posix && !view.equals("basic") && !view.equals("owner")) {
-      throw noView(view);
+      throw unsupportedView(view);
     }
     AttributeViews views = new AttributeViews(view, path, links);
-    String name = asked.names();
+    String name = spec.names();
     if (!view.equals("owner") && setTime(views, name, value)) {
       return;
     }
@@ -217,8 +217,8 @@ final class AttributeNames {
       throws IOException {
     switch (name) {
       case "mode" -> views.setMode((Integer) value & 07777);
-      case "uid" -> views.own(Optional.of(value.toString()), Optional.empty());
-      case "gid" -> views.own(Optional.empty(), Optional.of(value.toString()));
+      case "uid" -> views.chown(Optional.of(value.toString()), Optional.empty());
+      case "gid" -> views.chown(Optional.empty(), Optional.of(value.toString()));
       default -> {
         return false;
       }
@@ -226,7 +226,7 @@ final class AttributeNames {
     return true;
   }
 
-  private static UnsupportedOperationException noView(String name) {
+  private static UnsupportedOperationException unsupportedView(String name) {
     return new UnsupportedOperationException("View '" + name + "' not available");
   }
 }

@@ -58,13 +58,13 @@ record AttributeViews(String name, SkerryPath path, LinkPolicy links)
     if (modified == null && accessed == null) {
       return;
     }
-    String located = path.located();
-    NioExceptions.doing(
+    String clientPath = path.clientPath();
+    NioExceptions.run(
         path,
         () ->
             files()
                 .setTimes(
-                    located,
+                    clientPath,
                     Optional.ofNullable(accessed).map(FileTime::toInstant),
                     Optional.ofNullable(modified).map(FileTime::toInstant),
                     links));
@@ -76,11 +76,11 @@ record AttributeViews(String name, SkerryPath path, LinkPolicy links)
   }
 
   void setMode(int mode) throws IOException {
-    if (links == LinkPolicy.KEEP && Attributes.stat(path, links).isSymbolicLink()) {
+    if (links == LinkPolicy.NO_FOLLOW && Attributes.stat(path, links).isSymbolicLink()) {
       throw new UnsupportedOperationException("a symbolic link has no permissions: " + path);
     }
-    String located = path.located();
-    NioExceptions.doing(path, () -> files().setMode(located, mode));
+    String clientPath = path.clientPath();
+    NioExceptions.run(path, () -> files().setMode(clientPath, mode));
   }
 
   @Override
@@ -90,16 +90,16 @@ record AttributeViews(String name, SkerryPath path, LinkPolicy links)
 
   @Override
   public void setOwner(UserPrincipal owner) throws IOException {
-    own(Optional.of(owner.getName()), Optional.empty());
+    chown(Optional.of(owner.getName()), Optional.empty());
   }
 
   @Override
   public void setGroup(GroupPrincipal group) throws IOException {
-    own(Optional.empty(), Optional.of(group.getName()));
+    chown(Optional.empty(), Optional.of(group.getName()));
   }
 
-  void own(Optional<String> owner, Optional<String> group) throws IOException {
-    String located = path.located();
-    NioExceptions.doing(path, () -> files().setOwner(located, owner, group, links));
+  void chown(Optional<String> owner, Optional<String> group) throws IOException {
+    String clientPath = path.clientPath();
+    NioExceptions.run(path, () -> files().setOwner(clientPath, owner, group, links));
   }
 }

@@ -20,8 +20,8 @@ record Attributes(FileStatus status, FileKey fileKey) implements PosixFileAttrib
   }
 
   static FileStatus stat(SkerryPath path, LinkPolicy links) throws IOException {
-    String located = path.located();
-    return NioExceptions.about(path, () -> path.getFileSystem().files().stat(located, links));
+    String clientPath = path.clientPath();
+    return NioExceptions.call(path, () -> path.getFileSystem().files().stat(clientPath, links));
   }
 
   static Attributes read(SkerryPath path, LinkPolicy links) throws IOException {
@@ -76,12 +76,12 @@ record Attributes(FileStatus status, FileKey fileKey) implements PosixFileAttrib
 
   @Override
   public UserPrincipal owner() {
-    return new Accounts.User(status.owner());
+    return new PrincipalLookupService.User(status.owner());
   }
 
   @Override
   public GroupPrincipal group() {
-    return new Accounts.Group(status.group());
+    return new PrincipalLookupService.Group(status.group());
   }
 
   @Override

@@ -9,7 +9,7 @@ import java.nio.channels.WritableByteChannel;
 /// API.
 final class BufferTransfers {
   /// Size of the intermediate array used when data must be copied.
-  static final int BYTES = 256 * 1024;
+  static final int BUFFER_BYTES = 256 * 1024;
 
   private BufferTransfers() {}
 
@@ -36,25 +36,26 @@ final class BufferTransfers {
 
   /// Advances the buffer position only on success, so a retry does not duplicate data.
   private static int fill(Source source, ByteBuffer target) throws IOException {
-    int wanted = target.remaining();
-    byte[] piece = new byte[target.hasArray() ? 0 : Math.min(BYTES, wanted)];
+    int requested = target.remaining();
+    byte[] buffer = new byte[target.hasArray() ? 0 : Math.min(BUFFER_BYTES, requested)];
     int total = 0;
-    while (total < wanted) {
-      int at = target.position() + total;
+    while (total < requested) {
+      int position = target.position() + total;
       int count =
           target.hasArray()
-              ? source.read(total, target.array(), target.arrayOffset() + at, wanted - total)
-              : source.read(total, piece, 0, Math.min(piece.length, wanted - total));
+              ? source.read(
+                  total, target.array(), target.arrayOffset() + position, requested - total)
+              : source.read(total, buffer, 0, Math.min(buffer.length, requested - total));
       if (count < 0) {
         break;
       }
       if (!target.hasArray()) {
-        target.put(at, piece, 0, count);
+        target.put(position, buffer, 0, count);
       }
       total += count;
     }
     target.position(target.position() + total);
-    return total == 0 && wanted > 0 ? -1 : total;
+    return total == 0 && requested > 0 ? -1 : total;
   }
 
   /// Writes all remaining bytes of `source` at offset `to`.
@@ -66,34 +67,34 @@ final class BufferTransfers {
       source.position(source.limit());
       return total;
     }
-    byte[] piece = new byte[Math.min(BYTES, total)];
-    long at = to;
+    byte[] buffer = new byte[Math.min(BUFFER_BYTES, total)];
+    long position = to;
     while (source.hasRemaining()) {
-      int count = Math.min(piece.length, source.remaining());
-      source.get(piece, 0, count);
-      content.write(at, piece, 0, count);
-      at += count;
+      int count = Math.min(buffer.length, source.remaining());
+      source.get(buffer, 0, count);
+      content.write(position, buffer, 0, count);
+      position += count;
     }
     return total;
   }
 
   /// Transfers up to `count` bytes, stopping early at end of stream or when the channel accepts no
   /// more.
-  static long pour(InputStream in, long count, WritableByteChannel target) throws IOException {
-    ByteBuffer piece = ByteBuffer.allocate((int) Math.min(BYTES, count));
+  static long transfer(InputStream in, long count, WritableByteChannel target) throws IOException {
+    ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER_BYTES, count));
     long total = 0;
     while (total < count) {
-      int got = in.read(piece.array(), 0, (int) Math.min(piece.capacity(), count - total));
-      if (got < 0) {
+      int bytesRead = in.read(buffer.array(), 0, (int) Math.min(buffer.capacity(), count - total));
+      if (bytesRead < 0) {
         break;
       }
-      piece.clear().limit(got);
-      while (piece.hasRemaining()) {
-        int some = target.write(piece);
-        if (some == 0) {
+      buffer.clear().limit(bytesRead);
+      while (buffer.hasRemaining()) {
+        int written = target.write(buffer);
+        if (written == 0) {
           return total;
         }
-        total += some;
+        total += written;
       }
     }
     return total;

@@ -12,7 +12,7 @@ import java.util.Optional;
 
 /// The open file behind a channel: a read-only file, a writable file or a directory.
 sealed interface ChannelContent
-    permits ChannelContent.Directory, ChannelContent.Edited, ReadOnlyContent {
+    permits ChannelContent.Directory, ChannelContent.Writable, ReadOnlyContent {
   int read(long position, byte[] bytes, int offset, int length) throws IOException;
 
   /// Opens a stream with read-ahead, starting at `position`.
@@ -30,38 +30,37 @@ sealed interface ChannelContent
   void close() throws IOException;
 
   /// Acquires a lock, or returns empty if a conflicting lock is held.
-  Optional<FileLock> tryLock(LockSpec wanted) throws IOException;
+  Optional<FileLock> tryLock(LockSpec spec) throws IOException;
 
   /// Like {@link #tryLock}, but waits up to `timeout`.
-  Optional<FileLock> lock(LockSpec wanted, Duration timeout)
-      throws IOException, InterruptedException;
+  Optional<FileLock> lock(LockSpec spec, Duration timeout) throws IOException, InterruptedException;
 
   /// Returns a key that is equal for all opens of the same file.
   String lockKey();
 
   /// Returns whether `file` describes this open file.
-  boolean is(FileStatus file);
+  boolean isSameFile(FileStatus file);
 
-  static String withoutHandle(String byNumber) {
-    int colon = byNumber.indexOf(':');
-    return colon < 0 ? byNumber : byNumber.substring(0, colon);
+  static String withoutHandle(String inodePath) {
+    int colon = inodePath.indexOf(':');
+    return colon < 0 ? inodePath : inodePath.substring(0, colon);
   }
 
   /// A directory opened in order to fsync it. Syncing is a no-op because directory changes are
   /// already durable.
   record Directory(SkerryPath path) implements ChannelContent {
-    private IOException refusal() {
+    private IOException directoryError() {
       return NioExceptions.of(ErrorCode.IS_A_DIRECTORY, path);
     }
 
     @Override
     public int read(long position, byte[] bytes, int offset, int length) throws IOException {
-      throw refusal();
+      throw directoryError();
     }
 
     @Override
     public InputStream stream(long position) throws IOException {
-      throw refusal();
+      throw directoryError();
     }
 
     /// Returns the size typical of local file systems. With 0, a read would report end of file
@@ -73,12 +72,12 @@ sealed interface ChannelContent
 
     @Override
     public void write(long position, byte[] bytes, int offset, int length) throws IOException {
-      throw refusal();
+      throw directoryError();
     }
 
     @Override
     public void truncate(long size) throws IOException {
-      throw refusal();
+      throw directoryError();
     }
 
     @Override
@@ -88,17 +87,17 @@ sealed interface ChannelContent
     public void close() {}
 
     @Override
-    public Optional<FileLock> tryLock(LockSpec wanted) throws IOException {
-      throw refusal();
+    public Optional<FileLock> tryLock(LockSpec spec) throws IOException {
+      throw directoryError();
     }
 
     @Override
-    public Optional<FileLock> lock(LockSpec wanted, Duration timeout) throws IOException {
-      throw refusal();
+    public Optional<FileLock> lock(LockSpec spec, Duration timeout) throws IOException {
+      throw directoryError();
     }
 
     @Override
-    public boolean is(FileStatus file) {
+    public boolean isSameFile(FileStatus file) {
       return file.isDirectory();
     }
 
@@ -109,7 +108,7 @@ sealed interface ChannelContent
   }
 
   /// A file opened for writing.
-  record Edited(FileEditor editor) implements ChannelContent {
+  record Writable(FileEditor editor) implements ChannelContent {
     @Override
     public int read(long position, byte[] bytes, int offset, int length) throws IOException {
       return editor.read(position, bytes, offset, length);
@@ -132,7 +131,7 @@ sealed interface ChannelContent
 
     @Override
     public void truncate(long size) throws IOException {
-      editor.cut(size);
+      editor.shrink(size);
     }
 
     @Override
@@ -146,24 +145,24 @@ sealed interface ChannelContent
     }
 
     @Override
-    public Optional<FileLock> tryLock(LockSpec wanted) throws IOException {
-      return editor.tryLock(wanted);
+    public Optional<FileLock> tryLock(LockSpec spec) throws IOException {
+      return editor.tryLock(spec);
     }
 
     @Override
-    public Optional<FileLock> lock(LockSpec wanted, Duration timeout)
+    public Optional<FileLock> lock(LockSpec spec, Duration timeout)
         throws IOException, InterruptedException {
-      return editor.lock(wanted, timeout);
+      return editor.lock(spec, timeout);
     }
 
     @Override
-    public boolean is(FileStatus file) {
+    public boolean isSameFile(FileStatus file) {
       return file.inode() == editor.status().inode();
     }
 
     @Override
     public String lockKey() {
-      return withoutHandle(editor.byNumber());
+      return withoutHandle(editor.inodePath());
     }
   }
 }

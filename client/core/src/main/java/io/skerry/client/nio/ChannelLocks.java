@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// instances or clients block the caller.
 final class ChannelLocks {
   /// How often a blocked lock call checks that its channel is still open.
-  private static final Duration STEP = Duration.ofSeconds(2);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(2);
 
   private final Map<String, List<SkerryFileLock>> byFile = new HashMap<>();
 
@@ -27,33 +27,33 @@ final class ChannelLocks {
   ///
   /// @param blocking whether to wait for conflicting locks
   /// @return the lock, or null if a conflicting lock is held
-  @Nullable SkerryFileLock lock(SkerryFileLock wanted, ChannelContent content, boolean waits)
+  @Nullable SkerryFileLock lock(SkerryFileLock requested, ChannelContent content, boolean blocking)
       throws IOException {
     String file = content.lockKey();
-    enter(file, wanted);
-    boolean taken = false;
+    register(file, requested);
+    boolean acquired = false;
     try {
-      Optional<FileLock> lock = taken(wanted, content, waits);
+      Optional<FileLock> lock = acquire(requested, content, blocking);
       if (lock.isEmpty()) {
         return null;
       }
-      wanted.takenBy(lock.get(), () -> leave(file, wanted));
-      taken = true;
-      return wanted;
+      requested.markAcquired(lock.get(), () -> unregister(file, requested));
+      acquired = true;
+      return requested;
     } finally {
-      if (!taken) {
-        leave(file, wanted);
+      if (!acquired) {
+        unregister(file, requested);
       }
     }
   }
 
-  private static Optional<FileLock> taken(
-      SkerryFileLock wanted, ChannelContent content, boolean waits) throws IOException {
-    LockSpec spec = wanted.spec();
+  private static Optional<FileLock> acquire(
+      SkerryFileLock requested, ChannelContent content, boolean blocking) throws IOException {
+    LockSpec spec = requested.spec();
     try {
-      while (waits) {
-        Optional<FileLock> lock = content.lock(spec, STEP);
-        if (!wanted.acquiredBy().isOpen()) {
+      while (blocking) {
+        Optional<FileLock> lock = content.lock(spec, POLL_INTERVAL);
+        if (!requested.acquiredBy().isOpen()) {
           if (lock.isPresent()) {
             lock.get().close();
           }
@@ -70,30 +70,30 @@ final class ChannelLocks {
     return content.tryLock(spec);
   }
 
-  private synchronized void enter(String file, SkerryFileLock wanted) {
-    List<SkerryFileLock> known = byFile.computeIfAbsent(file, any -> new ArrayList<>());
-    known.removeIf(lock -> !lock.acquiredBy().isOpen());
-    if (known.stream().anyMatch(lock -> lock.overlaps(wanted.position(), wanted.size()))) {
+  private synchronized void register(String file, SkerryFileLock requested) {
+    List<SkerryFileLock> locks = byFile.computeIfAbsent(file, any -> new ArrayList<>());
+    locks.removeIf(lock -> !lock.acquiredBy().isOpen());
+    if (locks.stream().anyMatch(lock -> lock.overlaps(requested.position(), requested.size()))) {
       throw new OverlappingFileLockException();
     }
-    known.add(wanted);
+    locks.add(requested);
   }
 
   /// Removes the locks of closed channels on this file.
-  synchronized void closed(ChannelContent content) {
+  synchronized void onChannelClosed(ChannelContent content) {
     if (!byFile.isEmpty()) {
       String file = content.lockKey();
       List.copyOf(byFile.getOrDefault(file, List.of())).stream()
           .filter(lock -> !lock.acquiredBy().isOpen())
-          .forEach(lock -> leave(file, lock));
+          .forEach(lock -> unregister(file, lock));
     }
   }
 
-  private synchronized void leave(String file, SkerryFileLock lock) {
-    List<SkerryFileLock> known = byFile.get(file);
-    if (known != null) {
-      known.remove(lock);
-      if (known.isEmpty()) {
+  private synchronized void unregister(String file, SkerryFileLock lock) {
+    List<SkerryFileLock> locks = byFile.get(file);
+    if (locks != null) {
+      locks.remove(lock);
+      if (locks.isEmpty()) {
         byFile.remove(file);
       }
     }

@@ -17,36 +17,38 @@ final class ChannelOpener {
 
   /// @param clientPath `path` in the form that the client library accepts
   static ChannelContent open(
-      SkerryPath path, String located, Options.Opening opening, OptionalInt mode)
+      SkerryPath path, String clientPath, Options.OpenOptions openOptions, OptionalInt mode)
       throws IOException {
     FileSystem files = path.getFileSystem().files();
-    if (opening.links() == LinkPolicy.KEEP && !opening.fresh()) {
-      refuseLink(files, path, located);
+    if (openOptions.links() == LinkPolicy.NO_FOLLOW && !openOptions.createNew()) {
+      rejectSymbolicLink(files, path, clientPath);
     }
-    if (!opening.write()) {
-      return toRead(files, path, located);
+    if (!openOptions.write()) {
+      return openForRead(files, path, clientPath);
     }
-    CreateOptions made = CreateOptions.defaults().withMode(mode.orElse(FILE_MODE));
-    if (!opening.fresh()) {
-      CreateOptions there = existing(made, opening);
-      return new ChannelContent.Edited(
-          files.edit(located, opening.create() ? there : there.withoutCreating()));
+    CreateOptions createOptions = CreateOptions.defaults().withMode(mode.orElse(FILE_MODE));
+    if (!openOptions.createNew()) {
+      CreateOptions existingOptions = forExistingFile(createOptions, openOptions);
+      return new ChannelContent.Writable(
+          files.edit(
+              clientPath,
+              openOptions.create() ? existingOptions : existingOptions.withoutCreating()));
     }
-    if (opening.append()) {
+    if (openOptions.append()) {
       // Create exclusively, then reopen for append by inode handle, which works regardless of the
       // file mode.
-      try (FileEditor first = files.edit(located, made)) {
-        return new ChannelContent.Edited(
-            files.edit(first.byNumber(), made.appending().withoutCreating()));
+      try (FileEditor created = files.edit(clientPath, createOptions)) {
+        return new ChannelContent.Writable(
+            files.edit(created.inodePath(), createOptions.appending().withoutCreating()));
       }
     }
-    return new ChannelContent.Edited(files.edit(located, made));
+    return new ChannelContent.Writable(files.edit(clientPath, createOptions));
   }
 
-  private static ChannelContent toRead(FileSystem files, SkerryPath path, String located)
+  private static ChannelContent openForRead(FileSystem files, SkerryPath path, String clientPath)
       throws IOException {
     try {
-      return new ReadOnlyContent(files, files.open(located));
+      return new ReadOnlyContent(files, files.open(clientPath));
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.IS_A_DIRECTORY) {
         throw e;
@@ -55,17 +57,18 @@ final class ChannelOpener {
     }
   }
 
-  private static CreateOptions existing(CreateOptions options, Options.Opening opening) {
-    if (opening.append()) {
+  private static CreateOptions forExistingFile(
+      CreateOptions options, Options.OpenOptions openOptions) {
+    if (openOptions.append()) {
       return options.appending();
     }
-    return opening.truncate() ? options.overwriting() : options.updating();
+    return openOptions.truncate() ? options.overwriting() : options.updating();
   }
 
-  private static void refuseLink(FileSystem files, SkerryPath path, String located)
+  private static void rejectSymbolicLink(FileSystem files, SkerryPath path, String clientPath)
       throws IOException {
     try {
-      if (files.stat(located, LinkPolicy.KEEP).isSymbolicLink()) {
+      if (files.stat(clientPath, LinkPolicy.NO_FOLLOW).isSymbolicLink()) {
         throw NioExceptions.of(ErrorCode.SYMBOLIC_LINK_LOOP, path);
       }
     } catch (SkerryException e) {

@@ -33,7 +33,8 @@ final class Environment {
   /// MiB.
   static final String MEMORY = "memoryBytes";
 
-  private static final Set<String> KNOWN = Set.of(CLIENT, CONFIG, IDENTITY, SITE, TIMEOUT, MEMORY);
+  private static final Set<String> SUPPORTED_KEYS =
+      Set.of(CLIENT, CONFIG, IDENTITY, SITE, TIMEOUT, MEMORY);
   private static final long MIN_MEMORY = 4L << 20;
   private static final long MAX_MEMORY = 64L << 20;
 
@@ -43,8 +44,9 @@ final class Environment {
   Environment(Map<String, ?> values) {
     this.values = values;
     for (String key : values.keySet()) {
-      if (!KNOWN.contains(key)) {
-        throw new IllegalArgumentException("unknown key \"" + key + "\"; supported keys: " + KNOWN);
+      if (!SUPPORTED_KEYS.contains(key)) {
+        throw new IllegalArgumentException(
+            "unknown key \"" + key + "\"; supported keys: " + SUPPORTED_KEYS);
       }
     }
     if (values.containsKey(CLIENT) && values.size() > 1) {
@@ -54,9 +56,9 @@ final class Environment {
 
   /// Builds the client configuration for the named cluster.
   ClientConfig clientConfig(String cluster) {
-    @Nullable Object made = values.get(CLIENT);
-    if (made != null) {
-      return value(CLIENT, made, ClientConfig.class);
+    @Nullable Object supplied = values.get(CLIENT);
+    if (supplied != null) {
+      return value(CLIENT, supplied, ClientConfig.class);
     }
     ProcessEnvironment process = ProcessEnvironment.ofProcess();
     ProcessEnvironment environment =
@@ -67,7 +69,7 @@ final class Environment {
             .orElseGet(
                 () ->
                     new Profiles(environment)
-                        .named(cluster)
+                        .resolve(cluster)
                         .clientConfig(identity.or(() -> environment.variable("SKERRY_AS"))));
     Optional<String> site = text(SITE);
     if (site.isPresent()) {
@@ -87,36 +89,36 @@ final class Environment {
   }
 
   private long memory() {
-    @Nullable Object given = values.get(MEMORY);
-    if (given != null) {
-      return number(MEMORY, given);
+    @Nullable Object raw = values.get(MEMORY);
+    if (raw != null) {
+      return number(MEMORY, raw);
     }
     return Math.max(MIN_MEMORY, Math.min(MAX_MEMORY, Runtime.getRuntime().maxMemory() / 8));
   }
 
   private Optional<String> text(String key) {
-    @Nullable Object given = values.get(key);
-    if (given == null) {
+    @Nullable Object raw = values.get(key);
+    if (raw == null) {
       return Optional.empty();
     }
-    return Optional.of(given instanceof Path ? given.toString() : value(key, given, String.class));
+    return Optional.of(raw instanceof Path ? raw.toString() : value(key, raw, String.class));
   }
 
-  private static long number(String key, Object given) {
+  private static long number(String key, Object raw) {
     try {
-      return given instanceof String text
+      return raw instanceof String text
           ? Long.parseLong(text)
-          : value(key, given, Number.class).longValue();
+          : value(key, raw, Number.class).longValue();
     } catch (NumberFormatException e) {
-      throw new IllegalArgumentException("\"" + key + "\" is not a number: " + given, e);
+      throw new IllegalArgumentException("\"" + key + "\" is not a number: " + raw, e);
     }
   }
 
-  private static <T> T value(String key, Object given, Class<T> type) {
-    if (!type.isInstance(given)) {
+  private static <T> T value(String key, Object raw, Class<T> type) {
+    if (!type.isInstance(raw)) {
       throw new IllegalArgumentException(
-          "\"" + key + "\" must be a " + type.getSimpleName() + ", not " + given.getClass());
+          "\"" + key + "\" must be a " + type.getSimpleName() + ", not " + raw.getClass());
     }
-    return type.cast(given);
+    return type.cast(raw);
   }
 }

@@ -14,7 +14,7 @@ record FileKey(String cluster, String namespace, long inode) {
 
   /// Returns a value for `st_dev`: constant within a namespace and very likely different between
   /// namespaces.
-  long volume() {
+  long deviceId() {
     return Integer.toUnsignedLong(31 * cluster.hashCode() + namespace.hashCode());
   }
 }

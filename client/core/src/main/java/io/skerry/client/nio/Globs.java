@@ -11,7 +11,7 @@ final class Globs {
 
   private final String glob;
   private final StringBuilder regex = new StringBuilder("^");
-  private int at;
+  private int position;
   private boolean inGroup;
 
   private Globs(String glob) {
@@ -37,9 +37,9 @@ final class Globs {
   }
 
   private String regex() {
-    while (at < glob.length()) {
-      char c = glob.charAt(at);
-      at++;
+    while (position < glob.length()) {
+      char c = glob.charAt(position);
+      position++;
       switch (c) {
         case '\\' -> literal(escaped());
         case '[' -> bracket();
@@ -52,7 +52,7 @@ final class Globs {
       }
     }
     if (inGroup) {
-      throw wrong("Missing '}'");
+      throw syntaxError("Missing '}'");
     }
     return regex.append('$').toString();
   }
@@ -65,17 +65,17 @@ final class Globs {
   }
 
   private char escaped() {
-    if (at == glob.length()) {
-      throw wrong("No character to escape");
+    if (position == glob.length()) {
+      throw syntaxError("No character to escape");
     }
-    char c = glob.charAt(at);
-    at++;
+    char c = glob.charAt(position);
+    position++;
     return c;
   }
 
   private void star() {
-    if (at < glob.length() && glob.charAt(at) == '*') {
-      at++;
+    if (position < glob.length() && glob.charAt(position) == '*') {
+      position++;
       regex.append(".*");
     } else {
       regex.append("[^/]*");
@@ -84,7 +84,7 @@ final class Globs {
 
   private void openGroup() {
     if (inGroup) {
-      throw wrong("Cannot nest groups");
+      throw syntaxError("Cannot nest groups");
     }
     inGroup = true;
     regex.append("(?:(?:");
@@ -98,31 +98,31 @@ final class Globs {
   /// Translates a bracket expression, which never matches a slash.
   private void bracket() {
     regex.append("[[^/]&&[");
-    if (at < glob.length() && glob.charAt(at) == '!') {
+    if (position < glob.length() && glob.charAt(position) == '!') {
       regex.append('^');
-      at++;
+      position++;
     }
-    int first = at;
-    while (at < glob.length() && (glob.charAt(at) != ']' || at == first)) {
-      char c = glob.charAt(at);
+    int first = position;
+    while (position < glob.length() && (glob.charAt(position) != ']' || position == first)) {
+      char c = glob.charAt(position);
       if (c == '/') {
-        throw wrong("Explicit 'name separator' in class");
+        throw syntaxError("Explicit 'name separator' in class");
       }
-      boolean range = c == '-' && at > first && at + 1 < glob.length();
+      boolean range = c == '-' && position > first && position + 1 < glob.length();
       if (!range && (c == '-' || c == '\\' || c == '[' || c == ']' || c == '&' || c == '^')) {
         regex.append('\\');
       }
       regex.append(c);
-      at++;
+      position++;
     }
-    if (at == glob.length()) {
-      throw wrong("Missing ']'");
+    if (position == glob.length()) {
+      throw syntaxError("Missing ']'");
     }
-    at++;
+    position++;
     regex.append("]]");
   }
 
-  private PatternSyntaxException wrong(String what) {
-    return new PatternSyntaxException(what, glob, Math.max(0, at - 1));
+  private PatternSyntaxException syntaxError(String description) {
+    return new PatternSyntaxException(description, glob, Math.max(0, position - 1));
   }
 }

@@ -8,7 +8,7 @@ import java.util.Set;
 
 /// Converts between numeric modes and sets of {@link PosixFilePermission}.
 final class Modes {
-  private static final int HIGHEST = 0400;
+  private static final int OWNER_READ_BIT = 0400;
 
   private Modes() {}
 
@@ -32,15 +32,15 @@ final class Modes {
 
   private static int bit(PosixFilePermission permission) {
     return switch (permission) {
-      case OWNER_READ -> HIGHEST;
-      case OWNER_WRITE -> HIGHEST >> 1;
-      case OWNER_EXECUTE -> HIGHEST >> 2;
-      case GROUP_READ -> HIGHEST >> 3;
-      case GROUP_WRITE -> HIGHEST >> 4;
-      case GROUP_EXECUTE -> HIGHEST >> 5;
-      case OTHERS_READ -> HIGHEST >> 6;
-      case OTHERS_WRITE -> HIGHEST >> 7;
-      case OTHERS_EXECUTE -> HIGHEST >> 8;
+      case OWNER_READ -> OWNER_READ_BIT;
+      case OWNER_WRITE -> OWNER_READ_BIT >> 1;
+      case OWNER_EXECUTE -> OWNER_READ_BIT >> 2;
+      case GROUP_READ -> OWNER_READ_BIT >> 3;
+      case GROUP_WRITE -> OWNER_READ_BIT >> 4;
+      case GROUP_EXECUTE -> OWNER_READ_BIT >> 5;
+      case OTHERS_READ -> OWNER_READ_BIT >> 6;
+      case OTHERS_WRITE -> OWNER_READ_BIT >> 7;
+      case OTHERS_EXECUTE -> OWNER_READ_BIT >> 8;
     };
   }
 

@@ -23,16 +23,17 @@ final class NioExceptions {
 
   static FileSystemException of(SkerryException failure, Path path, @Nullable Path other) {
     String second = other == null ? null : other.toString();
-    FileSystemException made = make(failure.errorCode(), path.toString(), second, words(failure));
-    made.initCause(failure);
-    return made;
+    FileSystemException exception =
+        create(failure.errorCode(), path.toString(), second, reasonOf(failure));
+    exception.initCause(failure);
+    return exception;
   }
 
   static FileSystemException of(ErrorCode code, Path path) {
-    return make(code, path.toString(), null, code.text());
+    return create(code, path.toString(), null, code.text());
   }
 
-  private static FileSystemException make(
+  private static FileSystemException create(
       ErrorCode code, String file, @Nullable String other, String reason) {
     return switch (code) {
       case NOT_FOUND, STALE -> new NoSuchFileException(file, other, null);
@@ -46,14 +47,16 @@ final class NioExceptions {
   }
 
   /// Returns the message without its leading path, which may differ from the caller's path.
-  private static String words(SkerryException failure) {
-    String line = String.valueOf(failure.getMessage());
-    String own = failure.path() + ": ";
-    return !failure.path().isEmpty() && line.startsWith(own) ? line.substring(own.length()) : line;
+  private static String reasonOf(SkerryException failure) {
+    String message = String.valueOf(failure.getMessage());
+    String prefix = failure.path() + ": ";
+    return !failure.path().isEmpty() && message.startsWith(prefix)
+        ? message.substring(prefix.length())
+        : message;
   }
 
   /// Unwraps and translates an error thrown by a client library iterator.
-  static IOException unwrapped(UncheckedIOException wrapped, Path path) {
+  static IOException unwrap(UncheckedIOException wrapped, Path path) {
     IOException cause = wrapped.getCause();
     if (cause instanceof SkerryException failure) {
       return of(failure, path);
@@ -67,7 +70,7 @@ final class NioExceptions {
   }
 
   /// Runs the call and translates any error, reporting it against `path`.
-  static <T> T about(Path path, Call<T> call) throws IOException {
+  static <T> T call(Path path, Call<T> call) throws IOException {
     try {
       return call.run();
     } catch (SkerryException e) {
@@ -80,7 +83,7 @@ final class NioExceptions {
     void run() throws IOException;
   }
 
-  static void doing(Path path, Action action) throws IOException {
+  static void run(Path path, Action action) throws IOException {
     try {
       action.run();
     } catch (SkerryException e) {

@@ -21,7 +21,7 @@ final class Options {
   static LinkPolicy links(LinkOption... options) {
     for (LinkOption option : options) {
       if (Objects.requireNonNull(option) == LinkOption.NOFOLLOW_LINKS) {
-        return LinkPolicy.KEEP;
+        return LinkPolicy.NO_FOLLOW;
       }
     }
     return LinkPolicy.FOLLOW;
@@ -32,57 +32,58 @@ final class Options {
   /// @param create create the file if it does not exist
   /// @param createNew create the file, failing if it exists
   /// @param sync make every write durable before it returns
-  record Opening(
+  record OpenOptions(
       boolean read,
       boolean write,
       boolean append,
       boolean truncate,
       boolean create,
-      boolean fresh,
-      boolean synced,
+      boolean createNew,
+      boolean sync,
       boolean deleteOnClose,
       LinkPolicy links) {
 
-    static Opening of(Collection<? extends OpenOption> options) {
-      Set<OpenOption> asked = new HashSet<>();
+    static OpenOptions of(Collection<? extends OpenOption> options) {
+      Set<OpenOption> requested = new HashSet<>();
       for (OpenOption option : options) {
         if (!(option instanceof StandardOpenOption) && !(option instanceof LinkOption)) {
           throw new UnsupportedOperationException(
               Objects.requireNonNull(option) + " is not supported");
         }
-        asked.add(option);
+        requested.add(option);
       }
-      boolean append = asked.contains(StandardOpenOption.APPEND);
-      boolean write = append || asked.contains(StandardOpenOption.WRITE);
-      boolean read = !write || asked.contains(StandardOpenOption.READ);
-      boolean truncate = write && asked.contains(StandardOpenOption.TRUNCATE_EXISTING);
+      boolean append = requested.contains(StandardOpenOption.APPEND);
+      boolean write = append || requested.contains(StandardOpenOption.WRITE);
+      boolean read = !write || requested.contains(StandardOpenOption.READ);
+      boolean truncate = write && requested.contains(StandardOpenOption.TRUNCATE_EXISTING);
       if (append && read) {
         throw new IllegalArgumentException("READ + APPEND not allowed");
       }
       if (append && truncate) {
         throw new IllegalArgumentException("APPEND + TRUNCATE_EXISTING not allowed");
       }
-      boolean synced =
-          asked.contains(StandardOpenOption.SYNC) || asked.contains(StandardOpenOption.DSYNC);
-      boolean keep =
-          asked.contains(LinkOption.NOFOLLOW_LINKS)
-              || asked.contains(StandardOpenOption.DELETE_ON_CLOSE);
-      return new Opening(
+      boolean sync =
+          requested.contains(StandardOpenOption.SYNC)
+              || requested.contains(StandardOpenOption.DSYNC);
+      boolean noFollow =
+          requested.contains(LinkOption.NOFOLLOW_LINKS)
+              || requested.contains(StandardOpenOption.DELETE_ON_CLOSE);
+      return new OpenOptions(
           read,
           write,
           append,
           truncate,
-          write && asked.contains(StandardOpenOption.CREATE),
-          write && asked.contains(StandardOpenOption.CREATE_NEW),
-          synced,
-          asked.contains(StandardOpenOption.DELETE_ON_CLOSE),
-          keep ? LinkPolicy.KEEP : LinkPolicy.FOLLOW);
+          write && requested.contains(StandardOpenOption.CREATE),
+          write && requested.contains(StandardOpenOption.CREATE_NEW),
+          sync,
+          requested.contains(StandardOpenOption.DELETE_ON_CLOSE),
+          noFollow ? LinkPolicy.NO_FOLLOW : LinkPolicy.FOLLOW);
     }
   }
 
   /// Validated copy or move options.
-  record Copying(boolean replace, boolean attributes, boolean atomic, LinkPolicy links) {
-    static Copying of(CopyOption... options) {
+  record CopyOptions(boolean replace, boolean attributes, boolean atomic, LinkPolicy links) {
+    static CopyOptions of(CopyOption... options) {
       boolean replace = false;
       boolean attributes = false;
       boolean atomic = false;
@@ -96,12 +97,12 @@ final class Options {
         } else if (option == StandardCopyOption.ATOMIC_MOVE) {
           atomic = true;
         } else if (option == LinkOption.NOFOLLOW_LINKS) {
-          links = LinkPolicy.KEEP;
+          links = LinkPolicy.NO_FOLLOW;
         } else {
           throw new UnsupportedOperationException(option + " is not supported");
         }
       }
-      return new Copying(replace, attributes, atomic, links);
+      return new CopyOptions(replace, attributes, atomic, links);
     }
   }
 
@@ -110,12 +111,12 @@ final class Options {
     OptionalInt mode = OptionalInt.empty();
     for (FileAttribute<?> attribute : attributes) {
       if (!attribute.name().equals("posix:permissions")
-          || !(attribute.value() instanceof Set<?> wanted)) {
+          || !(attribute.value() instanceof Set<?> permissions)) {
         throw new UnsupportedOperationException(
             "'" + attribute.name() + "' not supported as initial attribute");
       }
       Set<PosixFilePermission> bits = new HashSet<>();
-      for (Object bit : wanted) {
+      for (Object bit : permissions) {
         bits.add((PosixFilePermission) Objects.requireNonNull(bit));
       }
       mode = OptionalInt.of(Modes.bits(bits));

@@ -23,54 +23,54 @@ final class ReadOnlyContent implements ChannelContent {
   private final FileSystem files;
 
   /// The reader from the initial open. Stays open because it owns the locks.
-  private final FileReader first;
+  private final FileReader initial;
 
-  private volatile FileReader present;
+  private volatile FileReader current;
 
   /// Reference count of each open reader. Reads and streams finish on the version they started
   /// with.
-  private final Map<FileReader, Integer> uses = new HashMap<>();
+  private final Map<FileReader, Integer> refCounts = new HashMap<>();
 
   private boolean closed;
 
   ReadOnlyContent(FileSystem files, FileReader opened) {
     this.files = files;
-    first = opened;
-    present = opened;
-    uses.put(opened, 2);
+    initial = opened;
+    current = opened;
+    refCounts.put(opened, 2);
   }
 
-  private synchronized FileReader use() {
-    uses.merge(present, 1, Integer::sum);
-    return present;
+  private synchronized FileReader retain() {
+    refCounts.merge(current, 1, Integer::sum);
+    return current;
   }
 
-  private synchronized void used(FileReader reader) {
-    if (uses.computeIfPresent(reader, (same, count) -> count == 1 ? null : count - 1) == null) {
+  private synchronized void release(FileReader reader) {
+    if (refCounts.computeIfPresent(reader, (key, count) -> count == 1 ? null : count - 1) == null) {
       reader.close();
     }
   }
 
   @Override
   public int read(long position, byte[] bytes, int offset, int length) throws IOException {
-    FileReader reader = use();
+    FileReader reader = retain();
     try {
       return reader.read(position, bytes, offset, length);
     } finally {
-      used(reader);
+      release(reader);
     }
   }
 
   @Override
   public InputStream stream(long position) {
-    FileReader reader = use();
-    AtomicBoolean ended = new AtomicBoolean();
+    FileReader reader = retain();
+    AtomicBoolean released = new AtomicBoolean();
     return new FilterInputStream(reader.stream(position)) {
       @Override
       public void close() throws IOException {
         super.close();
-        if (!ended.getAndSet(true)) {
-          used(reader);
+        if (!released.getAndSet(true)) {
+          release(reader);
         }
       }
     };
@@ -78,7 +78,7 @@ final class ReadOnlyContent implements ChannelContent {
 
   @Override
   public long size() {
-    return present.size();
+    return current.size();
   }
 
   @Override
@@ -98,26 +98,26 @@ final class ReadOnlyContent implements ChannelContent {
   public void close() {
     synchronized (this) {
       closed = true;
-      uses.keySet().stream().filter(reader -> reader != first).forEach(FileReader::close);
+      refCounts.keySet().stream().filter(reader -> reader != initial).forEach(FileReader::close);
     }
-    first.close();
+    initial.close();
   }
 
   @Override
-  public Optional<FileLock> tryLock(LockSpec wanted) throws IOException {
-    return looked(first.tryLock(wanted));
+  public Optional<FileLock> tryLock(LockSpec spec) throws IOException {
+    return refreshIfLocked(initial.tryLock(spec));
   }
 
   @Override
-  public Optional<FileLock> lock(LockSpec wanted, Duration timeout)
+  public Optional<FileLock> lock(LockSpec spec, Duration timeout)
       throws IOException, InterruptedException {
-    return looked(first.lock(wanted, timeout));
+    return refreshIfLocked(initial.lock(spec, timeout));
   }
 
-  private Optional<FileLock> looked(Optional<FileLock> lock) throws IOException {
+  private Optional<FileLock> refreshIfLocked(Optional<FileLock> lock) throws IOException {
     if (lock.isPresent()) {
       try {
-        show(files.open(first.byNumber()));
+        switchTo(files.open(initial.inodePath()));
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.STALE) { // a deleted file has no newer version
           lock.get().close();
@@ -128,24 +128,24 @@ final class ReadOnlyContent implements ChannelContent {
     return lock;
   }
 
-  private synchronized void show(FileReader opened) {
-    FileReader before = present;
-    if (closed || opened.status().version() <= before.status().version()) {
+  private synchronized void switchTo(FileReader opened) {
+    FileReader previous = current;
+    if (closed || opened.status().version() <= previous.status().version()) {
       opened.close();
       return;
     }
-    uses.put(opened, 1);
-    present = opened;
-    used(before);
+    refCounts.put(opened, 1);
+    current = opened;
+    release(previous);
   }
 
   @Override
-  public boolean is(FileStatus file) {
-    return file.inode() == first.status().inode();
+  public boolean isSameFile(FileStatus file) {
+    return file.inode() == initial.status().inode();
   }
 
   @Override
   public String lockKey() {
-    return ChannelContent.withoutHandle(first.byNumber());
+    return ChannelContent.withoutHandle(initial.inodePath());
   }
 }

@@ -30,57 +30,57 @@ final class RealPath {
   }
 
   /// Returns an equivalent path without "..". Only components before the last ".." are looked up.
-  String withoutUps(SkerryPath path) throws IOException {
+  String resolveDotDot(SkerryPath path) throws IOException {
     List<String> names = path.names();
     int after = names.lastIndexOf("..") + 1;
     String start = walk(path, names.subList(0, after), LinkPolicy.FOLLOW);
-    String rest = String.join("/", names.subList(after, names.size()));
-    return start.equals("/") || rest.isEmpty() ? start + rest : start + '/' + rest;
+    String remaining = String.join("/", names.subList(after, names.size()));
+    return start.equals("/") || remaining.isEmpty() ? start + remaining : start + '/' + remaining;
   }
 
-  private String walk(SkerryPath given, List<String> names, LinkPolicy last) throws IOException {
-    Deque<String> rest = new ArrayDeque<>(names);
-    List<String> real = new ArrayList<>();
+  private String walk(SkerryPath original, List<String> names, LinkPolicy last) throws IOException {
+    Deque<String> remaining = new ArrayDeque<>(names);
+    List<String> resolved = new ArrayList<>();
     int links = 0;
-    while (!rest.isEmpty()) {
-      String name = rest.remove();
+    while (!remaining.isEmpty()) {
+      String name = remaining.remove();
       if (name.equals("..")) {
-        real.subList(Math.max(0, real.size() - 1), real.size()).clear();
+        resolved.subList(Math.max(0, resolved.size() - 1), resolved.size()).clear();
       } else if (!name.equals(".")) {
-        real.add(name);
-        FileStatus found = stat(given, real);
-        boolean follow = !rest.isEmpty() || last == LinkPolicy.FOLLOW;
-        if (found.isSymbolicLink() && follow) {
+        resolved.add(name);
+        FileStatus status = stat(original, resolved);
+        boolean follow = !remaining.isEmpty() || last == LinkPolicy.FOLLOW;
+        if (status.isSymbolicLink() && follow) {
           if (++links > MAX_LINKS) {
-            throw NioExceptions.of(ErrorCode.SYMBOLIC_LINK_LOOP, given);
+            throw NioExceptions.of(ErrorCode.SYMBOLIC_LINK_LOOP, original);
           }
-          real.remove(real.size() - 1);
-          expand(found.linkTarget().orElseThrow(), real, rest);
-        } else if (!rest.isEmpty() && !found.isDirectory()) {
-          throw NioExceptions.of(ErrorCode.NOT_A_DIRECTORY, given);
+          resolved.remove(resolved.size() - 1);
+          expand(status.linkTarget().orElseThrow(), resolved, remaining);
+        } else if (!remaining.isEmpty() && !status.isDirectory()) {
+          throw NioExceptions.of(ErrorCode.NOT_A_DIRECTORY, original);
         }
       }
     }
-    return '/' + String.join("/", real);
+    return '/' + String.join("/", resolved);
   }
 
-  private static void expand(String target, List<String> real, Deque<String> rest) {
+  private static void expand(String target, List<String> resolved, Deque<String> remaining) {
     if (target.startsWith("/")) {
-      real.clear();
+      resolved.clear();
     }
     String[] parts = target.split("/", -1);
     for (int i = parts.length - 1; i >= 0; i--) {
       if (!parts[i].isEmpty()) {
-        rest.addFirst(parts[i]);
+        remaining.addFirst(parts[i]);
       }
     }
   }
 
-  private FileStatus stat(SkerryPath given, List<String> names) throws IOException {
+  private FileStatus stat(SkerryPath original, List<String> names) throws IOException {
     try {
-      return fileSystem.files().stat('/' + String.join("/", names), LinkPolicy.KEEP);
+      return fileSystem.files().stat('/' + String.join("/", names), LinkPolicy.NO_FOLLOW);
     } catch (SkerryException e) {
-      throw NioExceptions.of(e, given);
+      throw NioExceptions.of(e, original);
     }
   }
 }

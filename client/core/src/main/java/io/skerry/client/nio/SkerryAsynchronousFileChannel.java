@@ -78,13 +78,13 @@ final class SkerryAsynchronousFileChannel extends AsynchronousFileChannel {
   }
 
   private void requireReadable() {
-    if (!channel.readable()) {
+    if (!channel.isReadable()) {
       throw new NonReadableChannelException();
     }
   }
 
   private void requireWritable() {
-    if (!channel.writable()) {
+    if (!channel.isWritable()) {
       throw new NonWritableChannelException();
     }
   }
@@ -112,24 +112,24 @@ final class SkerryAsynchronousFileChannel extends AsynchronousFileChannel {
       boolean shared,
       @Nullable A attachment,
       CompletionHandler<FileLock, ? super A> handler) {
-    SkerryFileLock wanted = wanted(position, size, shared);
-    start(() -> complete(() -> waited(wanted), attachment, handler));
+    SkerryFileLock requested = newLock(position, size, shared);
+    startLockThread(() -> complete(() -> awaitLock(requested), attachment, handler));
   }
 
   @Override
   public Future<FileLock> lock(long position, long size, boolean shared) {
-    SkerryFileLock wanted = wanted(position, size, shared);
-    FutureTask<FileLock> task = new FutureTask<>(() -> waited(wanted));
-    start(task);
+    SkerryFileLock requested = newLock(position, size, shared);
+    FutureTask<FileLock> task = new FutureTask<>(() -> awaitLock(requested));
+    startLockThread(task);
     return task;
   }
 
   @Override
   public @Nullable FileLock tryLock(long position, long size, boolean shared) throws IOException {
-    return channel.lock(wanted(position, size, shared), /* waits= */ false);
+    return channel.lock(newLock(position, size, shared), /* waits= */ false);
   }
 
-  private SkerryFileLock wanted(long position, long size, boolean shared) {
+  private SkerryFileLock newLock(long position, long size, boolean shared) {
     if (shared) {
       requireReadable();
     } else {
@@ -138,12 +138,12 @@ final class SkerryAsynchronousFileChannel extends AsynchronousFileChannel {
     return new SkerryFileLock(this, position, size, shared);
   }
 
-  private FileLock waited(SkerryFileLock wanted) throws IOException {
-    return Objects.requireNonNull(channel.lock(wanted, /* waits= */ true));
+  private FileLock awaitLock(SkerryFileLock requested) throws IOException {
+    return Objects.requireNonNull(channel.lock(requested, /* waits= */ true));
   }
 
   /// Lock waits get a dedicated thread because they could otherwise exhaust the executor.
-  private static void start(Runnable task) {
+  private static void startLockThread(Runnable task) {
     Thread thread = new Thread(task, "skerry-lock");
     thread.setDaemon(true);
     thread.start();

@@ -32,49 +32,53 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
   private final SkerryPath directory;
 
   /// Inode path of the directory; empty for "/".
-  private final String start;
+  private final String basePath;
 
   private final DirectoryListing listing;
   private final Filter<? super Path> filter;
-  private boolean taken;
+  private boolean iteratorReturned;
   private volatile boolean closed;
 
   private SkerryDirectoryStream(
-      SkerryPath directory, String start, DirectoryListing listing, Filter<? super Path> filter) {
+      SkerryPath directory,
+      String basePath,
+      DirectoryListing listing,
+      Filter<? super Path> filter) {
     this.directory = directory;
-    this.start = start;
+    this.basePath = basePath;
     this.listing = listing;
     this.filter = filter;
   }
 
   static SkerryDirectoryStream open(SkerryPath directory, Filter<? super Path> filter)
       throws IOException {
-    return open(directory, directory.located(), LinkPolicy.FOLLOW, filter);
+    return open(directory, directory.clientPath(), LinkPolicy.FOLLOW, filter);
   }
 
   /// @param displayPath the path that returned entries are resolved against
   private static SkerryDirectoryStream open(
-      SkerryPath shown, String located, LinkPolicy links, Filter<? super Path> filter)
+      SkerryPath displayPath, String clientPath, LinkPolicy links, Filter<? super Path> filter)
       throws IOException {
-    io.skerry.client.FileSystem files = shown.getFileSystem().files();
-    FileStatus there = files.stat(located, links);
-    if (!there.isDirectory()) {
-      throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, located);
+    io.skerry.client.FileSystem files = displayPath.getFileSystem().files();
+    FileStatus status = files.stat(clientPath, links);
+    if (!status.isDirectory()) {
+      throw SkerryException.of(ErrorCode.NOT_A_DIRECTORY, clientPath);
     }
-    boolean top = there.path().equals("/");
-    String start = top ? "" : InodePath.of(located, there.inode());
+    boolean isRoot = status.path().equals("/");
+    String basePath = isRoot ? "" : InodePath.of(clientPath, status.inode());
     SkerryDirectoryStream stream =
-        new SkerryDirectoryStream(shown, start, files.list(top ? "/" : start), filter);
-    shown.getFileSystem().opened(stream);
+        new SkerryDirectoryStream(
+            displayPath, basePath, files.list(isRoot ? "/" : basePath), filter);
+    displayPath.getFileSystem().register(stream);
     return stream;
   }
 
   /// Anchors a relative path at this directory.
-  private SkerryPath here(Path path) {
+  private SkerryPath anchor(Path path) {
     if (closed) {
       throw new ClosedDirectoryStreamException();
     }
-    return SkerryPath.of(path).from(start);
+    return SkerryPath.of(path).anchoredAt(basePath);
   }
 
   private FileSystemProvider provider() {
@@ -84,32 +88,37 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
   @Override
   public SecureDirectoryStream<Path> newDirectoryStream(Path path, LinkOption... options)
       throws IOException {
-    SkerryPath given = here(path);
-    return NioExceptions.about(
-        given,
+    SkerryPath anchored = anchor(path);
+    return NioExceptions.call(
+        anchored,
         () ->
-            open(directory.resolve(path), given.located(), Options.links(options), entry -> true));
+            open(
+                directory.resolve(path),
+                anchored.clientPath(),
+                Options.links(options),
+                entry -> true));
   }
 
   @Override
   public SeekableByteChannel newByteChannel(
       Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
       throws IOException {
-    return provider().newByteChannel(here(path), options, attributes);
+    return provider().newByteChannel(anchor(path), options, attributes);
   }
 
   @Override
   public void deleteFile(Path path) throws IOException {
-    SkerryPath given = here(path);
-    String located = given.located();
-    NioExceptions.doing(given, () -> directory.getFileSystem().files().delete(located));
+    SkerryPath anchored = anchor(path);
+    String clientPath = anchored.clientPath();
+    NioExceptions.run(anchored, () -> directory.getFileSystem().files().delete(clientPath));
   }
 
   @Override
   public void deleteDirectory(Path path) throws IOException {
-    SkerryPath given = here(path);
-    String located = given.located();
-    NioExceptions.doing(given, () -> directory.getFileSystem().files().removeDirectory(located));
+    SkerryPath anchored = anchor(path);
+    String clientPath = anchored.clientPath();
+    NioExceptions.run(
+        anchored, () -> directory.getFileSystem().files().removeDirectory(clientPath));
   }
 
   @Override
@@ -118,7 +127,7 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
     if (!(targetDirectory instanceof SkerryDirectoryStream other)) {
       throw new ProviderMismatchException("the target is not a Skerry directory stream");
     }
-    provider().move(here(source), other.here(target), StandardCopyOption.ATOMIC_MOVE);
+    provider().move(anchor(source), other.anchor(target), StandardCopyOption.ATOMIC_MOVE);
   }
 
   @Override
@@ -129,7 +138,7 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
   @Override
   public <V extends FileAttributeView> @Nullable V getFileAttributeView(
       Path path, Class<V> type, LinkOption... options) {
-    return AttributeViews.of(here(path), type, Options.links(options));
+    return AttributeViews.of(anchor(path), type, Options.links(options));
   }
 
   @Override
@@ -137,43 +146,43 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
     if (closed) {
       throw new IllegalStateException("the directory stream is closed");
     }
-    if (taken) {
+    if (iteratorReturned) {
       throw new IllegalStateException("iterator already obtained");
     }
-    taken = true;
+    iteratorReturned = true;
     return new Entries(listing.iterator());
   }
 
   @Override
   public void close() {
     closed = true;
-    directory.getFileSystem().ended(this);
+    directory.getFileSystem().unregister(this);
   }
 
   /// Reads one entry ahead, because `hasNext` depends on the filter.
   private final class Entries implements Iterator<Path> {
-    private final Iterator<FileStatus> all;
-    private Optional<Path> ahead = Optional.empty();
+    private final Iterator<FileStatus> source;
+    private Optional<Path> nextEntry = Optional.empty();
 
-    Entries(Iterator<FileStatus> all) {
-      this.all = all;
+    Entries(Iterator<FileStatus> source) {
+      this.source = source;
     }
 
     @Override
     public boolean hasNext() {
       try {
-        while (ahead.isEmpty() && !closed && all.hasNext()) {
-          Path entry = directory.child(all.next().name());
+        while (nextEntry.isEmpty() && !closed && source.hasNext()) {
+          Path entry = directory.child(source.next().name());
           if (filter.accept(entry)) {
-            ahead = Optional.of(entry);
+            nextEntry = Optional.of(entry);
           }
         }
       } catch (UncheckedIOException e) {
-        throw new DirectoryIteratorException(NioExceptions.unwrapped(e, directory));
+        throw new DirectoryIteratorException(NioExceptions.unwrap(e, directory));
       } catch (IOException e) {
         throw new DirectoryIteratorException(e);
       }
-      return ahead.isPresent();
+      return nextEntry.isPresent();
     }
 
     @Override
@@ -181,8 +190,8 @@ final class SkerryDirectoryStream implements SecureDirectoryStream<Path> {
       if (!hasNext()) {
         throw new NoSuchElementException();
       }
-      Path entry = ahead.orElseThrow();
-      ahead = Optional.empty();
+      Path entry = nextEntry.orElseThrow();
+      nextEntry = Optional.empty();
       return entry;
     }
   }

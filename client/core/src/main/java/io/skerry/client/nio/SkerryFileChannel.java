@@ -27,46 +27,46 @@ import org.jspecify.annotations.Nullable;
 /// read-ahead. Closing commits pending writes and aborts blocked reads.
 final class SkerryFileChannel extends FileChannel {
   private final SkerryPath path;
-  private final String located;
-  private final Options.Opening opening;
+  private final String clientPath;
+  private final Options.OpenOptions options;
   private final ChannelContent content;
   private final Object positionLock = new Object();
 
   /// Incremented on every modification to invalidate read-ahead data.
-  private final AtomicLong changes = new AtomicLong();
+  private final AtomicLong modCount = new AtomicLong();
 
   private long position;
 
   /// Atomic because `close` takes the stream without holding `positionLock`.
-  private final AtomicReference<@Nullable InputStream> ahead = new AtomicReference<>();
+  private final AtomicReference<@Nullable InputStream> readAheadStream = new AtomicReference<>();
 
-  private long aheadAt;
-  private long aheadChanges;
+  private long readAheadPosition;
+  private long readAheadModCount;
 
   private SkerryFileChannel(
-      SkerryPath path, String located, Options.Opening opening, ChannelContent content) {
+      SkerryPath path, String clientPath, Options.OpenOptions options, ChannelContent content) {
     this.path = path;
-    this.located = located;
-    this.opening = opening;
+    this.clientPath = clientPath;
+    this.options = options;
     this.content = content;
   }
 
-  static SkerryFileChannel open(SkerryPath path, Options.Opening opening, OptionalInt mode)
+  static SkerryFileChannel open(SkerryPath path, Options.OpenOptions options, OptionalInt mode)
       throws IOException {
-    String located = path.located();
+    String clientPath = path.clientPath();
     ChannelContent content =
-        NioExceptions.about(path, () -> ChannelOpener.open(path, located, opening, mode));
-    SkerryFileChannel channel = new SkerryFileChannel(path, located, opening, content);
-    path.getFileSystem().opened(channel);
+        NioExceptions.call(path, () -> ChannelOpener.open(path, clientPath, options, mode));
+    SkerryFileChannel channel = new SkerryFileChannel(path, clientPath, options, content);
+    path.getFileSystem().register(channel);
     return channel;
   }
 
-  boolean readable() {
-    return opening.read();
+  boolean isReadable() {
+    return options.read();
   }
 
-  boolean writable() {
-    return opening.write();
+  boolean isWritable() {
+    return options.write();
   }
 
   private void requireOpen() throws ClosedChannelException {
@@ -77,20 +77,20 @@ final class SkerryFileChannel extends FileChannel {
 
   private void requireReadable() throws ClosedChannelException {
     requireOpen();
-    if (!opening.read()) {
+    if (!options.read()) {
       throw new NonReadableChannelException();
     }
   }
 
   private void requireWritable() throws ClosedChannelException {
     requireOpen();
-    if (!opening.write()) {
+    if (!options.write()) {
       throw new NonWritableChannelException();
     }
   }
 
   /// Runs a blocking call. Interrupting the thread closes the channel.
-  private <T> T blocking(NioExceptions.Call<T> call) throws IOException {
+  private <T> T runInterruptibly(NioExceptions.Call<T> call) throws IOException {
     boolean completed = false;
     try {
       begin();
@@ -114,7 +114,7 @@ final class SkerryFileChannel extends FileChannel {
   public int read(ByteBuffer target) throws IOException {
     requireReadable();
     synchronized (positionLock) {
-      int count = blocking(() -> readAhead(target));
+      int count = runInterruptibly(() -> readAhead(target));
       position += Math.max(0, count);
       return count;
     }
@@ -127,29 +127,29 @@ final class SkerryFileChannel extends FileChannel {
     if (position >= content.size()) {
       return -1;
     }
-    long now = changes.get();
-    InputStream known = ahead.get();
-    if (known == null || aheadAt != position || aheadChanges != now) {
-      endAhead();
-      known = content.stream(position);
-      ahead.set(known);
-      aheadAt = position;
-      aheadChanges = now;
+    long currentModCount = modCount.get();
+    InputStream stream = readAheadStream.get();
+    if (stream == null || readAheadPosition != position || readAheadModCount != currentModCount) {
+      closeReadAhead();
+      stream = content.stream(position);
+      readAheadStream.set(stream);
+      readAheadPosition = position;
+      readAheadModCount = currentModCount;
       if (!isOpen()) {
-        endAhead();
+        closeReadAhead();
         throw new ClosedChannelException();
       }
     }
-    aheadAt = -1; // the stream position is unknown if the read fails
-    int count = BufferTransfers.read(known, target);
-    aheadAt = position + Math.max(0, count);
+    readAheadPosition = -1; // the stream position is unknown if the read fails
+    int count = BufferTransfers.read(stream, target);
+    readAheadPosition = position + Math.max(0, count);
     return count;
   }
 
-  private void endAhead() throws IOException {
-    InputStream known = ahead.getAndSet(null);
-    if (known != null) {
-      known.close();
+  private void closeReadAhead() throws IOException {
+    InputStream stream = readAheadStream.getAndSet(null);
+    if (stream != null) {
+      stream.close();
     }
   }
 
@@ -157,7 +157,7 @@ final class SkerryFileChannel extends FileChannel {
   public int read(ByteBuffer target, long from) throws IOException {
     requirePosition(from);
     requireReadable();
-    return blocking(() -> BufferTransfers.read(content, target, from));
+    return runInterruptibly(() -> BufferTransfers.read(content, target, from));
   }
 
   @Override
@@ -165,13 +165,13 @@ final class SkerryFileChannel extends FileChannel {
     Objects.checkFromIndexSize(offset, length, targets.length);
     long total = 0;
     for (int i = offset; i < offset + length; i++) {
-      int wanted = targets[i].remaining();
+      int requested = targets[i].remaining();
       int count = read(targets[i]);
       if (count < 0) {
         return total == 0 ? -1 : total;
       }
       total += count;
-      if (count < wanted) {
+      if (count < requested) {
         return total;
       }
     }
@@ -182,7 +182,7 @@ final class SkerryFileChannel extends FileChannel {
   public int write(ByteBuffer source) throws IOException {
     requireWritable();
     synchronized (positionLock) {
-      int count = blocking(() -> writeAt(source, position));
+      int count = runInterruptibly(() -> writeAt(source, position));
       position += count;
       return count;
     }
@@ -192,21 +192,21 @@ final class SkerryFileChannel extends FileChannel {
   public int write(ByteBuffer source, long to) throws IOException {
     requirePosition(to);
     requireWritable();
-    return blocking(() -> writeAt(source, to));
+    return runInterruptibly(() -> writeAt(source, to));
   }
 
   /// Runs a modification, then invalidates read-ahead data, including data requested while it ran.
-  private <T> T changing(NioExceptions.Call<T> change) throws IOException {
+  private <T> T modify(NioExceptions.Call<T> change) throws IOException {
     try {
       return change.run();
     } finally {
-      changes.incrementAndGet();
+      modCount.incrementAndGet();
     }
   }
 
   private int writeAt(ByteBuffer source, long to) throws IOException {
-    int total = changing(() -> BufferTransfers.write(content, source, to));
-    if (opening.synced()) {
+    int total = modify(() -> BufferTransfers.write(content, source, to));
+    if (options.sync()) {
       content.sync();
     }
     return total;
@@ -227,16 +227,16 @@ final class SkerryFileChannel extends FileChannel {
   public long position() throws IOException {
     requireOpen();
     synchronized (positionLock) {
-      return opening.append() ? blocking(content::size) : position;
+      return options.append() ? runInterruptibly(content::size) : position;
     }
   }
 
   @Override
-  public FileChannel position(long wanted) throws IOException {
-    requirePosition(wanted);
+  public FileChannel position(long requested) throws IOException {
+    requirePosition(requested);
     requireOpen();
     synchronized (positionLock) {
-      position = wanted;
+      position = requested;
       return this;
     }
   }
@@ -250,7 +250,7 @@ final class SkerryFileChannel extends FileChannel {
   @Override
   public long size() throws IOException {
     requireOpen();
-    return blocking(content::size);
+    return runInterruptibly(content::size);
   }
 
   @Override
@@ -260,12 +260,12 @@ final class SkerryFileChannel extends FileChannel {
     }
     requireWritable();
     synchronized (positionLock) {
-      NioExceptions.Call<Boolean> cut =
+      NioExceptions.Call<Boolean> truncation =
           () -> {
             content.truncate(size);
             return true;
           };
-      boolean unused = blocking(() -> changing(cut));
+      boolean unused = runInterruptibly(() -> modify(truncation));
       position = Math.min(position, size);
       return this;
     }
@@ -280,7 +280,7 @@ final class SkerryFileChannel extends FileChannel {
           content.sync();
           return true;
         };
-    boolean unused = blocking(commit);
+    boolean unused = runInterruptibly(commit);
   }
 
   @Override
@@ -291,13 +291,13 @@ final class SkerryFileChannel extends FileChannel {
     if (!target.isOpen()) {
       throw new ClosedChannelException();
     }
-    return blocking(
+    return runInterruptibly(
         () -> {
           if (from >= content.size()) {
             return 0L;
           }
           try (InputStream in = content.stream(from)) {
-            return BufferTransfers.pour(in, count, target);
+            return BufferTransfers.transfer(in, count, target);
           }
         });
   }
@@ -310,19 +310,19 @@ final class SkerryFileChannel extends FileChannel {
     if (!source.isOpen()) {
       throw new ClosedChannelException();
     }
-    if (!opening.append() && to > size()) {
+    if (!options.append() && to > size()) {
       return 0;
     }
-    ByteBuffer piece = ByteBuffer.allocate((int) Math.min(BufferTransfers.BYTES, count));
+    ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BufferTransfers.BUFFER_BYTES, count));
     long total = 0;
     while (total < count) {
-      piece.clear().limit((int) Math.min(piece.capacity(), count - total));
-      int got = source.read(piece);
-      if (got <= 0) {
+      buffer.clear().limit((int) Math.min(buffer.capacity(), count - total));
+      int bytesRead = source.read(buffer);
+      if (bytesRead <= 0) {
         break;
       }
-      piece.flip();
-      total += write(piece, to + total);
+      buffer.flip();
+      total += write(buffer, to + total);
     }
     return total;
   }
@@ -330,13 +330,14 @@ final class SkerryFileChannel extends FileChannel {
   @Override
   public MappedByteBuffer map(MapMode mode, long from, long size) {
     throw new UnsupportedOperationException(
-        "memory mapping is not supported: the kernel cannot page in data that the client library must decrypt");
+        "memory mapping is not supported: the kernel cannot page in data that the client library"
+            + " must decrypt");
   }
 
   @Override
   public FileLock lock(long from, long size, boolean shared) throws IOException {
-    SkerryFileLock wanted = new SkerryFileLock(this, from, size, shared);
-    return Objects.requireNonNull(lock(wanted, /* waits= */ true));
+    SkerryFileLock requested = new SkerryFileLock(this, from, size, shared);
+    return Objects.requireNonNull(lock(requested, /* waits= */ true));
   }
 
   @Override
@@ -345,15 +346,15 @@ final class SkerryFileChannel extends FileChannel {
   }
 
   /// @return the lock, or null if a conflicting lock is held
-  @Nullable SkerryFileLock lock(SkerryFileLock wanted, boolean waits) throws IOException {
-    if (wanted.isShared()) {
+  @Nullable SkerryFileLock lock(SkerryFileLock requested, boolean blocking) throws IOException {
+    if (requested.isShared()) {
       requireReadable();
     } else {
       requireWritable();
     }
     try {
-      SkerryFileLock lock = path.getFileSystem().locks().lock(wanted, content, waits);
-      changes.incrementAndGet(); // data read ahead before the lock may be stale
+      SkerryFileLock lock = path.getFileSystem().locks().lock(requested, content, blocking);
+      modCount.incrementAndGet(); // data read ahead before the lock may be stale
       return lock;
     } catch (SkerryException e) {
       throw NioExceptions.of(e, path);
@@ -362,15 +363,15 @@ final class SkerryFileChannel extends FileChannel {
 
   @Override
   protected void implCloseChannel() throws IOException {
-    path.getFileSystem().ended(this);
-    path.getFileSystem().locks().closed(content);
+    path.getFileSystem().unregister(this);
+    path.getFileSystem().locks().onChannelClosed(content);
     try {
       content.close();
     } catch (SkerryException e) {
       throw NioExceptions.of(e, path);
     } finally {
-      endAhead();
-      if (opening.deleteOnClose()) {
+      closeReadAhead();
+      if (options.deleteOnClose()) {
         delete();
       }
     }
@@ -379,10 +380,11 @@ final class SkerryFileChannel extends FileChannel {
   private void delete() throws IOException {
     try {
       FileSystem files = path.getFileSystem().filesWhileClosing();
-      FileStatus there = files.stat(located);
+      FileStatus status = files.stat(clientPath);
       // Do not delete a different file that now has this name.
-      if (content.is(there.isSymbolicLink() ? files.stat(located, LinkPolicy.FOLLOW) : there)) {
-        files.delete(PinnedPath.of(located, there.inode()));
+      if (content.isSameFile(
+          status.isSymbolicLink() ? files.stat(clientPath, LinkPolicy.FOLLOW) : status)) {
+        files.delete(PinnedPath.of(clientPath, status.inode()));
       }
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_FOUND && e.errorCode() != ErrorCode.STALE) {

@@ -12,7 +12,7 @@ import java.util.Optional;
 /// A byte-range lock held by a channel.
 final class SkerryFileLock extends java.nio.channels.FileLock {
   private Optional<FileLock> lock = Optional.empty();
-  private Runnable whenReleased = () -> {};
+  private Runnable onRelease = () -> {};
 
   /// Creates a lock that has not been acquired yet.
   SkerryFileLock(FileChannel channel, long position, long size, boolean shared) {
@@ -30,9 +30,9 @@ final class SkerryFileLock extends java.nio.channels.FileLock {
         : LockSpec.exclusive(position(), length);
   }
 
-  synchronized void takenBy(FileLock taken, Runnable released) {
-    lock = Optional.of(taken);
-    whenReleased = released;
+  synchronized void markAcquired(FileLock acquired, Runnable releaseCallback) {
+    lock = Optional.of(acquired);
+    onRelease = releaseCallback;
   }
 
   /// May contact the metadata service if the session has not been confirmed recently.
@@ -48,12 +48,12 @@ final class SkerryFileLock extends java.nio.channels.FileLock {
       throw new ClosedChannelException();
     }
     if (lock.isPresent()) {
-      FileLock taken = lock.get();
+      FileLock acquired = lock.get();
       lock = Optional.empty();
       try {
-        taken.close();
+        acquired.close();
       } finally {
-        whenReleased.run();
+        onRelease.run();
       }
     }
   }

@@ -31,8 +31,8 @@ final class SkerryFileSystem extends FileSystem {
   private final SkerryFileSystemProvider provider;
   private final String cluster;
   private final Skerry skerry;
-  private final Set<Closeable> open = ConcurrentHashMap.newKeySet();
-  private final Accounts accounts;
+  private final Set<Closeable> openResources = ConcurrentHashMap.newKeySet();
+  private final PrincipalLookupService accounts;
   private Optional<ExecutorService> executor = Optional.empty();
   private volatile boolean closed;
 
@@ -41,7 +41,7 @@ final class SkerryFileSystem extends FileSystem {
     this.provider = provider;
     this.cluster = cluster;
     this.skerry = Skerry.connect(config);
-    this.accounts = new Accounts(this);
+    this.accounts = new PrincipalLookupService(this);
   }
 
   String cluster() {
@@ -66,7 +66,7 @@ final class SkerryFileSystem extends FileSystem {
     return skerry.files();
   }
 
-  Accounts accounts() {
+  PrincipalLookupService accounts() {
     return accounts;
   }
 
@@ -74,22 +74,22 @@ final class SkerryFileSystem extends FileSystem {
   synchronized ExecutorService executor() {
     skerry();
     if (executor.isEmpty()) {
-      executor = Optional.of(AsyncChannelExecutor.executor());
+      executor = Optional.of(AsyncChannelExecutor.create());
     }
     return executor.get();
   }
 
   /// Registers a resource to be closed together with this file system.
-  void opened(Closeable one) throws IOException {
-    open.add(one);
+  void register(Closeable resource) throws IOException {
+    openResources.add(resource);
     if (closed) {
-      one.close();
+      resource.close();
       throw new ClosedFileSystemException();
     }
   }
 
-  void ended(Closeable one) {
-    open.remove(one);
+  void unregister(Closeable resource) {
+    openResources.remove(resource);
   }
 
   @Override
@@ -106,9 +106,9 @@ final class SkerryFileSystem extends FileSystem {
       closed = true;
     }
     Optional<IOException> failure = Optional.empty();
-    for (Closeable one : List.copyOf(open)) {
+    for (Closeable resource : List.copyOf(openResources)) {
       try {
-        one.close();
+        resource.close();
       } catch (IOException e) {
         failure.ifPresent(e::addSuppressed);
         failure = Optional.of(e);
@@ -118,7 +118,7 @@ final class SkerryFileSystem extends FileSystem {
       executor.ifPresent(ExecutorService::shutdown);
     }
     skerry.close();
-    provider.forget(this);
+    provider.unregister(this);
     if (failure.isPresent()) {
       throw failure.get();
     }
@@ -192,7 +192,7 @@ final class SkerryFileSystem extends FileSystem {
   @Override
   public WatchService newWatchService() throws IOException {
     SkerryWatchService service = new SkerryWatchService(this);
-    opened(service);
+    register(service);
     return service;
   }
 

@@ -47,7 +47,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
   private static final int DIRECTORY_MODE = 0777;
   private static final int UMASK = 022;
 
-  private final Map<String, SkerryFileSystem> open = new HashMap<>();
+  private final Map<String, SkerryFileSystem> fileSystems = new HashMap<>();
 
   /// Called by `ServiceLoader`. Performs no I/O.
   public SkerryFileSystemProvider() {}
@@ -65,39 +65,40 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
           uri + ": a file system URI must name a whole cluster; use skerry://" + cluster + "/");
     }
     Environment environment = new Environment(env);
-    synchronized (open) {
-      if (open.containsKey(cluster)) {
+    synchronized (fileSystems) {
+      if (fileSystems.containsKey(cluster)) {
         throw new FileSystemAlreadyExistsException(uri.toString());
       }
       try {
-        return connected(cluster, environment);
+        return connect(cluster, environment);
       } catch (ConfigurationException e) {
-        throw new IOException(e.line(), e);
+        throw new IOException(e.message(), e);
       }
     }
   }
 
-  private SkerryFileSystem connected(String cluster, Environment environment) {
-    SkerryFileSystem made = new SkerryFileSystem(this, cluster, environment.clientConfig(cluster));
-    open.put(cluster, made);
-    return made;
+  private SkerryFileSystem connect(String cluster, Environment environment) {
+    SkerryFileSystem fileSystem =
+        new SkerryFileSystem(this, cluster, environment.clientConfig(cluster));
+    fileSystems.put(cluster, fileSystem);
+    return fileSystem;
   }
 
-  void forget(SkerryFileSystem closed) {
-    synchronized (open) {
-      open.remove(closed.cluster(), closed);
+  void unregister(SkerryFileSystem closed) {
+    synchronized (fileSystems) {
+      fileSystems.remove(closed.cluster(), closed);
     }
   }
 
   @Override
   public FileSystem getFileSystem(URI uri) {
     String cluster = SkerryUri.cluster(uri);
-    synchronized (open) {
-      SkerryFileSystem found = open.get(cluster);
-      if (found == null) {
+    synchronized (fileSystems) {
+      SkerryFileSystem fileSystem = fileSystems.get(cluster);
+      if (fileSystem == null) {
         throw new FileSystemNotFoundException(uri.toString());
       }
-      return found;
+      return fileSystem;
     }
   }
 
@@ -106,18 +107,18 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
   public Path getPath(URI uri) {
     String cluster = SkerryUri.cluster(uri);
     String path = SkerryUri.path(uri);
-    synchronized (open) {
-      SkerryFileSystem found = open.get(cluster);
-      if (found == null) {
+    synchronized (fileSystems) {
+      SkerryFileSystem fileSystem = fileSystems.get(cluster);
+      if (fileSystem == null) {
         try {
-          found = connected(cluster, new Environment(Map.of()));
+          fileSystem = connect(cluster, new Environment(Map.of()));
         } catch (ConfigurationException e) {
-          FileSystemNotFoundException unknown = new FileSystemNotFoundException(e.line());
+          FileSystemNotFoundException unknown = new FileSystemNotFoundException(e.message());
           unknown.initCause(e);
           throw unknown;
         }
       }
-      return SkerryPath.parse(found, path);
+      return SkerryPath.parse(fileSystem, path);
     }
   }
 
@@ -133,7 +134,7 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
       Path path, Set<? extends OpenOption> options, FileAttribute<?>... attributes)
       throws IOException {
     return SkerryFileChannel.open(
-        SkerryPath.of(path), Options.Opening.of(options), Options.mode(attributes));
+        SkerryPath.of(path), Options.OpenOptions.of(options), Options.mode(attributes));
   }
 
   @Override
@@ -143,61 +144,66 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
       @Nullable ExecutorService executor,
       FileAttribute<?>... attributes)
       throws IOException {
-    Options.Opening opening = Options.Opening.of(options);
-    if (opening.append()) {
+    Options.OpenOptions openOptions = Options.OpenOptions.of(options);
+    if (openOptions.append()) {
       throw new UnsupportedOperationException("APPEND not allowed");
     }
     SkerryPath file = SkerryPath.of(path);
     ExecutorService threads = executor == null ? file.getFileSystem().executor() : executor;
     return new SkerryAsynchronousFileChannel(
-        SkerryFileChannel.open(file, opening, Options.mode(attributes)), threads);
+        SkerryFileChannel.open(file, openOptions, Options.mode(attributes)), threads);
   }
 
   @Override
   public DirectoryStream<Path> newDirectoryStream(Path directory, Filter<? super Path> filter)
       throws IOException {
-    SkerryPath given = SkerryPath.of(directory);
+    SkerryPath skerryPath = SkerryPath.of(directory);
     try {
-      return SkerryDirectoryStream.open(given, filter);
+      return SkerryDirectoryStream.open(skerryPath, filter);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.NOT_A_DIRECTORY) {
-        NotDirectoryException none = new NotDirectoryException(given.toString());
-        none.initCause(e);
-        throw none;
+        NotDirectoryException failure = new NotDirectoryException(skerryPath.toString());
+        failure.initCause(e);
+        throw failure;
       }
-      throw NioExceptions.of(e, given);
+      throw NioExceptions.of(e, skerryPath);
     }
   }
 
   @Override
   public void createDirectory(Path directory, FileAttribute<?>... attributes) throws IOException {
-    SkerryPath given = SkerryPath.of(directory);
+    SkerryPath skerryPath = SkerryPath.of(directory);
     OptionalInt mode = Options.mode(attributes);
-    String located = given.located();
-    if (located.lastIndexOf('/') == 0) {
-      throw namespaceWanted(given);
+    String clientPath = skerryPath.clientPath();
+    if (clientPath.lastIndexOf('/') == 0) {
+      throw topLevelDirectoryError(skerryPath);
     }
-    NioExceptions.doing(
-        given,
+    NioExceptions.run(
+        skerryPath,
         () ->
-            given
+            skerryPath
                 .getFileSystem()
                 .files()
-                .makeDirectory(located, mode.orElse(DIRECTORY_MODE), mode.isPresent() ? 0 : UMASK));
+                .createDirectory(
+                    clientPath, mode.orElse(DIRECTORY_MODE), mode.isPresent() ? 0 : UMASK));
   }
 
   /// Returns the error for creating a directory directly under "/". Entries there are namespaces,
   /// which only administrators create.
-  private static FileSystemException namespaceWanted(SkerryPath given) throws IOException {
+  private static FileSystemException topLevelDirectoryError(SkerryPath skerryPath)
+      throws IOException {
     try {
-      FileStatus there = stat(given, LinkPolicy.KEEP);
-      return new FileAlreadyExistsException(given.toString(), null, there.type() + " already exists");
+      FileStatus status = stat(skerryPath, LinkPolicy.NO_FOLLOW);
+      return new FileAlreadyExistsException(
+          skerryPath.toString(), null, status.type() + " already exists");
     } catch (NoSuchFileException e) {
-      FileSystemException refused =
+      FileSystemException failure =
           new FileSystemException(
-              given.toString(), null, "top-level directories are namespaces; create one with: skerry namespace create");
-      refused.initCause(e);
-      return refused;
+              skerryPath.toString(),
+              null,
+              "top-level directories are namespaces; create one with: skerry namespace create");
+      failure.initCause(e);
+      return failure;
     }
   }
 
@@ -205,59 +211,64 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
   public void createSymbolicLink(Path link, Path target, FileAttribute<?>... attributes)
       throws IOException {
     if (attributes.length > 0) {
-      throw new UnsupportedOperationException("initial attributes are not supported for symbolic links");
+      throw new UnsupportedOperationException(
+          "initial attributes are not supported for symbolic links");
     }
-    SkerryPath given = SkerryPath.of(link);
+    SkerryPath skerryPath = SkerryPath.of(link);
     String text = SkerryPath.of(target).toString();
     if (text.isEmpty()) {
-      throw new FileSystemException(given.toString(), "", ErrorCode.NOT_FOUND.text());
+      throw new FileSystemException(skerryPath.toString(), "", ErrorCode.NOT_FOUND.text());
     }
-    NioExceptions.doing(
-        given, () -> given.getFileSystem().files().createSymbolicLink(given.located(), text));
+    NioExceptions.run(
+        skerryPath,
+        () -> skerryPath.getFileSystem().files().createSymbolicLink(skerryPath.clientPath(), text));
   }
 
   @Override
   public void createLink(Path link, Path existing) throws IOException {
-    SkerryPath given = SkerryPath.of(link);
+    SkerryPath skerryPath = SkerryPath.of(link);
     SkerryPath source = SkerryPath.of(existing);
     try {
-      given.getFileSystem().files().createLink(given.located(), source.located());
+      skerryPath.getFileSystem().files().createLink(skerryPath.clientPath(), source.clientPath());
     } catch (SkerryException e) {
-      throw NioExceptions.of(e, given, source);
+      throw NioExceptions.of(e, skerryPath, source);
     }
   }
 
   @Override
   public Path readSymbolicLink(Path link) throws IOException {
-    SkerryPath given = SkerryPath.of(link);
-    FileStatus status = stat(given, LinkPolicy.KEEP);
-    String target = status.linkTarget().orElseThrow(() -> new NotLinkException(given.toString()));
-    return SkerryPath.parse(given.getFileSystem(), target);
+    SkerryPath skerryPath = SkerryPath.of(link);
+    FileStatus status = stat(skerryPath, LinkPolicy.NO_FOLLOW);
+    String target =
+        status.linkTarget().orElseThrow(() -> new NotLinkException(skerryPath.toString()));
+    return SkerryPath.parse(skerryPath.getFileSystem(), target);
   }
 
   @Override
   public void delete(Path path) throws IOException {
-    SkerryPath given = SkerryPath.of(path);
-    String located = given.located();
-    io.skerry.client.FileSystem files = given.getFileSystem().files();
+    SkerryPath skerryPath = SkerryPath.of(path);
+    String clientPath = skerryPath.clientPath();
+    io.skerry.client.FileSystem files = skerryPath.getFileSystem().files();
     try {
-      files.delete(located);
+      files.delete(clientPath);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.IS_A_DIRECTORY) {
-        throw NioExceptions.of(e, given);
+        throw NioExceptions.of(e, skerryPath);
       }
-      NioExceptions.doing(given, () -> files.removeDirectory(located));
+      NioExceptions.run(skerryPath, () -> files.removeDirectory(clientPath));
     }
   }
 
   @Override
   public void copy(Path source, Path target, CopyOption... options) throws IOException {
-    new Transfer(SkerryPath.of(source), SkerryPath.of(target), Options.Copying.of(options)).copy();
+    new Transfer(SkerryPath.of(source), SkerryPath.of(target), Options.CopyOptions.of(options))
+        .copy();
   }
 
   @Override
   public void move(Path source, Path target, CopyOption... options) throws IOException {
-    new Transfer(SkerryPath.of(source), SkerryPath.of(target), Options.Copying.of(options)).move();
+    new Transfer(SkerryPath.of(source), SkerryPath.of(target), Options.CopyOptions.of(options))
+        .move();
   }
 
   @Override
@@ -265,12 +276,13 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     if (path.equals(other)) {
       return true;
     }
-    SkerryPath one = SkerryPath.of(path);
-    if (!(other instanceof SkerryPath two) || !one.getFileSystem().equals(two.getFileSystem())) {
+    SkerryPath left = SkerryPath.of(path);
+    if (!(other instanceof SkerryPath right)
+        || !left.getFileSystem().equals(right.getFileSystem())) {
       return false;
     }
-    FileKey first = FileKey.of(one, stat(one, LinkPolicy.FOLLOW));
-    return first.equals(FileKey.of(two, stat(two, LinkPolicy.FOLLOW)));
+    FileKey first = FileKey.of(left, stat(left, LinkPolicy.FOLLOW));
+    return first.equals(FileKey.of(right, stat(right, LinkPolicy.FOLLOW)));
   }
 
   /// Follows the Unix convention: names that start with a dot are hidden.
@@ -282,9 +294,10 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
 
   @Override
   public FileStore getFileStore(Path path) throws IOException {
-    SkerryPath given = SkerryPath.of(path);
-    FileStatus there = stat(given, LinkPolicy.FOLLOW);
-    return new SkerryFileStore(given.getFileSystem(), FileKey.of(given, there).namespace());
+    SkerryPath skerryPath = SkerryPath.of(path);
+    FileStatus status = stat(skerryPath, LinkPolicy.FOLLOW);
+    return new SkerryFileStore(
+        skerryPath.getFileSystem(), FileKey.of(skerryPath, status).namespace());
   }
 
   @Override
@@ -308,8 +321,8 @@ public final class SkerryFileSystemProvider extends FileSystemProvider {
     if (type != BasicFileAttributes.class && type != PosixFileAttributes.class) {
       throw new UnsupportedOperationException(type.getName());
     }
-    SkerryPath given = SkerryPath.of(path);
-    return type.cast(Attributes.of(given, stat(given, Options.links(options))));
+    SkerryPath skerryPath = SkerryPath.of(path);
+    return type.cast(Attributes.of(skerryPath, stat(skerryPath, Options.links(options))));
   }
 
   @Override

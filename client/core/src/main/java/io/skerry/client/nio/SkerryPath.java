@@ -22,20 +22,20 @@ import org.jspecify.annotations.Nullable;
 /// semantics: the empty path has one empty name and the root has none.
 final class SkerryPath implements Path {
   private static final int MAX_BYTES = 4096;
-  private static final String HERE = ".";
-  private static final String UP = "..";
+  private static final String DOT = ".";
+  private static final String DOT_DOT = "..";
 
   private final SkerryFileSystem fileSystem;
   private final boolean absolute;
   private final List<String> names;
 
   /// Base of a relative path: the inode path of an open directory, or empty for "/".
-  private final String start;
+  private final String basePath;
 
   private SkerryPath(
-      SkerryFileSystem fileSystem, boolean absolute, List<String> names, String start) {
+      SkerryFileSystem fileSystem, boolean absolute, List<String> names, String basePath) {
     this.fileSystem = fileSystem;
-    this.start = absolute ? "" : start;
+    this.basePath = absolute ? "" : basePath;
     this.absolute = absolute;
     this.names = !absolute && names.isEmpty() ? List.of("") : List.copyOf(names);
   }
@@ -65,20 +65,20 @@ final class SkerryPath implements Path {
   /// @throws ProviderMismatchException if it belongs to another provider
   static SkerryPath of(Path path) {
     Objects.requireNonNull(path);
-    if (path instanceof SkerryPath own) {
-      return own;
+    if (path instanceof SkerryPath skerryPath) {
+      return skerryPath;
     }
     throw new ProviderMismatchException(path + " is not a Skerry path");
   }
 
-  private SkerryPath with(boolean isAbsolute, List<String> some) {
-    return new SkerryPath(fileSystem, isAbsolute, some, start);
+  private SkerryPath with(boolean isAbsolute, List<String> newNames) {
+    return new SkerryPath(fileSystem, isAbsolute, newNames, basePath);
   }
 
   /// Returns this path anchored at an open directory. Absolute paths are unaffected.
   ///
   /// @param directory inode path of the directory
-  SkerryPath from(String directory) {
+  SkerryPath anchoredAt(String directory) {
     return new SkerryPath(fileSystem, absolute, names, directory);
   }
 
@@ -123,7 +123,8 @@ final class SkerryPath implements Path {
   @Override
   public SkerryPath getName(int index) {
     if (index < 0 || index >= names.size()) {
-      throw new IllegalArgumentException("index " + index + " is out of range for " + names.size() + " names");
+      throw new IllegalArgumentException(
+          "index " + index + " is out of range for " + names.size() + " names");
     }
     return with(false, List.of(names.get(index)));
   }
@@ -131,14 +132,15 @@ final class SkerryPath implements Path {
   @Override
   public SkerryPath subpath(int begin, int end) {
     if (begin < 0 || begin >= end || end > names.size()) {
-      throw new IllegalArgumentException(begin + " to " + end + " is not a valid range for " + names.size() + " names");
+      throw new IllegalArgumentException(
+          begin + " to " + end + " is not a valid range for " + names.size() + " names");
     }
     return with(false, names.subList(begin, end));
   }
 
   @Override
   public boolean startsWith(Path other) {
-    if (!ofSameFileSystem(other)) {
+    if (!hasSameFileSystem(other)) {
       return false;
     }
     SkerryPath prefix = (SkerryPath) other;
@@ -151,7 +153,7 @@ final class SkerryPath implements Path {
 
   @Override
   public boolean endsWith(Path other) {
-    if (!ofSameFileSystem(other)) {
+    if (!hasSameFileSystem(other)) {
       return false;
     }
     SkerryPath suffix = (SkerryPath) other;
@@ -164,30 +166,32 @@ final class SkerryPath implements Path {
         && names.subList(from, names.size()).equals(suffix.names);
   }
 
-  private boolean ofSameFileSystem(Path other) {
+  private boolean hasSameFileSystem(Path other) {
     Objects.requireNonNull(other);
-    return other instanceof SkerryPath own && own.fileSystem.equals(fileSystem);
+    return other instanceof SkerryPath that && that.fileSystem.equals(fileSystem);
   }
 
   @Override
   public SkerryPath normalize() {
-    List<String> kept = new ArrayList<>();
+    List<String> normalized = new ArrayList<>();
     for (String name : names) {
-      if (name.equals(UP) && !kept.isEmpty() && !kept.get(kept.size() - 1).equals(UP)) {
-        kept.remove(kept.size() - 1);
-      } else if (!name.equals(HERE) && !(name.equals(UP) && absolute)) {
-        kept.add(name);
+      if (name.equals(DOT_DOT)
+          && !normalized.isEmpty()
+          && !normalized.get(normalized.size() - 1).equals(DOT_DOT)) {
+        normalized.remove(normalized.size() - 1);
+      } else if (!name.equals(DOT) && !(name.equals(DOT_DOT) && absolute)) {
+        normalized.add(name);
       }
     }
-    return with(absolute, kept);
+    return with(absolute, normalized);
   }
 
   private boolean hasDots() {
-    return names.contains(HERE) || names.contains(UP);
+    return names.contains(DOT) || names.contains(DOT_DOT);
   }
 
-  boolean goesUp() {
-    return names.contains(UP);
+  boolean hasDotDot() {
+    return names.contains(DOT_DOT);
   }
 
   List<String> names() {
@@ -200,10 +204,10 @@ final class SkerryPath implements Path {
     if (second.absolute || isEmpty()) {
       return second;
     }
-    return second.isEmpty() ? this : with(absolute, joined(names, second.names));
+    return second.isEmpty() ? this : with(absolute, concat(names, second.names));
   }
 
-  private static List<String> joined(List<String> first, List<String> second) {
+  private static List<String> concat(List<String> first, List<String> second) {
     List<String> all = new ArrayList<>(first);
     all.addAll(second);
     return all;
@@ -211,7 +215,7 @@ final class SkerryPath implements Path {
 
   /// Returns the path of the named entry in this directory.
   SkerryPath child(String name) {
-    return isEmpty() ? with(false, List.of(name)) : with(absolute, joined(names, List.of(name)));
+    return isEmpty() ? with(false, List.of(name)) : with(absolute, concat(names, List.of(name)));
   }
 
   @Override
@@ -230,17 +234,18 @@ final class SkerryPath implements Path {
     }
     List<String> from = base.isEmpty() ? List.of() : base.names;
     List<String> to = target.isEmpty() ? List.of() : target.names;
-    int same = 0;
-    while (same < from.size() && same < to.size() && from.get(same).equals(to.get(same))) {
-      same++;
+    int common = 0;
+    while (common < from.size() && common < to.size() && from.get(common).equals(to.get(common))) {
+      common++;
     }
-    List<String> left = from.subList(same, from.size());
-    if (left.contains(UP)) {
-      throw new IllegalArgumentException("cannot compute a relative path from " + this + " to " + other);
+    List<String> remaining = from.subList(common, from.size());
+    if (remaining.contains(DOT_DOT)) {
+      throw new IllegalArgumentException(
+          "cannot compute a relative path from " + this + " to " + other);
     }
     List<String> result = new ArrayList<>();
-    left.forEach(name -> result.add(UP));
-    result.addAll(to.subList(same, to.size()));
+    remaining.forEach(name -> result.add(DOT_DOT));
+    result.addAll(to.subList(common, to.size()));
     return with(false, result);
   }
 
@@ -264,29 +269,31 @@ final class SkerryPath implements Path {
   }
 
   /// Returns the path to pass to the client library, which does not accept "..".
-  String located() throws IOException {
-    if (!start.isEmpty()) {
-      if (goesUp()) {
+  String clientPath() throws IOException {
+    if (!basePath.isEmpty()) {
+      if (hasDotDot()) {
         throw new FileSystemException(
             toString(), null, "a path relative to an open directory must not contain \"..\"");
       }
-      return isEmpty() ? start : start + '/' + this;
+      return isEmpty() ? basePath : basePath + '/' + this;
     }
-    SkerryPath whole = toAbsolutePath();
-    if (whole.utf8().length > MAX_BYTES) {
+    SkerryPath absolutePath = toAbsolutePath();
+    if (absolutePath.utf8().length > MAX_BYTES) {
       throw NioExceptions.of(ErrorCode.NAME_TOO_LONG, this);
     }
-    return whole.goesUp() ? new RealPath(fileSystem).withoutUps(whole) : whole.toString();
+    return absolutePath.hasDotDot()
+        ? new RealPath(fileSystem).resolveDotDot(absolutePath)
+        : absolutePath.toString();
   }
 
   @Override
   public WatchKey register(
       WatchService watcher, WatchEvent.Kind<?>[] events, WatchEvent.Modifier... modifiers)
       throws IOException {
-    if (!(watcher instanceof SkerryWatchService own)) {
+    if (!(watcher instanceof SkerryWatchService service)) {
       throw new ProviderMismatchException("the watch service belongs to another provider");
     }
-    return own.register(this, events, modifiers);
+    return service.register(this, events, modifiers);
   }
 
   /// Compares UTF-8 bytes, matching the order of directory listings.
@@ -301,11 +308,11 @@ final class SkerryPath implements Path {
 
   @Override
   public boolean equals(@Nullable Object other) {
-    return other instanceof SkerryPath own
-        && own.fileSystem.equals(fileSystem)
-        && own.absolute == absolute
-        && own.names.equals(names)
-        && own.start.equals(start);
+    return other instanceof SkerryPath that
+        && that.fileSystem.equals(fileSystem)
+        && that.absolute == absolute
+        && that.names.equals(names)
+        && that.basePath.equals(basePath);
   }
 
   @Override

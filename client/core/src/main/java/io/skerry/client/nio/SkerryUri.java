@@ -13,7 +13,7 @@ final class SkerryUri {
   static final String SCHEME = "skerry";
 
   /// Punctuation that needs no escaping in a URI path.
-  private static final String PLAIN = "/-._~!$&'()*+,;=:@";
+  private static final String UNESCAPED = "/-._~!$&'()*+,;=:@";
 
   private SkerryUri() {}
 
@@ -21,8 +21,9 @@ final class SkerryUri {
     StringBuilder text = new StringBuilder(SCHEME + "://" + cluster);
     for (byte b : path.getBytes(StandardCharsets.UTF_8)) {
       char c = (char) (b & 0xff);
-      boolean letter = (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
-      if (letter || PLAIN.indexOf(c) >= 0) {
+      boolean alphanumeric =
+          (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+      if (alphanumeric || UNESCAPED.indexOf(c) >= 0) {
         text.append(c);
       } else {
         text.append(String.format(Locale.ROOT, "%%%02X", (int) c));

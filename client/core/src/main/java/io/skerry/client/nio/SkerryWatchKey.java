@@ -20,43 +20,43 @@ final class SkerryWatchKey implements WatchKey {
   private final SkerryWatchService service;
   private final SkerryPath directory;
   private final long inode;
-  private final boolean tree;
+  private final boolean recursive;
   private Set<WatchEvent.Kind<?>> kinds = Set.of();
-  private List<Happened> events = new ArrayList<>();
-  private long since;
+  private List<Event> events = new ArrayList<>();
+  private long startSequence;
   private boolean signalled;
   private volatile boolean valid = true;
 
   /// @param recursive whether to watch the whole subtree instead of only the directory's entries
-  SkerryWatchKey(SkerryWatchService service, SkerryPath directory, long inode, boolean tree) {
+  SkerryWatchKey(SkerryWatchService service, SkerryPath directory, long inode, boolean recursive) {
     this.service = service;
     this.directory = directory;
     this.inode = inode;
-    this.tree = tree;
+    this.recursive = recursive;
   }
 
   /// An event with a repeat count, which is modified only under the key's lock.
-  private static final class Happened implements WatchEvent<Path> {
+  private static final class Event implements WatchEvent<Path> {
     private final Kind<?> kind;
     private final @Nullable Path context;
     private volatile int count = 1;
 
-    Happened(Kind<?> kind, @Nullable Path context) {
+    Event(Kind<?> kind, @Nullable Path context) {
       this.kind = kind;
       this.context = context;
     }
 
-    boolean like(Kind<?> otherKind, @Nullable Path otherContext) {
-      return kind.equals(otherKind) && about(otherContext);
+    boolean matches(Kind<?> otherKind, @Nullable Path otherContext) {
+      return kind.equals(otherKind) && hasContext(otherContext);
     }
 
-    boolean about(@Nullable Path other) {
+    boolean hasContext(@Nullable Path other) {
       return context == null ? other == null : context.equals(other);
     }
 
     @Override
     // OVERFLOW, the only kind that is not Kind<Path>, has a null context
-    @SuppressWarnings("unchecked") 
+    @SuppressWarnings("unchecked")
     public Kind<Path> kind() {
       return (Kind<Path>) kind;
     }
@@ -76,8 +76,8 @@ final class SkerryWatchKey implements WatchKey {
     return inode;
   }
 
-  boolean tree() {
-    return tree;
+  boolean isRecursive() {
+    return recursive;
   }
 
   SkerryPath directory() {
@@ -88,21 +88,21 @@ final class SkerryWatchKey implements WatchKey {
   ///
   /// @param from only events with a higher sequence number are reported; applies to the first
   ///   registration only
-  synchronized void want(Set<WatchEvent.Kind<?>> wanted, long from) {
-    since = kinds.isEmpty() ? from : since;
-    kinds = Set.copyOf(wanted);
+  synchronized void subscribe(Set<WatchEvent.Kind<?>> newKinds, long from) {
+    startSequence = kinds.isEmpty() ? from : startSequence;
+    kinds = Set.copyOf(newKinds);
   }
 
   /// Queues an event if it matches the registration.
-  synchronized void tell(WatchEvent.Kind<?> kind, Path context, long number) {
-    if (valid && number > since && kinds.contains(kind)) {
+  synchronized void post(WatchEvent.Kind<?> kind, Path context, long sequence) {
+    if (valid && sequence > startSequence && kinds.contains(kind)) {
       add(kind, context);
     }
   }
 
   /// Reports that events may have been lost.
   synchronized void overflow() {
-    since = 0; // sequence numbers go back when a cluster is restored
+    startSequence = 0; // sequence numbers go back when a cluster is restored
     if (valid) {
       events.clear();
       add(StandardWatchEventKinds.OVERFLOW, null);
@@ -110,12 +110,12 @@ final class SkerryWatchKey implements WatchKey {
   }
 
   private void add(WatchEvent.Kind<?> kind, @Nullable Path context) {
-    if (!repeated(kind, context)) {
+    if (!coalesce(kind, context)) {
       if (events.size() >= MAX_EVENTS) {
         events.clear();
-        events.add(new Happened(StandardWatchEventKinds.OVERFLOW, null));
+        events.add(new Event(StandardWatchEventKinds.OVERFLOW, null));
       } else if (events.isEmpty() || !events.get(0).kind.equals(StandardWatchEventKinds.OVERFLOW)) {
-        events.add(new Happened(kind, context));
+        events.add(new Event(kind, context));
       }
     }
     signal();
@@ -124,11 +124,11 @@ final class SkerryWatchKey implements WatchKey {
   /// Increments the count of the latest event for this path if it has the same kind, and returns
   /// whether it did.
   @SuppressWarnings("NonAtomicVolatileUpdate") // under the key's lock
-  private boolean repeated(WatchEvent.Kind<?> kind, @Nullable Path context) {
+  private boolean coalesce(WatchEvent.Kind<?> kind, @Nullable Path context) {
     for (int i = events.size() - 1; i >= 0; i--) {
-      Happened last = events.get(i);
-      if (last.about(context)) {
-        if (last.like(kind, context)) {
+      Event last = events.get(i);
+      if (last.hasContext(context)) {
+        if (last.matches(kind, context)) {
           last.count++;
           return true;
         }
@@ -160,9 +160,9 @@ final class SkerryWatchKey implements WatchKey {
 
   @Override
   public synchronized List<WatchEvent<?>> pollEvents() {
-    List<WatchEvent<?>> taken = List.copyOf(events);
+    List<WatchEvent<?>> drained = List.copyOf(events);
     events = new ArrayList<>();
-    return taken;
+    return drained;
   }
 
   @Override
@@ -179,7 +179,7 @@ final class SkerryWatchKey implements WatchKey {
   @Override
   public void cancel() {
     valid = false;
-    service.endUnwanted();
+    service.closeUnusedReaders();
   }
 
   @Override

@@ -40,13 +40,14 @@ final class SkerryWatchService implements WatchService, Closeable {
   private final Map<String, WatchReader> readers = new HashMap<>();
 
   /// Sentinel that wakes blocked threads when the service is closed.
-  private final SkerryWatchKey end;
+  private final SkerryWatchKey closeSentinel;
 
   private volatile boolean closed;
 
   SkerryWatchService(SkerryFileSystem fileSystem) {
     this.fileSystem = fileSystem;
-    this.end = new SkerryWatchKey(this, SkerryPath.parse(fileSystem, "/"), 0, /* tree= */ false);
+    this.closeSentinel =
+        new SkerryWatchKey(this, SkerryPath.parse(fileSystem, "/"), 0, /* tree= */ false);
   }
 
   SkerryFileSystem fileSystem() {
@@ -57,57 +58,58 @@ final class SkerryWatchService implements WatchService, Closeable {
       SkerryPath path, WatchEvent.Kind<?>[] events, WatchEvent.Modifier... modifiers)
       throws IOException {
     Set<WatchEvent.Kind<?>> kinds = kinds(events);
-    boolean tree = tree(modifiers);
-    String located = path.located();
+    boolean recursive = isRecursive(modifiers);
+    String clientPath = path.clientPath();
     try {
-      FileStatus directory = fileSystem.files().stat(located, LinkPolicy.FOLLOW);
+      FileStatus directory = fileSystem.files().stat(clientPath, LinkPolicy.FOLLOW);
       if (!directory.isDirectory()) {
         throw new NotDirectoryException(path.toString());
       }
-      return register(new SkerryWatchKey(this, path, directory.inode(), tree), kinds, located);
+      return register(
+          new SkerryWatchKey(this, path, directory.inode(), recursive), kinds, clientPath);
     } catch (SkerryException e) {
       throw NioExceptions.of(e, path);
     }
   }
 
   private synchronized SkerryWatchKey register(
-      SkerryWatchKey wanted, Set<WatchEvent.Kind<?>> kinds, String located) throws SkerryException {
+      SkerryWatchKey key, Set<WatchEvent.Kind<?>> kinds, String clientPath) throws SkerryException {
     requireOpen();
-    String namespace = located.split("/", 3)[1];
+    String namespace = clientPath.split("/", 3)[1];
     if (namespace.isEmpty()) {
       throw new SkerryException(
-          ErrorCode.NOT_SUPPORTED, located, "the list of namespaces cannot be watched");
+          ErrorCode.NOT_SUPPORTED, clientPath, "the list of namespaces cannot be watched");
     }
-    String watched = wanted.tree() ? located : "/" + namespace;
+    String watched = key.isRecursive() ? clientPath : "/" + namespace;
     // Get the current feed position. This also checks that the caller may list the directory.
     long since;
-    try (ChangeFeed now = fileSystem.files().watch(located)) {
-      since = now.number();
+    try (ChangeFeed feed = fileSystem.files().watch(clientPath)) {
+      since = feed.sequence();
     }
-    @Nullable WatchReader reader = readers.get(reader(wanted, watched));
-    if (reader == null || reader.over()) {
+    @Nullable WatchReader reader = readers.get(readerKey(key, watched));
+    if (reader == null || reader.isTerminated()) {
       reader = new WatchReader(this, fileSystem.files().watch(watched), watched);
-      readers.put(reader(wanted, watched), reader);
+      readers.put(readerKey(key, watched), reader);
       reader.start();
     }
-    return reader.add(wanted, kinds, since);
+    return reader.add(key, kinds, since);
   }
 
   /// The key of a recursive watch includes the inode, because the path may later refer to another
   /// directory.
-  private static String reader(SkerryWatchKey key, String watched) {
-    return key.tree() ? watched + "/" + key.inode() : watched;
+  private static String readerKey(SkerryWatchKey key, String watched) {
+    return key.isRecursive() ? watched + "/" + key.inode() : watched;
   }
 
   private static Set<WatchEvent.Kind<?>> kinds(WatchEvent.Kind<?>... events) {
     Set<WatchEvent.Kind<?>> kinds = new LinkedHashSet<>(List.of(events));
-    Set<WatchEvent.Kind<?>> known =
+    Set<WatchEvent.Kind<?>> supported =
         Set.of(
             StandardWatchEventKinds.ENTRY_CREATE,
             StandardWatchEventKinds.ENTRY_DELETE,
             StandardWatchEventKinds.ENTRY_MODIFY,
             StandardWatchEventKinds.OVERFLOW);
-    if (!known.containsAll(kinds)) {
+    if (!supported.containsAll(kinds)) {
       throw new UnsupportedOperationException("unsupported event kind in " + kinds);
     }
     kinds.remove(StandardWatchEventKinds.OVERFLOW);
@@ -117,16 +119,16 @@ final class SkerryWatchService implements WatchService, Closeable {
     return kinds;
   }
 
-  private static boolean tree(WatchEvent.Modifier... modifiers) {
-    boolean tree = false;
+  private static boolean isRecursive(WatchEvent.Modifier... modifiers) {
+    boolean recursive = false;
     for (WatchEvent.Modifier modifier : modifiers) {
       if (modifier.name().equals(FILE_TREE)) {
-        tree = true;
+        recursive = true;
       } else if (!SENSITIVITIES.contains(modifier.name())) {
         throw new UnsupportedOperationException("unsupported modifier " + modifier.name());
       }
     }
-    return tree;
+    return recursive;
   }
 
   private void requireOpen() {
@@ -136,10 +138,10 @@ final class SkerryWatchService implements WatchService, Closeable {
   }
 
   /// Closes the readers that no longer have a valid key.
-  synchronized void endUnwanted() {
-    List<WatchReader> unwanted = readers.values().stream().filter(it -> !it.wanted()).toList();
-    unwanted.forEach(WatchReader::close);
-    readers.values().removeAll(unwanted);
+  synchronized void closeUnusedReaders() {
+    List<WatchReader> idle = readers.values().stream().filter(it -> !it.hasValidKeys()).toList();
+    idle.forEach(WatchReader::close);
+    readers.values().removeAll(idle);
   }
 
   /// Queues a key that has new events.
@@ -150,25 +152,25 @@ final class SkerryWatchService implements WatchService, Closeable {
   @Override
   public @Nullable WatchKey poll() {
     requireOpen();
-    return live(signalled.poll());
+    return checkKey(signalled.poll());
   }
 
   @Override
   public @Nullable WatchKey poll(long timeout, TimeUnit unit) throws InterruptedException {
     requireOpen();
-    return live(signalled.poll(timeout, unit));
+    return checkKey(signalled.poll(timeout, unit));
   }
 
   @Override
   public WatchKey take() throws InterruptedException {
     requireOpen();
     SkerryWatchKey key = signalled.take();
-    return Optional.ofNullable(live(key)).orElseThrow(ClosedWatchServiceException::new);
+    return Optional.ofNullable(checkKey(key)).orElseThrow(ClosedWatchServiceException::new);
   }
 
-  private @Nullable SkerryWatchKey live(@Nullable SkerryWatchKey key) {
-    if (key == end) {
-      signalled.offer(end); // wake the next blocked thread
+  private @Nullable SkerryWatchKey checkKey(@Nullable SkerryWatchKey key) {
+    if (key == closeSentinel) {
+      signalled.offer(closeSentinel); // wake the next blocked thread
     }
     requireOpen();
     return key;
@@ -185,7 +187,7 @@ final class SkerryWatchService implements WatchService, Closeable {
       readers.clear();
     }
     signalled.clear();
-    signalled.offer(end);
-    fileSystem.ended(this);
+    signalled.offer(closeSentinel);
+    fileSystem.unregister(this);
   }
 }

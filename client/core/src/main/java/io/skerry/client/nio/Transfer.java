@@ -26,11 +26,11 @@ import java.util.UUID;
 /// Copies or moves one file, symbolic link or empty directory. Within a namespace, a copy is a
 /// clone and a move is a rename; otherwise the data is streamed through this client.
 final class Transfer {
-  private static final int PIECE = 256 * 1024;
+  private static final int BUFFER_BYTES = 256 * 1024;
 
   /// Errors ignored when copying ownership and ACLs, which the caller may not be able to set on the
   /// target.
-  private static final Set<ErrorCode> NOT_GRANTED =
+  private static final Set<ErrorCode> IGNORED_ATTRIBUTE_ERRORS =
       EnumSet.of(
           ErrorCode.NOT_PERMITTED,
           ErrorCode.PERMISSION_DENIED,
@@ -39,20 +39,20 @@ final class Transfer {
 
   private final SkerryPath source;
   private final SkerryPath target;
-  private final Options.Copying options;
-  private final FileSystem from;
-  private final FileSystem to;
+  private final Options.CopyOptions options;
+  private final FileSystem sourceFiles;
+  private final FileSystem targetFiles;
   private final String sourcePath;
   private final String targetPath;
 
-  Transfer(SkerryPath source, SkerryPath target, Options.Copying options) throws IOException {
+  Transfer(SkerryPath source, SkerryPath target, Options.CopyOptions options) throws IOException {
     this.source = source;
     this.target = target;
     this.options = options;
-    this.from = source.getFileSystem().files();
-    this.to = target.getFileSystem().files();
-    this.sourcePath = source.located();
-    this.targetPath = target.located();
+    this.sourceFiles = source.getFileSystem().files();
+    this.targetFiles = target.getFileSystem().files();
+    this.sourcePath = source.clientPath();
+    this.targetPath = target.clientPath();
   }
 
   private boolean sameNamespace() {
@@ -73,19 +73,19 @@ final class Transfer {
 
   private void copy(LinkPolicy links) throws IOException {
     FileStatus original = Attributes.stat(source, links);
-    Optional<FileStatus> there = there();
-    if (there.isPresent() && same(original, there.get())) {
+    Optional<FileStatus> existing = statTarget();
+    if (existing.isPresent() && isSameFile(original, existing.get())) {
       return;
     }
-    if (there.isPresent() && !options.replace()) {
+    if (existing.isPresent() && !options.replace()) {
       throw new FileAlreadyExistsException(target.toString());
     }
     try {
       if (original.isRegular()) {
-        copyFile(original, there);
+        copyFile(original, existing);
       } else {
-        if (there.isPresent()) {
-          remove(there.get());
+        if (existing.isPresent()) {
+          remove(existing.get());
         }
         copyOther(original);
       }
@@ -94,9 +94,9 @@ final class Transfer {
     }
   }
 
-  private Optional<FileStatus> there() throws IOException {
+  private Optional<FileStatus> statTarget() throws IOException {
     try {
-      return Optional.of(to.stat(targetPath, LinkPolicy.KEEP));
+      return Optional.of(targetFiles.stat(targetPath, LinkPolicy.NO_FOLLOW));
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.NOT_FOUND) {
         return Optional.empty();
@@ -105,22 +105,22 @@ final class Transfer {
     }
   }
 
-  private boolean same(FileStatus original, FileStatus there) {
-    return FileKey.of(source, original).equals(FileKey.of(target, there));
+  private boolean isSameFile(FileStatus original, FileStatus existing) {
+    return FileKey.of(source, original).equals(FileKey.of(target, existing));
   }
 
   /// Copies a regular file. An existing target file is replaced atomically once the copy is
   /// complete.
-  private void copyFile(FileStatus original, Optional<FileStatus> there) throws IOException {
-    if (there.isPresent() && !there.get().isDirectory()) {
+  private void copyFile(FileStatus original, Optional<FileStatus> existing) throws IOException {
+    if (existing.isPresent() && !existing.get().isDirectory()) {
       replace(original);
       return;
     }
-    if (there.isPresent()) {
-      to.removeDirectory(targetPath);
+    if (existing.isPresent()) {
+      targetFiles.removeDirectory(targetPath);
     }
     try {
-      makeCopy(original, targetPath);
+      createCopy(original, targetPath);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.ALREADY_EXISTS || !options.replace()) {
         throw e;
@@ -131,35 +131,35 @@ final class Transfer {
 
   private void replace(FileStatus original) throws IOException {
     int slash = targetPath.lastIndexOf('/');
-    String fresh = targetPath.substring(0, slash + 1) + ".skerry-copy-" + UUID.randomUUID();
-    makeCopy(original, fresh);
+    String tempPath = targetPath.substring(0, slash + 1) + ".skerry-copy-" + UUID.randomUUID();
+    createCopy(original, tempPath);
     try {
-      to.rename(fresh, targetPath, /* replace= */ true);
+      targetFiles.rename(tempPath, targetPath, /* replace= */ true);
     } catch (SkerryException e) {
-      discard(fresh, e);
+      discard(tempPath, e);
       throw e;
     }
   }
 
-  private void makeCopy(FileStatus original, String made) throws IOException {
-    int mode = modeAlone(original);
-    if (!sameNamespace() || !cloned(made, mode)) {
-      send(made, mode);
+  private void createCopy(FileStatus original, String copyPath) throws IOException {
+    int mode = modeWithoutAcl(original);
+    if (!sameNamespace() || !tryClone(copyPath, mode)) {
+      copyData(copyPath, mode);
     }
     if (options.attributes()) {
       try {
-        copyAttributes(original, made);
+        copyAttributes(original, copyPath);
       } catch (SkerryException e) {
-        discard(made, e);
+        discard(copyPath, e);
         throw e;
       }
     }
   }
 
   /// Returns false if the file has too many extents to clone in one operation.
-  private boolean cloned(String made, int mode) throws SkerryException {
+  private boolean tryClone(String copyPath, int mode) throws SkerryException {
     try {
-      to.cloneFile(sourcePath, made, mode);
+      targetFiles.cloneFile(sourcePath, copyPath, mode);
       return true;
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.FILE_TOO_LARGE) {
@@ -170,26 +170,26 @@ final class Transfer {
   }
 
   /// Returns the permission bits for a plain copy, which does not inherit the source's ACL.
-  private int modeAlone(FileStatus original) throws SkerryException {
-    return from.attributes().modeAlone(original) & 0777;
+  private int modeWithoutAcl(FileStatus original) throws SkerryException {
+    return sourceFiles.attributes().modeWithoutAcl(original) & 0777;
   }
 
-  private void discard(String made, SkerryException reason) {
+  private void discard(String copyPath, SkerryException reason) {
     try {
-      to.delete(made);
+      targetFiles.delete(copyPath);
     } catch (SkerryException e) {
       reason.addSuppressed(e);
     }
   }
 
-  private void send(String made, int mode) throws IOException {
-    FileReader reader = from.open(sourcePath);
-    FileWriter writer = to.create(made, CreateOptions.defaults().withMode(mode));
+  private void copyData(String copyPath, int mode) throws IOException {
+    FileReader reader = sourceFiles.open(sourcePath);
+    FileWriter writer = targetFiles.create(copyPath, CreateOptions.defaults().withMode(mode));
     try (reader;
         InputStream in = reader.stream()) {
-      byte[] piece = new byte[PIECE];
-      for (int count = in.read(piece); count >= 0; count = in.read(piece)) {
-        writer.write(piece, 0, count);
+      byte[] buffer = new byte[BUFFER_BYTES];
+      for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+        writer.write(buffer, 0, count);
       }
     } catch (IOException e) {
       writer.abort();
@@ -200,129 +200,141 @@ final class Transfer {
 
   private void copyOther(FileStatus original) throws IOException {
     if (original.isDirectory()) {
-      to.makeDirectory(targetPath, modeAlone(original), 0);
+      targetFiles.createDirectory(targetPath, modeWithoutAcl(original), 0);
     } else if (original.isSymbolicLink()) {
-      to.createSymbolicLink(targetPath, original.linkTarget().orElseThrow());
+      targetFiles.createSymbolicLink(targetPath, original.linkTarget().orElseThrow());
     } else {
-      to.createSpecial(targetPath, original.type(), modeAlone(original), original.device());
+      targetFiles.createSpecial(
+          targetPath, original.type(), modeWithoutAcl(original), original.device());
     }
     if (options.attributes()) {
       copyAttributes(original, targetPath);
     }
   }
 
-  private void copyAttributes(FileStatus original, String made) throws IOException {
+  private void copyAttributes(FileStatus original, String copyPath) throws IOException {
     if (!original.isSymbolicLink()) {
-      for (Map.Entry<String, byte[]> one : from.attributes().all(sourcePath).entrySet()) {
-        to.attributes().set(made, one.getKey(), one.getValue(), FileAttributes.Existing.ANY);
+      for (Map.Entry<String, byte[]> xattr :
+          sourceFiles.attributes().getAll(sourcePath).entrySet()) {
+        targetFiles
+            .attributes()
+            .set(copyPath, xattr.getKey(), xattr.getValue(), FileAttributes.SetMode.ANY);
       }
     }
     try {
-      to.setOwner(
-          made, Optional.of(original.owner()), Optional.of(original.group()), LinkPolicy.KEEP);
+      targetFiles.setOwner(
+          copyPath,
+          Optional.of(original.owner()),
+          Optional.of(original.group()),
+          LinkPolicy.NO_FOLLOW);
     } catch (SkerryException e) {
-      if (!NOT_GRANTED.contains(e.errorCode())) {
+      if (!IGNORED_ATTRIBUTE_ERRORS.contains(e.errorCode())) {
         throw e;
       }
     }
     if (!original.isSymbolicLink()) {
-      copyRights(original, made);
+      copyPermissions(original, copyPath);
     }
-    to.setTimes(
-        made, Optional.of(original.atime()), Optional.of(original.mtime()), LinkPolicy.KEEP);
+    targetFiles.setTimes(
+        copyPath,
+        Optional.of(original.atime()),
+        Optional.of(original.mtime()),
+        LinkPolicy.NO_FOLLOW);
   }
 
   /// Copies the mode and ACLs. If the ACLs cannot be set, for example because their principals are
   /// unknown in the target cluster, the owning group gains no permissions.
-  private void copyRights(FileStatus original, String made) throws IOException {
-    FileStatus now = to.setMode(made, from.attributes().modeAlone(original));
-    if (!original.hasAcl() && !now.hasAcl() && !original.isDirectory()) {
+  private void copyPermissions(FileStatus original, String copyPath) throws IOException {
+    FileStatus updated =
+        targetFiles.setMode(copyPath, sourceFiles.attributes().modeWithoutAcl(original));
+    if (!original.hasAcl() && !updated.hasAcl() && !original.isDirectory()) {
       return;
     }
-    FileAcls lists = from.attributes().acl(sourcePath);
+    FileAcls acls = sourceFiles.attributes().acl(sourcePath);
     try {
-      to.attributes().setAcl(made, lists.access());
+      targetFiles.attributes().setAcl(copyPath, acls.access());
       if (original.isDirectory()) {
-        to.attributes().setDefaultAcl(made, lists.defaults());
+        targetFiles.attributes().setDefaultAcl(copyPath, acls.defaults());
       }
     } catch (SkerryException e) {
-      if (!NOT_GRANTED.contains(e.errorCode())) {
+      if (!IGNORED_ATTRIBUTE_ERRORS.contains(e.errorCode())) {
         throw e;
       }
     }
   }
 
-  private void remove(FileStatus there) throws SkerryException {
-    if (there.isDirectory()) {
-      to.removeDirectory(targetPath);
+  private void remove(FileStatus existing) throws SkerryException {
+    if (existing.isDirectory()) {
+      targetFiles.removeDirectory(targetPath);
     } else {
-      to.delete(targetPath);
+      targetFiles.delete(targetPath);
     }
   }
 
   void move() throws IOException {
     if (sourcePath.equals(targetPath) && source.getFileSystem().equals(target.getFileSystem())) {
-      Attributes.stat(source, LinkPolicy.KEEP);
+      Attributes.stat(source, LinkPolicy.NO_FOLLOW);
       return;
     }
     if (!sameNamespace()) {
-      moveFar();
+      moveByCopy();
       return;
     }
     try {
       if (options.atomic()) {
-        from.rename(sourcePath, targetPath, /* replace= */ true);
+        sourceFiles.rename(sourcePath, targetPath, /* replace= */ true);
       } else {
-        moveNear();
+        moveByRename();
       }
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.CROSS_NAMESPACE) {
         throw NioExceptions.of(e, source, target);
       }
-      moveFar();
+      moveByCopy();
     }
   }
 
-  private void moveNear() throws IOException {
-    FileStatus original = from.stat(sourcePath, LinkPolicy.KEEP);
-    Optional<FileStatus> there = there();
-    if (there.isPresent() && same(original, there.get())) {
+  private void moveByRename() throws IOException {
+    FileStatus original = sourceFiles.stat(sourcePath, LinkPolicy.NO_FOLLOW);
+    Optional<FileStatus> existing = statTarget();
+    if (existing.isPresent() && isSameFile(original, existing.get())) {
       return;
     }
-    if (there.isPresent() && !options.replace()) {
+    if (existing.isPresent() && !options.replace()) {
       throw new FileAlreadyExistsException(target.toString());
     }
-    if (there.isPresent() && there.get().isDirectory() != original.isDirectory()) {
-      remove(there.get());
+    if (existing.isPresent() && existing.get().isDirectory() != original.isDirectory()) {
+      remove(existing.get());
     }
-    from.rename(sourcePath, targetPath, options.replace());
+    sourceFiles.rename(sourcePath, targetPath, options.replace());
   }
 
-  private void moveFar() throws IOException {
+  private void moveByCopy() throws IOException {
     if (options.atomic()) {
       throw new AtomicMoveNotSupportedException(
           source.toString(), target.toString(), ErrorCode.CROSS_NAMESPACE.text());
     }
-    FileStatus original = Attributes.stat(source, LinkPolicy.KEEP);
-    if (there().filter(there -> same(original, there)).isPresent()) {
+    FileStatus original = Attributes.stat(source, LinkPolicy.NO_FOLLOW);
+    if (statTarget().filter(existing -> isSameFile(original, existing)).isPresent()) {
       return;
     }
     if (original.isDirectory()) {
       requireEmpty();
     }
-    Options.Copying whole =
-        new Options.Copying(options.replace(), /* attributes= */ true, false, LinkPolicy.KEEP);
-    new Transfer(source, target, whole).copy(LinkPolicy.KEEP);
+    Options.CopyOptions copyOptions =
+        new Options.CopyOptions(
+            options.replace(), /* attributes= */ true, false, LinkPolicy.NO_FOLLOW);
+    new Transfer(source, target, copyOptions).copy(LinkPolicy.NO_FOLLOW);
     try {
-      if (from.stat(sourcePath, LinkPolicy.KEEP).inode() != original.inode()) {
+      if (sourceFiles.stat(sourcePath, LinkPolicy.NO_FOLLOW).inode() != original.inode()) {
         // replaced by another client, or by the copy itself if both URIs name one cluster
-        return; 
+        return;
       }
       String copied = PinnedPath.of(sourcePath, original.inode());
       if (original.isDirectory()) {
-        from.removeDirectory(copied);
+        sourceFiles.removeDirectory(copied);
       } else {
-        from.delete(copied);
+        sourceFiles.delete(copied);
       }
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.STALE) {
@@ -334,7 +346,7 @@ final class Transfer {
   /// As elsewhere in `java.nio.file`, only an empty directory can be moved by copying.
   private void requireEmpty() throws IOException {
     Iterator<FileStatus> entries =
-        NioExceptions.about(source, () -> from.list(sourcePath).iterator());
+        NioExceptions.call(source, () -> sourceFiles.list(sourcePath).iterator());
     if (entries.hasNext()) {
       throw new DirectoryNotEmptyException(source.toString());
     }

@@ -27,21 +27,21 @@ record UserView(SkerryPath path, LinkPolicy links) implements UserDefinedFileAtt
 
   /// Returns the client library path. Fails for a symbolic link that is not followed, because links
   /// have no extended attributes.
-  private String located() throws IOException {
-    if (links == LinkPolicy.KEEP && Attributes.stat(path, links).isSymbolicLink()) {
+  private String clientPath() throws IOException {
+    if (links == LinkPolicy.NO_FOLLOW && Attributes.stat(path, links).isSymbolicLink()) {
       throw NioExceptions.of(ErrorCode.SYMBOLIC_LINK_LOOP, path);
     }
-    return path.located();
+    return path.clientPath();
   }
 
   @Override
   public List<String> list() throws IOException {
-    String located = located();
-    return NioExceptions.about(
+    String clientPath = clientPath();
+    return NioExceptions.call(
         path,
         () -> {
           List<String> names = new ArrayList<>();
-          for (String name : attributes().list(located)) {
+          for (String name : attributes().list(clientPath)) {
             if (name.startsWith(PREFIX)) {
               names.add(name.substring(PREFIX.length()));
             }
@@ -50,10 +50,10 @@ record UserView(SkerryPath path, LinkPolicy links) implements UserDefinedFileAtt
         });
   }
 
-  Map<String, byte[]> all() throws IOException {
-    String located = located();
+  Map<String, byte[]> readAll() throws IOException {
+    String clientPath = clientPath();
     Map<String, byte[]> values = new LinkedHashMap<>();
-    NioExceptions.about(path, () -> attributes().all(located))
+    NioExceptions.call(path, () -> attributes().getAll(clientPath))
         .forEach(
             (name, value) -> {
               if (name.startsWith(PREFIX)) {
@@ -64,8 +64,8 @@ record UserView(SkerryPath path, LinkPolicy links) implements UserDefinedFileAtt
   }
 
   byte[] value(String name) throws IOException {
-    String located = located();
-    return NioExceptions.about(path, () -> attributes().get(located, PREFIX + name));
+    String clientPath = clientPath();
+    return NioExceptions.call(path, () -> attributes().get(clientPath, PREFIX + name));
   }
 
   @Override
@@ -91,18 +91,18 @@ record UserView(SkerryPath path, LinkPolicy links) implements UserDefinedFileAtt
 
   @Override
   public int write(String name, ByteBuffer source) throws IOException {
-    String located = located();
+    String clientPath = clientPath();
     byte[] value = new byte[source.remaining()];
     source.duplicate().get(value);
-    NioExceptions.doing(
-        path, () -> attributes().set(located, PREFIX + name, value, FileAttributes.Existing.ANY));
+    NioExceptions.run(
+        path, () -> attributes().set(clientPath, PREFIX + name, value, FileAttributes.SetMode.ANY));
     source.position(source.limit());
     return value.length;
   }
 
   @Override
   public void delete(String name) throws IOException {
-    String located = located();
-    NioExceptions.doing(path, () -> attributes().remove(located, PREFIX + name));
+    String clientPath = clientPath();
+    NioExceptions.run(path, () -> attributes().remove(clientPath, PREFIX + name));
   }
 }

@@ -17,17 +17,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /// A thread that reads one change feed and dispatches its events to watch keys.
 final class WatchReader {
-  private static final Duration WAIT = Duration.ofSeconds(30);
+  private static final Duration POLL_TIMEOUT = Duration.ofSeconds(30);
 
   /// Delay before retrying after a timeout or an unexpected error.
-  private static final long PAUSE_MILLIS = 500;
+  private static final long RETRY_DELAY_MILLIS = 500;
 
   private final SkerryWatchService service;
   private final String watched;
   private final List<SkerryWatchKey> keys = new CopyOnWriteArrayList<>();
   private volatile ChangeFeed feed;
   private volatile boolean closed;
-  private volatile boolean over;
+  private volatile boolean terminated;
 
   /// @param watched root of the feed: a namespace, or the directory of a recursive watch
   WatchReader(SkerryWatchService service, ChangeFeed feed, String watched) {
@@ -43,27 +43,27 @@ final class WatchReader {
   }
 
   /// Returns whether the thread has exited.
-  boolean over() {
-    return over;
+  boolean isTerminated() {
+    return terminated;
   }
 
-  boolean wanted() {
+  boolean hasValidKeys() {
     return keys.stream().anyMatch(SkerryWatchKey::isValid);
   }
 
   /// Registers a key. If the directory already has a valid key, updates and returns that one
   /// instead.
-  SkerryWatchKey add(SkerryWatchKey wanted, Set<WatchEvent.Kind<?>> kinds, long since) {
+  SkerryWatchKey add(SkerryWatchKey newKey, Set<WatchEvent.Kind<?>> kinds, long since) {
     keys.removeIf(key -> !key.isValid());
     for (SkerryWatchKey key : keys) {
-      if (key.inode() == wanted.inode()) {
-        key.want(kinds, since);
+      if (key.inode() == newKey.inode()) {
+        key.subscribe(kinds, since);
         return key;
       }
     }
-    wanted.want(kinds, since);
-    keys.add(wanted);
-    return wanted;
+    newKey.subscribe(kinds, since);
+    keys.add(newKey);
+    return newKey;
   }
 
   private void run() {
@@ -74,7 +74,7 @@ final class WatchReader {
     } catch (InterruptedException | IllegalStateException e) {
       // The service is closed.
     } finally {
-      over = true;
+      terminated = true;
       keys.forEach(SkerryWatchKey::invalidate);
       feed.close();
     }
@@ -82,56 +82,56 @@ final class WatchReader {
 
   private void step() throws InterruptedException {
     try {
-      follow();
+      poll();
     } catch (SkerryException e) {
       switch (e.errorCode()) {
         case STALE, NOT_FOUND, NOT_A_DIRECTORY, PERMISSION_DENIED -> closed = true;
-        default -> Thread.sleep(PAUSE_MILLIS);
+        default -> Thread.sleep(RETRY_DELAY_MILLIS);
       }
     }
   }
 
-  private void follow() throws SkerryException, InterruptedException {
+  private void poll() throws SkerryException, InterruptedException {
     try {
-      feed.next(WAIT).forEach(this::tell);
+      feed.next(POLL_TIMEOUT).forEach(this::dispatch);
     } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.PLACE_LOST) {
+      if (e.errorCode() != ErrorCode.CURSOR_EXPIRED) {
         throw e;
       }
-      again();
+      reopenFeed();
     }
   }
 
   /// Reopens the feed at its current position and reports OVERFLOW. Stops if the root of a
   /// recursive watch has been replaced in the meantime.
-  private void again() throws SkerryException {
+  private void reopenFeed() throws SkerryException {
     FileSystem files = service.fileSystem().files();
-    long there = files.stat(watched, LinkPolicy.FOLLOW).inode();
-    ChangeFeed fresh = files.watch(watched);
+    long currentInode = files.stat(watched, LinkPolicy.FOLLOW).inode();
+    ChangeFeed newFeed = files.watch(watched);
     feed.close();
-    feed = fresh;
+    feed = newFeed;
     keys.forEach(SkerryWatchKey::overflow);
-    if (keys.stream().anyMatch(key -> key.tree() && key.inode() != there)) {
+    if (keys.stream().anyMatch(key -> key.isRecursive() && key.inode() != currentInode)) {
       closed = true;
     }
   }
 
-  private void tell(ChangeEvent event) {
-    keys.forEach(key -> tell(key, event));
+  private void dispatch(ChangeEvent event) {
+    keys.forEach(key -> dispatch(key, event));
     if (event.kind() == ChangeEvent.Kind.REMOVED && event.subject().type() == FileType.DIRECTORY) {
-      keys.forEach(key -> forget(key, event));
+      keys.forEach(key -> invalidateIfRemoved(key, event));
     }
   }
 
-  private void tell(SkerryWatchKey key, ChangeEvent event) {
+  private void dispatch(SkerryWatchKey key, ChangeEvent event) {
     event
         .from()
         .filter(from -> event.kind() == ChangeEvent.Kind.MOVED)
         .ifPresent(
             from ->
-                tell(
+                dispatch(
                     key,
-                    new Entry(from.path(), from.parent(), event.number()),
+                    new Entry(from.path(), from.parent(), event.sequence()),
                     StandardWatchEventKinds.ENTRY_DELETE));
     WatchEvent.Kind<?> kind =
         switch (event.kind()) {
@@ -139,26 +139,26 @@ final class WatchReader {
           case REMOVED -> StandardWatchEventKinds.ENTRY_DELETE;
           case EXCHANGED, CONTENT, ATTRIBUTES -> StandardWatchEventKinds.ENTRY_MODIFY;
         };
-    tell(key, new Entry(event.path(), event.subject().parent(), event.number()), kind);
+    dispatch(key, new Entry(event.path(), event.subject().parent(), event.sequence()), kind);
   }
 
-  private record Entry(String path, long parent, long number) {}
+  private record Entry(String path, long parent, long sequence) {}
 
-  private void tell(SkerryWatchKey key, Entry entry, WatchEvent.Kind<?> kind) {
+  private void dispatch(SkerryWatchKey key, Entry entry, WatchEvent.Kind<?> kind) {
     if (entry.path().length() <= watched.length()) {
       return; // the directory itself
     }
-    if (key.tree()) {
-      String below = entry.path().substring(watched.length() + 1);
-      key.tell(kind, SkerryPath.parse(service.fileSystem(), below), entry.number());
+    if (key.isRecursive()) {
+      String relativePath = entry.path().substring(watched.length() + 1);
+      key.post(kind, SkerryPath.parse(service.fileSystem(), relativePath), entry.sequence());
     } else if (key.inode() == entry.parent()) {
       String name = entry.path().substring(entry.path().lastIndexOf('/') + 1);
-      key.tell(kind, SkerryPath.parse(service.fileSystem(), name), entry.number());
+      key.post(kind, SkerryPath.parse(service.fileSystem(), name), entry.sequence());
     }
   }
 
   /// Invalidates the key if its directory, or an ancestor, was removed.
-  private void forget(SkerryWatchKey key, ChangeEvent event) {
+  private void invalidateIfRemoved(SkerryWatchKey key, ChangeEvent event) {
     if (key.inode() == event.subject().inode()) {
       key.invalidate();
     } else if (key.directory().toAbsolutePath().toString().startsWith(event.path() + "/")) {

@@ -13,5 +13,5 @@ public interface CacheInvalidationListener {
   /// @param namespace the namespace name
   /// @param keys inode IDs and invalidation keys from [CachedFiles.DentryLease]; empty for the
   ///   whole namespace
-  void forget(String namespace, List<Long> inodes);
+  void invalidate(String namespace, List<Long> keys);
 }

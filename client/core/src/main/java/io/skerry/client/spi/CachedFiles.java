@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/// Metadata cache access and prefetching, which let front ends save round trips (ADR 0123). Nothing
+/// Metadata cache access and prefetching, which let front ends save round trips (ADR 0030). Nothing
 /// is cached unless `ClientConfig.withMetadataCacheBytes` is set. Thread-safe.
 ///
 /// No method follows a final symbolic link. Methods that contact a server fail as described in
@@ -23,7 +23,7 @@ public interface CachedFiles {
   /// @param leased the attributes and their expiry
   /// @param noXattrs whether the file is known to have no extended attributes
   /// @param invalidationKeys keys that invalidate its name or attributes; see [DentryLease]
-  record Remembered(LeasedStatus kept, boolean bare, List<Long> marks) {}
+  record CachedStatus(LeasedStatus leased, boolean noXattrs, List<Long> invalidationKeys) {}
 
   /// A lease on the mapping from a name to an inode. It holds for at least 300 ms, unless the
   /// [CacheInvalidationListener] first receives one of its keys.
@@ -32,7 +32,7 @@ public interface CachedFiles {
   /// @param invalidationKeys keys that invalidate the mapping
   /// @param untilNanos the {@link System#nanoTime} after which it must not be passed to an external
   ///   cache
-  record Place(long inode, List<Long> marks, long untilNanos) {}
+  record DentryLease(long inode, List<Long> invalidationKeys, long untilNanos) {}
 
   /// A file opened speculatively, as with [FileSystem#openWithLease].
   ///
@@ -40,36 +40,36 @@ public interface CachedFiles {
   /// @param current tests whether opening the path now would succeed with the same result; always
   ///   false after 2.5 s
   /// @param evict frees the cache entry that `current` relies on
-  record OpenedAhead(FileReader reader, BooleanSupplier current, Runnable forget) {}
+  record PrefetchedFile(FileReader reader, BooleanSupplier current, Runnable evict) {}
 
   /// Returns whether prefetching is worthwhile: the round trip to the namespace's leader takes 5 to
   /// 280 ms. The estimate needs about a second of activity.
-  boolean far(String path) throws SkerryException;
+  boolean isHighLatency(String path) throws SkerryException;
 
   /// Returns a file's attributes if they are cached under a valid delegation. Sends no request.
-  Optional<Remembered> stat(String path) throws SkerryException;
+  Optional<CachedStatus> cachedStatus(String path) throws SkerryException;
 
   /// Returns a path's dentry if it is cached under a valid delegation. Sends no request. The dentry
   /// of a directory resolved by [#lookup] stays cached while the directory's entries change.
-  Optional<Place> place(String path) throws SkerryException;
+  Optional<DentryLease> cachedDentry(String path) throws SkerryException;
 
   /// Fetches directory entries with one request and caches those that the server delegates.
   ///
   /// @param after the name after which to start; empty for the beginning
   /// @param count maximum number of entries
-  void listAhead(String directory, String after, int count) throws SkerryException;
+  void prefetchListing(String directory, String after, int count) throws SkerryException;
 
   /// Opens a file that is likely to be read soon. Returns empty if the cache is disabled.
-  Optional<OpenedAhead> openAhead(String path) throws SkerryException;
+  Optional<PrefetchedFile> prefetchFile(String path) throws SkerryException;
 
   /// Returns a file's attributes and how long an external cache may serve them. That cache must be
   /// registered with [#setInvalidationListener].
-  LeasedStatus statKept(String path) throws SkerryException;
+  LeasedStatus statWithLease(String path) throws SkerryException;
 
   /// Like [#statWithLease], for path resolution. A directory's timestamps, size and link count may
   /// be stale, in which case the returned lease has already expired.
-  LeasedStatus find(String path) throws SkerryException;
+  LeasedStatus lookup(String path) throws SkerryException;
 
   /// Registers the listener for cache invalidations of this connection, replacing any other.
-  void keeper(CacheInvalidationListener keeper);
+  void setInvalidationListener(CacheInvalidationListener listener);
 }

@@ -5,7 +5,7 @@ import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
 
 /// Builds paths that are valid only for an expected inode. This prevents time-of-check to
-/// time-of-use races in directories that other users can modify (ADR 0125).
+/// time-of-use races in directories that other users can modify (ADR 0007).
 public final class PinnedPath {
   private PinnedPath() {}
 

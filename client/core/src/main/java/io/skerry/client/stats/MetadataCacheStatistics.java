@@ -6,4 +6,4 @@ package io.skerry.client.stats;
 /// @param misses requests sent to a server
 /// @param followerReads misses served by a follower at the client's site
 /// @param recalls delegation recalls received
-public record MetadataCacheStatistics(long hits, long misses, long nearby, long recalls) {}
+public record MetadataCacheStatistics(long hits, long misses, long followerReads, long recalls) {}

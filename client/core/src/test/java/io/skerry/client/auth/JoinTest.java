@@ -68,7 +68,7 @@ final class JoinTest {
         assertTrue(check.verify(request.getProof().toByteArray()));
         return JoinReply.newBuilder()
             .setCertificateChain(pem(authority.sign(Role.STORAGE, "s1", key)))
-            .setAuthority(pem(authority.certificate()))
+            .setCaCertificate(pem(authority.certificate()))
             .setName("s1")
             .setRole("storage")
             .addMetadataServers("127.0.0.1:1")

@@ -18,9 +18,9 @@ class LeaderHintFileTest {
   void leadersAndServersAreThereForTheNextCommand() {
     Path file = directory.resolve("hints");
     LeaderHintFile first = new LeaderHintFile(file);
-    first.remember("demo", "h:1");
-    first.rememberServers(new LeaderHints.Servers(12, List.of("h:1", "h:2")));
-    first.remember("", "h:2");
+    first.saveLeader("demo", "h:1");
+    first.saveServers(new LeaderHints.Servers(12, List.of("h:1", "h:2")));
+    first.saveLeader("", "h:2");
     LeaderHintFile next = new LeaderHintFile(file);
     assertEquals(Optional.of("h:1"), next.leader("demo"));
     assertEquals(Optional.of("h:2"), next.leader(""));

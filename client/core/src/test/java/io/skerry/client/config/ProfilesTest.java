@@ -33,7 +33,7 @@ class ProfilesTest {
   }
 
   private Profile named(String wanted) {
-    return new Profiles(new ProcessEnvironment(Map.of(), directory, directory)).named(wanted);
+    return new Profiles(new ProcessEnvironment(Map.of(), directory, directory)).resolve(wanted);
   }
 
   @Test
@@ -107,7 +107,7 @@ class ProfilesTest {
 
   private Profile configured(Path file) {
     Map<String, String> variables = Map.of("SKERRY_CONFIG", file.toString());
-    return new Profiles(new ProcessEnvironment(variables, directory, directory)).named("far");
+    return new Profiles(new ProcessEnvironment(variables, directory, directory)).resolve("far");
   }
 
   @Test

@@ -8,10 +8,10 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
-import io.skerry.proto.rpc.AnswerBatch;
 import io.skerry.proto.rpc.Call;
-import io.skerry.proto.rpc.CallAnswer;
 import io.skerry.proto.rpc.CallBatch;
+import io.skerry.proto.rpc.CallReply;
+import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.rpc.CallServiceGrpc.CallServiceImplBase;
 import io.skerry.proto.types.ErrorTrailer;
 import java.util.Objects;
@@ -25,7 +25,7 @@ final class FakeCallService extends CallServiceImplBase {
   }
 
   @Override
-  public StreamObserver<CallBatch> calls(StreamObserver<AnswerBatch> responses) {
+  public StreamObserver<CallBatch> multiplex(StreamObserver<CallReplyBatch> responses) {
     return new StreamObserver<>() {
       @Override
       public void onNext(CallBatch batch) {
@@ -48,11 +48,11 @@ final class FakeCallService extends CallServiceImplBase {
   private static final class UnaryCall<Q, R> extends ServerCall<Q, R> implements Runnable {
     private final ServerMethodDefinition<Q, R> method;
     private final Call call;
-    private final StreamObserver<AnswerBatch> responses;
-    private final CallAnswer.Builder response = CallAnswer.newBuilder();
+    private final StreamObserver<CallReplyBatch> responses;
+    private final CallReply.Builder response = CallReply.newBuilder();
 
     UnaryCall(
-        ServerMethodDefinition<Q, R> method, Call call, StreamObserver<AnswerBatch> responses) {
+        ServerMethodDefinition<Q, R> method, Call call, StreamObserver<CallReplyBatch> responses) {
       this.method = method;
       this.call = call;
       this.responses = responses;
@@ -72,11 +72,11 @@ final class FakeCallService extends CallServiceImplBase {
 
     @Override
     public void close(Status status, Metadata trailers) {
-      response.setNumber(call.getNumber()).setStatus(status.getCode().value());
+      response.setCallId(call.getCallId()).setStatus(status.getCode().value());
       response.setDescription(Objects.toString(status.getDescription(), ""));
       ErrorTrailer.detail(trailers).ifPresent(response::setError);
       synchronized (responses) {
-        responses.onNext(AnswerBatch.newBuilder().addAnswers(response).build());
+        responses.onNext(CallReplyBatch.newBuilder().addReplies(response).build());
       }
     }
 

@@ -1,10 +1,10 @@
 package io.skerry.client.fake;
 
 import io.grpc.stub.StreamObserver;
-import io.skerry.proto.rpc.AnswerBatch;
 import io.skerry.proto.rpc.Call;
-import io.skerry.proto.rpc.CallAnswer;
 import io.skerry.proto.rpc.CallBatch;
+import io.skerry.proto.rpc.CallReply;
+import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.rpc.CallServiceGrpc.CallServiceImplBase;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,7 +14,7 @@ public final class FakeCalls extends CallServiceImplBase {
   private final List<Waiting> waiting = new ArrayList<>();
   private int streams;
 
-  private record Waiting(Call call, StreamObserver<AnswerBatch> stream) {}
+  private record Waiting(Call call, StreamObserver<CallReplyBatch> stream) {}
 
   /// Streams that were opened.
   public synchronized int streams() {
@@ -27,14 +27,14 @@ public final class FakeCalls extends CallServiceImplBase {
   }
 
   /// Answers a call that waits.
-  public synchronized void answer(CallAnswer response) {
+  public synchronized void answer(CallReply response) {
     Waiting one =
         waiting.stream()
-            .filter(it -> it.call().getNumber() == response.getNumber())
+            .filter(it -> it.call().getCallId() == response.getCallId())
             .findFirst()
             .orElseThrow();
     waiting.remove(one);
-    one.stream().onNext(AnswerBatch.newBuilder().addAnswers(response).build());
+    one.stream().onNext(CallReplyBatch.newBuilder().addReplies(response).build());
   }
 
   /// Ends the streams of all calls that wait.
@@ -44,7 +44,8 @@ public final class FakeCalls extends CallServiceImplBase {
   }
 
   @Override
-  public synchronized StreamObserver<CallBatch> calls(StreamObserver<AnswerBatch> responses) {
+  public synchronized StreamObserver<CallBatch> multiplex(
+      StreamObserver<CallReplyBatch> responses) {
     streams++;
     return new StreamObserver<>() {
       @Override

@@ -10,11 +10,11 @@ import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.CreateFileRequest;
 import io.skerry.proto.rpc.Extent;
+import io.skerry.proto.rpc.ExtentMappingInfo;
 import io.skerry.proto.rpc.FileKey;
 import io.skerry.proto.rpc.FileType;
-import io.skerry.proto.rpc.FirstContent;
+import io.skerry.proto.rpc.InitialFileData;
 import io.skerry.proto.rpc.InlineChunk;
-import io.skerry.proto.rpc.Jump;
 import io.skerry.proto.rpc.MemberMac;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.NamespaceServiceGrpc.NamespaceServiceImplBase;
@@ -174,7 +174,7 @@ public final class FakeFiles extends NamespaceServiceImplBase {
     }
     exists = true;
     version = 1;
-    FirstContent content = request.getContent();
+    InitialFileData content = request.getInitialData();
     if (content.getChunksCount() > 0) {
       add(content.getChunksList());
       version = 2;
@@ -196,7 +196,7 @@ public final class FakeFiles extends NamespaceServiceImplBase {
             .addAllNodes(nodes)
             .setBlockBytes(BLOCK_BYTES)
             .setChunkBytes(chunkBytes)
-            .setMinCopies(MIN_REPLICAS)
+            .setMinReplicas(MIN_REPLICAS)
             .setInlineBytes(inlineOffered)
             .setCompression(compression.number());
     for (int i = 0; i < chunks; i++) {
@@ -231,7 +231,7 @@ public final class FakeFiles extends NamespaceServiceImplBase {
     AllocateChunksReply.Builder reply =
         AllocateChunksReply.newBuilder()
             .addAllNodes(nodes)
-            .setMinCopies(MIN_REPLICAS)
+            .setMinReplicas(MIN_REPLICAS)
             .setBlockBytes(BLOCK_BYTES)
             .setChunkBytes(chunkBytes)
             .setInlineBytes(inlineOffered)
@@ -257,7 +257,7 @@ public final class FakeFiles extends NamespaceServiceImplBase {
       response.onError(ErrorTrailer.exception(ErrorCode.FILE_TOO_LARGE, ""));
       return;
     }
-    boolean brought = request.getChunksList().stream().anyMatch(c -> !c.getSealed().isEmpty());
+    boolean brought = request.getChunksList().stream().anyMatch(c -> !c.getCiphertext().isEmpty());
     if (brought && sizeWith(request) > inlineTaken) {
       response.onError(ErrorTrailer.exception(ErrorCode.NOT_INLINE, ""));
       return;
@@ -285,8 +285,8 @@ public final class FakeFiles extends NamespaceServiceImplBase {
 
   private void add(List<NewChunk> chunks) {
     for (NewChunk chunk : chunks) {
-      if (!chunk.getSealed().isEmpty()) {
-        inline.put(chunk.getChunk().getLow(), chunk.getSealed());
+      if (!chunk.getCiphertext().isEmpty()) {
+        inline.put(chunk.getChunk().getLow(), chunk.getCiphertext());
       }
       Extent.Builder extent =
           Extent.newBuilder()
@@ -294,7 +294,7 @@ public final class FakeFiles extends NamespaceServiceImplBase {
               .setChunk(chunk.getChunk())
               .setChunkLength(chunk.getLength())
               .setKey(key.getId());
-      for (Jump jump : chunk.getJumpsList()) {
+      for (ExtentMappingInfo jump : chunk.getMappingsList()) {
         add(extent, jump.getChunkOffset());
         extent.setOffset(jump.getOffset()).setChunkOffset(jump.getChunkOffset());
       }
@@ -348,7 +348,7 @@ public final class FakeFiles extends NamespaceServiceImplBase {
             .addKeys(key)
             .addAllNodes(nodes)
             .setBlockBytes(BLOCK_BYTES)
-            .setHoldMillis(holdMillis);
+            .setOpenFileLeaseMillis(holdMillis);
     List<Extent> page =
         extents.stream()
             .filter(extent -> extent.getOffset() + extent.getLength() > request.getFromOffset())
@@ -358,14 +358,15 @@ public final class FakeFiles extends NamespaceServiceImplBase {
       ChunkGrant grant = grant(extent.getChunk().getLow(), 1);
       ByteString encrypted = inline.get(extent.getChunk().getLow());
       if (encrypted != null) {
-        reply.addInline(InlineChunk.newBuilder().setChunk(extent.getChunk()).setSealed(encrypted));
+        reply.addInlineChunks(
+            InlineChunk.newBuilder().setChunk(extent.getChunk()).setCiphertext(encrypted));
         grant = grant.toBuilder().clearMembers().build();
       }
       reply.addExtents(extent).addGrants(grant);
     }
     if (request.getReadHandle().isEmpty()) {
       handles++;
-      reply.setReadHandle(handle()).setReadHandleMillis(60_000);
+      reply.setReadHandle(handle()).setReadHandleTtlMillis(60_000);
     }
     send(response, opened.apply(reply.setMoreExtents(size < page.size())).build());
   }

@@ -2,11 +2,11 @@ package io.skerry.client.fake;
 
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.skerry.proto.rpc.AcquireLockReply;
+import io.skerry.proto.rpc.AcquireLockRequest;
 import io.skerry.proto.rpc.LockServiceGrpc.LockServiceImplBase;
 import io.skerry.proto.rpc.ReleaseLocksReply;
 import io.skerry.proto.rpc.ReleaseLocksRequest;
-import io.skerry.proto.rpc.TakeLockReply;
-import io.skerry.proto.rpc.TakeLockRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
 import java.util.List;
@@ -31,9 +31,9 @@ public final class FakeLocks extends LockServiceImplBase {
   }
 
   @Override
-  public void takeLock(TakeLockRequest request, StreamObserver<TakeLockReply> response) {
+  public void acquireLock(AcquireLockRequest request, StreamObserver<AcquireLockReply> response) {
     if (grants) {
-      response.onNext(TakeLockReply.newBuilder().setHolding(1).build());
+      response.onNext(AcquireLockReply.newBuilder().setFencingToken(1).build());
       response.onCompleted();
       return;
     }

@@ -2,8 +2,8 @@ package io.skerry.client.fake;
 
 import io.grpc.stub.StreamObserver;
 import io.skerry.proto.rpc.Attributes;
+import io.skerry.proto.rpc.CreateDirectoryRequest;
 import io.skerry.proto.rpc.FileType;
-import io.skerry.proto.rpc.MakeDirectoryRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc.NamespaceServiceImplBase;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.StatReply;
@@ -47,7 +47,7 @@ public final class FakeNames extends NamespaceServiceImplBase {
   }
 
   @Override
-  public void makeDirectory(MakeDirectoryRequest request, StreamObserver<StatReply> response) {
+  public void createDirectory(CreateDirectoryRequest request, StreamObserver<StatReply> response) {
     synchronized (this) {
       seen.add(request.getId());
     }

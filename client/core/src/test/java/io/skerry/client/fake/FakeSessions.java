@@ -3,11 +3,11 @@ package io.skerry.client.fake;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import io.skerry.proto.rpc.EndSessionRequest;
-import io.skerry.proto.rpc.HeldFile;
-import io.skerry.proto.rpc.HoldChunksReply;
-import io.skerry.proto.rpc.HoldChunksRequest;
-import io.skerry.proto.rpc.HoldFilesReply;
-import io.skerry.proto.rpc.HoldFilesRequest;
+import io.skerry.proto.rpc.FileLeaseInfo;
+import io.skerry.proto.rpc.LeaseChunksReply;
+import io.skerry.proto.rpc.LeaseChunksRequest;
+import io.skerry.proto.rpc.LeaseFilesReply;
+import io.skerry.proto.rpc.LeaseFilesRequest;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.OpenSessionRequest;
@@ -28,10 +28,10 @@ public final class FakeSessions extends SessionServiceImplBase {
   private final AtomicInteger opened = new AtomicInteger();
   private final List<RenewSessionRequest> renewals = new CopyOnWriteArrayList<>();
   private final AtomicInteger ended = new AtomicInteger();
-  private final List<HoldFilesRequest> holds = new CopyOnWriteArrayList<>();
+  private final List<LeaseFilesRequest> holds = new CopyOnWriteArrayList<>();
   private final List<ReleaseAllocationsRequest> releases = new CopyOnWriteArrayList<>();
   private volatile String deaf = "";
-  private final List<ServerCallStreamObserver<HoldChunksReply>> gathered = new ArrayList<>();
+  private final List<ServerCallStreamObserver<LeaseChunksReply>> gathered = new ArrayList<>();
   private final AtomicInteger gatherings = new AtomicInteger();
   private volatile int together;
   private final int leaseMillis;
@@ -75,7 +75,7 @@ public final class FakeSessions extends SessionServiceImplBase {
   }
 
   /// What the client has said that it has open.
-  public List<HoldFilesRequest> holds() {
+  public List<LeaseFilesRequest> holds() {
     return holds;
   }
 
@@ -96,17 +96,17 @@ public final class FakeSessions extends SessionServiceImplBase {
   }
 
   @Override
-  public synchronized void holdChunks(
-      HoldChunksRequest request, StreamObserver<HoldChunksReply> response) {
+  public synchronized void leaseChunks(
+      LeaseChunksRequest request, StreamObserver<LeaseChunksReply> response) {
     if (together == 0) {
-      super.holdChunks(request, response);
+      super.leaseChunks(request, response);
       return;
     }
     gathered.removeIf(ServerCallStreamObserver::isCancelled);
-    gathered.add((ServerCallStreamObserver<HoldChunksReply>) response);
+    gathered.add((ServerCallStreamObserver<LeaseChunksReply>) response);
     if (gathered.size() == together) {
-      for (StreamObserver<HoldChunksReply> waiting : gathered) {
-        waiting.onNext(HoldChunksReply.getDefaultInstance());
+      for (StreamObserver<LeaseChunksReply> waiting : gathered) {
+        waiting.onNext(LeaseChunksReply.getDefaultInstance());
         waiting.onCompleted();
       }
       gathered.clear();
@@ -127,14 +127,14 @@ public final class FakeSessions extends SessionServiceImplBase {
   }
 
   @Override
-  public void holdFiles(HoldFilesRequest request, StreamObserver<HoldFilesReply> response) {
+  public void leaseFiles(LeaseFilesRequest request, StreamObserver<LeaseFilesReply> response) {
     if (request.getNamespace().equals(deaf)) {
       return;
     }
-    HoldFilesReply.Builder reply = HoldFilesReply.newBuilder();
+    LeaseFilesReply.Builder reply = LeaseFilesReply.newBuilder();
     request
         .getHandlesList()
-        .forEach(handle -> reply.addFiles(HeldFile.newBuilder().setCurrent(together == 0)));
+        .forEach(handle -> reply.addFiles(FileLeaseInfo.newBuilder().setCurrent(together == 0)));
     holds.add(request);
     response.onNext(reply.build());
     response.onCompleted();
@@ -163,7 +163,7 @@ public final class FakeSessions extends SessionServiceImplBase {
     response.onNext(
         RenewSessionReply.newBuilder()
             .setLeaseMillis(leaseMillis)
-            .setRestMillis(restMillis)
+            .setIdleMillis(restMillis)
             .build());
     response.onCompleted();
   }

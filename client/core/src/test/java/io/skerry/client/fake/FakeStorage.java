@@ -9,11 +9,11 @@ import io.grpc.stub.StreamObserver;
 import io.skerry.proto.rpc.CapabilityProof;
 import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.ChunkServiceGrpc.ChunkServiceImplBase;
+import io.skerry.proto.rpc.EncryptedBlockBatch;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.Receipt;
-import io.skerry.proto.rpc.SealedBlocks;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.types.BlockLayout;
@@ -215,7 +215,7 @@ public final class FakeStorage extends ChunkServiceImplBase {
       }
     }
 
-    private void take(SealedBlocks run) {
+    private void take(EncryptedBlockBatch run) {
       ByteString payload = run.getPayload();
       checksum.update(payload.toByteArray());
       int at = 0;
@@ -255,7 +255,7 @@ public final class FakeStorage extends ChunkServiceImplBase {
 
   @Override
   public void read(ReadRequest request, StreamObserver<ReadFrame> response) {
-    if (request.getDoubted()) {
+    if (request.getSuspect()) {
       doubts.incrementAndGet();
       response.onCompleted();
       return;
@@ -304,7 +304,7 @@ public final class FakeStorage extends ChunkServiceImplBase {
   }
 
   private ReadFrame frame(Stored stored, int firstBlock, int blocks, boolean damaged) {
-    SealedBlocks.Builder run = SealedBlocks.newBuilder().setFirstBlock(firstBlock);
+    EncryptedBlockBatch.Builder run = EncryptedBlockBatch.newBuilder().setFirstBlock(firstBlock);
     for (int block = firstBlock; block < firstBlock + blocks; block++) {
       byte[] whole = shown(stored, block).toByteArray();
       byte[] bytes = Arrays.copyOf(whole, Math.max(0, whole.length - cut));

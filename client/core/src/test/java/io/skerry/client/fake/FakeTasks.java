@@ -1,21 +1,21 @@
 package io.skerry.client.fake;
 
 import io.grpc.stub.StreamObserver;
-import io.skerry.proto.rpc.CodeChunkRequest;
-import io.skerry.proto.rpc.CodeTask;
+import io.skerry.proto.rpc.ClaimTaskReply;
+import io.skerry.proto.rpc.ClaimTaskRequest;
+import io.skerry.proto.rpc.CommitShardsRequest;
+import io.skerry.proto.rpc.EncodeTask;
 import io.skerry.proto.rpc.MutationReply;
-import io.skerry.proto.rpc.TakeTaskReply;
-import io.skerry.proto.rpc.TakeTaskRequest;
 import io.skerry.proto.rpc.TaskServiceGrpc.TaskServiceImplBase;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /// Gives everybody who asks the same chunk to cut into fragments.
 public final class FakeTasks extends TaskServiceImplBase {
   private final AtomicInteger coded = new AtomicInteger();
-  private volatile TakeTaskReply reply = TakeTaskReply.getDefaultInstance();
+  private volatile ClaimTaskReply reply = ClaimTaskReply.getDefaultInstance();
 
-  public void give(CodeTask task) {
-    reply = TakeTaskReply.newBuilder().setWaiting(true).setCode(task).build();
+  public void give(EncodeTask task) {
+    reply = ClaimTaskReply.newBuilder().setPending(true).setEncode(task).build();
   }
 
   /// How often fragments were put into the place of copies.
@@ -24,13 +24,13 @@ public final class FakeTasks extends TaskServiceImplBase {
   }
 
   @Override
-  public void takeTask(TakeTaskRequest request, StreamObserver<TakeTaskReply> response) {
+  public void claimTask(ClaimTaskRequest request, StreamObserver<ClaimTaskReply> response) {
     response.onNext(reply);
     response.onCompleted();
   }
 
   @Override
-  public void codeChunk(CodeChunkRequest request, StreamObserver<MutationReply> response) {
+  public void commitShards(CommitShardsRequest request, StreamObserver<MutationReply> response) {
     coded.incrementAndGet();
     response.onNext(MutationReply.getDefaultInstance());
     response.onCompleted();

@@ -50,7 +50,7 @@ final class BadMembersTest {
 
   private void write(long seed) throws SkerryException {
     new Random(seed).nextBytes(content);
-    CreateOptions options = CreateOptions.defaults().overwriting().withAllReceipts();
+    CreateOptions options = CreateOptions.defaults().overwriting().waitingForAllReplicas();
     try (FileWriter writer = cluster.skerry().files().create(PATH, options)) {
       writer.write(content);
     }
@@ -98,11 +98,11 @@ final class BadMembersTest {
 
   private static OpenFileReply.Builder coded(OpenFileReply.Builder reply) {
     reply
-        .addCodedBuilder()
+        .addErasureCodedChunksBuilder()
         .setChunk(reply.getGrants(0).getChunk())
-        .setFirst(shard(0))
-        .setData(CODING.data())
-        .setParity(CODING.parity());
+        .setFirstShard(shard(0))
+        .setDataShards(CODING.data())
+        .setParityShards(CODING.parity());
     return reply;
   }
 

@@ -131,7 +131,8 @@ final class CompressedContentTest {
       write(content);
       assertArrayEquals(content, read());
       int commits = cluster.files().commits().size();
-      int encrypted = cluster.files().commits().get(commits - 1).getChunks(0).getSealed().size();
+      int encrypted =
+          cluster.files().commits().get(commits - 1).getChunks(0).getCiphertext().size();
       assertEquals(
           length == 3_000 || length == 4_096, encrypted < length, length + ": " + encrypted);
     }

@@ -141,7 +141,7 @@ final class ContentTest {
     storages.get(0).mood(Mood.FAILING);
     storages.get(1).mood(Mood.FAILING);
     SkerryException e = assertThrows(SkerryException.class, () -> write(bytes(10_000)));
-    assertEquals(ErrorCode.NOT_ENOUGH_COPIES, e.errorCode());
+    assertEquals(ErrorCode.NOT_ENOUGH_REPLICAS, e.errorCode());
     assertTrue(String.valueOf(e.getMessage()).contains("s1: cut off"));
     assertEquals(List.of(), files.commits());
     assertFalse(files.exists());
@@ -229,7 +229,7 @@ final class ContentTest {
 
   @Test
   void p1WhoWaitsForAllReceiptsGetsAllOrTheCertaintyThatOneIsGone() throws Exception {
-    CreateOptions patient = CreateOptions.defaults().overwriting().withAllReceipts();
+    CreateOptions patient = CreateOptions.defaults().overwriting().waitingForAllReplicas();
     try (FileWriter writer = skerry.files().create(PATH, patient)) {
       writer.write(bytes(1_000));
     }

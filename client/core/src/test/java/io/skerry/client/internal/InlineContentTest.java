@@ -110,7 +110,7 @@ final class InlineContentTest {
     byte[] content = new byte[1_000];
     Arrays.fill(content, (byte) 'x');
     write(content);
-    assertFalse(lastCommit().get(0).getSealed().toStringUtf8().contains("xxxx"));
+    assertFalse(lastCommit().get(0).getCiphertext().toStringUtf8().contains("xxxx"));
   }
 
   @Test

@@ -30,7 +30,7 @@ final class PausedStreamsTest {
   /// @return its chunks
   private static int write(FakeCluster cluster) throws SkerryException {
     int before = cluster.storages().get(0).chunks();
-    CreateOptions options = CreateOptions.defaults().overwriting().withAllReceipts();
+    CreateOptions options = CreateOptions.defaults().overwriting().waitingForAllReplicas();
     try (FileWriter writer = cluster.skerry().files().create(PATH, options)) {
       writer.write(new byte[3_000_000]);
     }
@@ -58,7 +58,8 @@ final class PausedStreamsTest {
     try (FakeCluster cluster = new FakeCluster()) {
       cluster.files().longChunks();
       FileSystem files = cluster.skerry().files();
-      try (FileWriter writer = files.create(PATH, CreateOptions.defaults().withAllReceipts())) {
+      try (FileWriter writer =
+          files.create(PATH, CreateOptions.defaults().waitingForAllReplicas())) {
         writer.write(content);
       }
       try (FileReader reader = files.open(PATH)) {

@@ -52,7 +52,7 @@ class AclMappingTest {
   private static int right(List<AclEntry> list, Tag tag) {
     return list.stream()
         .filter(entry -> entry.tag() == tag)
-        .mapToInt(AclEntry::rights)
+        .mapToInt(AclEntry::permissions)
         .findFirst()
         .orElse(0);
   }
@@ -90,11 +90,13 @@ class AclMappingTest {
     for (java.nio.file.attribute.AclEntry entry : list) {
       UserPrincipal who = entry.principal();
       boolean fits =
-          who.equals(Accounts.EVERYONE)
-              || (who.equals(Accounts.OWNER) && caller.name().equals("alice"))
-              || (who.equals(Accounts.OWNING_GROUP) && caller.groups().contains("staff"))
-              || who.equals(new Accounts.User(caller.name()))
-              || (who instanceof Accounts.Group group && caller.groups().contains(group.name()));
+          who.equals(PrincipalLookupService.EVERYONE)
+              || (who.equals(PrincipalLookupService.OWNER) && caller.name().equals("alice"))
+              || (who.equals(PrincipalLookupService.OWNING_GROUP)
+                  && caller.groups().contains("staff"))
+              || who.equals(new PrincipalLookupService.User(caller.name()))
+              || (who instanceof PrincipalLookupService.Group group
+                  && caller.groups().contains(group.name()));
       if (fits && entry.permissions().contains(wanted)) {
         return entry.type() == AclEntryType.ALLOW;
       }
@@ -118,7 +120,7 @@ class AclMappingTest {
         for (int right = 0; right < RIGHTS.length; right++) {
           int bit = right;
           assertEquals(
-              posix(posix).allow(caller, 1 << bit),
+              posix(posix).allows(caller, 1 << bit),
               nfs(nfs, caller, RIGHTS[bit]),
               () ->
                   "seed " + seed + ": " + caller + ", " + RIGHTS[bit] + ", " + posix + ", " + nfs);
@@ -158,11 +160,11 @@ class AclMappingTest {
       List<java.nio.file.attribute.AclEntry> list = new ArrayList<>();
       List<UserPrincipal> all =
           List.of(
-              Accounts.OWNER,
-              Accounts.OWNING_GROUP,
-              Accounts.EVERYONE,
-              new Accounts.User("bob"),
-              new Accounts.Group("guests"));
+              PrincipalLookupService.OWNER,
+              PrincipalLookupService.OWNING_GROUP,
+              PrincipalLookupService.EVERYONE,
+              new PrincipalLookupService.User("bob"),
+              new PrincipalLookupService.Group("guests"));
       int length = 1 + random.nextInt(6);
       for (int i = 0; i < length; i++) {
         boolean allows = random.nextInt(3) > 0;
@@ -177,7 +179,7 @@ class AclMappingTest {
         List<AclEntry> posix = AclMapping.toPosix(list, false);
         requireSame(posix, list, seed);
         taken++;
-      } catch (AclMapping.Inexpressible e) {
+      } catch (AclMapping.UnmappableAclException e) {
         assertTrue(String.valueOf(e.getMessage()).length() > 10);
       }
     }
@@ -198,16 +200,17 @@ class AclMappingTest {
   }
 
   private static void refused(String reason, java.nio.file.attribute.AclEntry... entries) {
-    AclMapping.Inexpressible refusal =
+    AclMapping.UnmappableAclException refusal =
         assertThrows(
-            AclMapping.Inexpressible.class, () -> AclMapping.toPosix(List.of(entries), false));
+            AclMapping.UnmappableAclException.class,
+            () -> AclMapping.toPosix(List.of(entries), false));
     assertTrue(String.valueOf(refusal.getMessage()).contains(reason), refusal::toString);
   }
 
   @Test
   void whatCannotBeSaidIsRefusedWithItsReason() {
     AclEntryType allow = AclEntryType.ALLOW;
-    UserPrincipal bob = new Accounts.User("bob");
+    UserPrincipal bob = new PrincipalLookupService.User("bob");
     Set<AclEntryPermission> read = EnumSet.of(AclEntryPermission.READ_DATA);
     refused("AUDIT", entry(AclEntryType.AUDIT, bob, read, Set.of()));
     refused("one right", entry(allow, bob, EnumSet.of(AclEntryPermission.APPEND_DATA), Set.of()));
@@ -217,7 +220,7 @@ class AclMappingTest {
     refused(
         "bob may do would depend on being GROUP@",
         entry(allow, bob, read, Set.of()),
-        entry(allow, Accounts.OWNER, AclPermissions.denied(7), Set.of()),
-        entry(allow, Accounts.OWNING_GROUP, AclPermissions.denied(6), Set.of()));
+        entry(allow, PrincipalLookupService.OWNER, AclPermissions.denied(7), Set.of()),
+        entry(allow, PrincipalLookupService.OWNING_GROUP, AclPermissions.denied(6), Set.of()));
   }
 }

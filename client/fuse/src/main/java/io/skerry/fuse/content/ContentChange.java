@@ -8,5 +8,5 @@ import io.skerry.client.error.SkerryException;
 /// range.
 public interface ContentChange {
   /// Applies the change and returns the file's new status.
-  FileStatus make(FileSystem files, String path) throws SkerryException;
+  FileStatus apply(FileSystem files, String path) throws SkerryException;
 }

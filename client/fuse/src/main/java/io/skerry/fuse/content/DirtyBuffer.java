@@ -13,11 +13,11 @@ import java.util.concurrent.atomic.AtomicLong;
 final class DirtyBuffer {
   private static final long MAX_BYTES = 4L << 20;
   private static final long MAX_TOTAL_BYTES = 64L << 20;
-  private static final int MAX_PIECES = 512;
-  private static final int MAX_PIECE_BYTES = 1 << 20;
-  private static final int MIN_PIECE_BYTES = 4096;
+  private static final int MAX_SEGMENTS = 512;
+  private static final int MAX_SEGMENT_BYTES = 1 << 20;
+  private static final int MIN_SEGMENT_BYTES = 4096;
 
-  private final TreeMap<Long, Piece> pieces = new TreeMap<>();
+  private final TreeMap<Long, Segment> segments = new TreeMap<>();
   private final AtomicLong total;
   private long bytes;
 
@@ -27,19 +27,19 @@ final class DirtyBuffer {
   }
 
   /// A growable run of contiguous bytes.
-  private static final class Piece {
+  private static final class Segment {
     private byte[] content;
     private int length;
 
-    Piece(byte[] content, int length) {
+    Segment(byte[] content, int length) {
       this.content = content;
       this.length = length;
     }
 
     void append(byte[] source, int count) {
       if (length + count > content.length) {
-        int grown = Math.max(length + count, Math.max(MIN_PIECE_BYTES, 2 * content.length));
-        content = Arrays.copyOf(content, Math.min(MAX_PIECE_BYTES, grown));
+        int grown = Math.max(length + count, Math.max(MIN_SEGMENT_BYTES, 2 * content.length));
+        content = Arrays.copyOf(content, Math.min(MAX_SEGMENT_BYTES, grown));
       }
       System.arraycopy(source, 0, content, length, count);
       length += count;
@@ -47,12 +47,12 @@ final class DirtyBuffer {
   }
 
   /// Dirty bytes together with their file offset.
-  static final class Stretch {
+  static final class DirtyRange {
     private final long position;
     private final byte[] content;
     private final int length;
 
-    private Stretch(long position, byte[] content, int length) {
+    private DirtyRange(long position, byte[] content, int length) {
       this.position = position;
       this.content = content;
       this.length = length;
@@ -80,62 +80,62 @@ final class DirtyBuffer {
     if (content.length == 0) {
       return;
     }
-    long had = bytes;
-    cut(position, position + content.length);
+    long previousBytes = bytes;
+    removeRange(position, position + content.length);
     bytes += content.length;
-    total.addAndGet(bytes - had);
-    Map.Entry<Long, Piece> before = pieces.floorEntry(position);
+    total.addAndGet(bytes - previousBytes);
+    Map.Entry<Long, Segment> before = segments.floorEntry(position);
     if (before != null
         && before.getKey() + before.getValue().length == position
-        && before.getValue().length + content.length <= MAX_PIECE_BYTES) {
+        && before.getValue().length + content.length <= MAX_SEGMENT_BYTES) {
       before.getValue().append(content, content.length);
     } else {
-      pieces.put(position, new Piece(content, content.length));
+      segments.put(position, new Segment(content, content.length));
     }
   }
 
   /// Removes the buffered bytes in `[from, to)`.
-  private void cut(long from, long to) {
-    Map.Entry<Long, Piece> before = pieces.lowerEntry(from);
+  private void removeRange(long from, long to) {
+    Map.Entry<Long, Segment> before = segments.lowerEntry(from);
     if (before != null) {
-      Piece piece = before.getValue();
-      long end = before.getKey() + piece.length;
+      Segment segment = before.getValue();
+      long end = before.getKey() + segment.length;
       if (end > to) {
-        put(piece, to, end, before.getKey());
+        put(segment, to, end, before.getKey());
         bytes += end - to;
       }
       if (end > from) {
         bytes -= end - from;
-        piece.length = (int) (from - before.getKey());
+        segment.length = (int) (from - before.getKey());
       }
     }
-    for (Map.Entry<Long, Piece> inside = pieces.ceilingEntry(from);
+    for (Map.Entry<Long, Segment> inside = segments.ceilingEntry(from);
         inside != null && inside.getKey() < to;
-        inside = pieces.ceilingEntry(from)) {
-      Piece piece = inside.getValue();
-      long end = inside.getKey() + piece.length;
-      pieces.remove(inside.getKey());
-      bytes -= piece.length;
+        inside = segments.ceilingEntry(from)) {
+      Segment segment = inside.getValue();
+      long end = inside.getKey() + segment.length;
+      segments.remove(inside.getKey());
+      bytes -= segment.length;
       if (end > to) {
-        put(piece, to, end, inside.getKey());
+        put(segment, to, end, inside.getKey());
         bytes += end - to;
       }
     }
   }
 
   /// Stores `[from, to)` of the segment at offset `start` as a separate segment.
-  private void put(Piece piece, long from, long to, long start) {
-    byte[] kept = Arrays.copyOfRange(piece.content, (int) (from - start), (int) (to - start));
-    pieces.put(from, new Piece(kept, kept.length));
+  private void put(Segment segment, long from, long to, long start) {
+    byte[] slice = Arrays.copyOfRange(segment.content, (int) (from - start), (int) (to - start));
+    segments.put(from, new Segment(slice, slice.length));
   }
 
   /// Returns whether a per-file or mount-wide limit has been reached.
-  boolean many() {
-    return bytes >= MAX_BYTES || count() >= MAX_PIECES || total.get() > MAX_TOTAL_BYTES;
+  boolean shouldFlush() {
+    return bytes >= MAX_BYTES || count() >= MAX_SEGMENTS || total.get() > MAX_TOTAL_BYTES;
   }
 
   boolean isEmpty() {
-    return pieces.isEmpty();
+    return segments.isEmpty();
   }
 
   long bytes() {
@@ -143,21 +143,21 @@ final class DirtyBuffer {
   }
 
   int count() {
-    return pieces.size();
+    return segments.size();
   }
 
   /// Returns the end offset of the last segment, or 0 if the buffer is empty.
   long end() {
-    Map.Entry<Long, Piece> last = pieces.lastEntry();
+    Map.Entry<Long, Segment> last = segments.lastEntry();
     return last == null ? 0 : last.getKey() + last.getValue().length;
   }
 
   /// Returns a copy of the buffered bytes in `[from, to)`.
-  List<Stretch> between(long from, long to) {
-    List<Stretch> found = new ArrayList<>();
-    Long first = pieces.floorKey(from);
-    for (Map.Entry<Long, Piece> entry :
-        pieces
+  List<DirtyRange> copyRange(long from, long to) {
+    List<DirtyRange> ranges = new ArrayList<>();
+    Long first = segments.floorKey(from);
+    for (Map.Entry<Long, Segment> entry :
+        segments
             .subMap(first == null ? from : first, Math.max(to, first == null ? from : first))
             .entrySet()) {
       long start = Math.max(from, entry.getKey());
@@ -166,22 +166,23 @@ final class DirtyBuffer {
         int offset = (int) (start - entry.getKey());
         int length = (int) (end - start);
         byte[] copy = Arrays.copyOfRange(entry.getValue().content, offset, offset + length);
-        found.add(new Stretch(start, copy, length));
+        ranges.add(new DirtyRange(start, copy, length));
       }
     }
-    return found;
+    return ranges;
   }
 
   /// Removes and returns all buffered ranges in offset order.
-  List<Stretch> takeAll() {
-    List<Stretch> all = new ArrayList<>(pieces.size());
-    pieces.forEach((at, piece) -> all.add(new Stretch(at, piece.content, piece.length)));
+  List<DirtyRange> drain() {
+    List<DirtyRange> all = new ArrayList<>(segments.size());
+    segments.forEach(
+        (offset, segment) -> all.add(new DirtyRange(offset, segment.content, segment.length)));
     clear();
     return all;
   }
 
   void clear() {
-    pieces.clear();
+    segments.clear();
     total.addAndGet(-bytes);
     bytes = 0;
   }

@@ -25,52 +25,52 @@ final class FileLease {
   private static final int SET_ID = 06000;
 
   private final NodeTable nodes;
-  private final PrefetchedFiles early;
+  private final PrefetchedFiles prefetched;
   private final Node node;
-  private volatile Optional<FileAccess> writing = Optional.empty();
-  private volatile Optional<FileAccess> reading = Optional.empty();
-  private volatile Optional<FileAccess> newest = Optional.empty();
+  private volatile Optional<FileAccess> writeAccess = Optional.empty();
+  private volatile Optional<FileAccess> readAccess = Optional.empty();
+  private volatile Optional<FileAccess> latestAccess = Optional.empty();
 
   /// Inode path for each user that opened the file. Resolving by name could direct `fchmod` to a
   /// different file.
-  private final Map<FileSystem, String> ways = new ConcurrentHashMap<>();
+  private final Map<FileSystem, String> inodePaths = new ConcurrentHashMap<>();
 
   /// Inode paths from opens for writing, which remain valid after a mode change.
-  private final Map<FileSystem, String> waysToWrite = new HashMap<>();
+  private final Map<FileSystem, String> writableInodePaths = new HashMap<>();
 
   /// The most recently opened reader. The metadata service retains the file while a reader is open.
   private Optional<SharedReader> reader = Optional.empty();
 
-  private Optional<FileStatus> last = Optional.empty();
+  private Optional<FileStatus> lastStatus = Optional.empty();
 
-  FileLease(NodeTable nodes, PrefetchedFiles early, Node node) {
+  FileLease(NodeTable nodes, PrefetchedFiles prefetched, Node node) {
     this.nodes = nodes;
-    this.early = early;
+    this.prefetched = prefetched;
     this.node = node;
   }
 
   /// Returns the access of the latest open in the requested mode, falling back to the other mode.
   /// Empty until the first open completes.
   Optional<FileAccess> access(boolean toWrite) {
-    Optional<FileAccess> wanted = toWrite ? writing : reading;
-    return wanted.isPresent() ? wanted : toWrite ? reading : writing;
+    Optional<FileAccess> preferred = toWrite ? writeAccess : readAccess;
+    return preferred.isPresent() ? preferred : toWrite ? readAccess : writeAccess;
   }
 
   /// Returns the inode path from this user's latest open, or empty if only other users opened the
   /// file.
-  Optional<String> byNumber(FileSystem as) {
-    return Optional.ofNullable(ways.get(as));
+  Optional<String> inodePath(FileSystem userFiles) {
+    return Optional.ofNullable(inodePaths.get(userFiles));
   }
 
-  private Optional<FileAccess> openedBy(FileSystem as, String path) {
-    ways.put(as, path);
-    newest = Optional.of(new FileAccess(as, path));
-    return newest;
+  private Optional<FileAccess> recordOpen(FileSystem userFiles, String path) {
+    inodePaths.put(userFiles, path);
+    latestAccess = Optional.of(new FileAccess(userFiles, path));
+    return latestAccess;
   }
 
   /// Returns the access of the latest open by any user.
-  Optional<FileAccess> newest() {
-    return newest;
+  Optional<FileAccess> latestAccess() {
+    return latestAccess;
   }
 
   /// Returns the access to use for modifying data.
@@ -79,51 +79,51 @@ final class FileLease {
   }
 
   /// Returns the last known status. The file must have been opened.
-  FileStatus last() {
-    return last.orElseThrow();
+  FileStatus lastStatus() {
+    return lastStatus.orElseThrow();
   }
 
   /// Returns the last known status, or empty if no open has succeeded yet.
-  Optional<FileStatus> known() {
-    return last;
+  Optional<FileStatus> statusIfOpened() {
+    return lastStatus;
   }
 
-  boolean setsIds() {
-    return last.isPresent() && (last.get().mode() & SET_ID) != 0;
+  boolean hasSetIdBits() {
+    return lastStatus.isPresent() && (lastStatus.get().mode() & SET_ID) != 0;
   }
 
   /// Records the status unless a newer version is already known.
-  void seen(FileStatus status) {
-    if (last.isEmpty() || status.version() >= last.get().version()) {
-      last = Optional.of(status);
+  void updateStatus(FileStatus status) {
+    if (lastStatus.isEmpty() || status.version() >= lastStatus.get().version()) {
+      lastStatus = Optional.of(status);
     }
   }
 
-  SharedReader open(FileSystem as, String path) throws SkerryException, FuseException {
-    return use(as, early.openHeld(as, path));
+  SharedReader open(FileSystem userFiles, String path) throws SkerryException, FuseException {
+    return installReader(userFiles, prefetched.openWithLease(userFiles, path));
   }
 
-  private SharedReader use(FileSystem as, FileReader opened) throws FuseException {
+  private SharedReader installReader(FileSystem userFiles, FileReader opened) throws FuseException {
     try {
-      requireSame(opened.status());
+      requireSameInode(opened.status());
     } catch (FuseException e) {
       opened.close();
       throw e;
     }
     close();
     reader = Optional.of(new SharedReader(opened));
-    reading = openedBy(as, opened.byNumber());
-    last = Optional.of(opened.status());
+    readAccess = recordOpen(userFiles, opened.inodePath());
+    lastStatus = Optional.of(opened.status());
     return reader.get();
   }
 
   /// Opens an editor, which the caller must pass to {@link #registerEditor} or close.
-  FileEditor edit(FileSystem as, String path) throws SkerryException, FuseException {
-    FileEditor opened = as.edit(path, CreateOptions.defaults().updating().withoutCreating());
+  FileEditor edit(FileSystem userFiles, String path) throws SkerryException, FuseException {
+    FileEditor opened = userFiles.edit(path, CreateOptions.defaults().updating().withoutCreating());
     try {
-      requireSame(opened.status());
-      ways.putIfAbsent(as, opened.byNumber());
-      waysToWrite.put(as, opened.byNumber());
+      requireSameInode(opened.status());
+      inodePaths.putIfAbsent(userFiles, opened.inodePath());
+      writableInodePaths.put(userFiles, opened.inodePath());
     } catch (FuseException e) {
       opened.abort(); // otherwise write access to the wrong file would last until unmount
       throw e;
@@ -131,46 +131,46 @@ final class FileLease {
     return opened;
   }
 
-  private void requireSame(FileStatus found) throws FuseException {
+  private void requireSameInode(FileStatus found) throws FuseException {
     if (found.inode() != node.inode()) {
       throw new FuseException(Errno.ESTALE);
     }
   }
 
-  void uses(FileSystem as, FileEditor editor) {
-    writing = openedBy(as, editor.byNumber());
-    waysToWrite.put(as, editor.byNumber());
-    seen(editor.status());
+  void registerEditor(FileSystem userFiles, FileEditor editor) {
+    writeAccess = recordOpen(userFiles, editor.inodePath());
+    writableInodePaths.put(userFiles, editor.inodePath());
+    updateStatus(editor.status());
   }
 
   /// Returns the inode path of a user that has opened the file for writing.
-  String wayToWrite(FileSystem as) {
-    return Objects.requireNonNull(waysToWrite.get(as));
+  String writableInodePath(FileSystem userFiles) {
+    return Objects.requireNonNull(writableInodePaths.get(userFiles));
   }
 
   /// Opens another editor as the latest writer.
-  FileEditor editAgain(CreateOptions options) throws SkerryException {
+  FileEditor reopenEditor(CreateOptions options) throws SkerryException {
     FileAccess access = writer();
     FileEditor opened = access.files().edit(access.path(), options.withoutCreating());
-    writing = openedBy(access.files(), opened.byNumber());
+    writeAccess = recordOpen(access.files(), opened.inodePath());
     return opened;
   }
 
   /// Reopens the file at its latest committed version.
   ///
   /// @param position offset of the first read
-  SharedReader openAgain(long position, int length) throws SkerryException, FuseException {
+  SharedReader reopenReader(long position, int length) throws SkerryException, FuseException {
     FileAccess access = access(false).orElseThrow();
-    FileSystem as = access.files();
+    FileSystem userFiles = access.files();
     try {
-      return use(as, as.openHeld(access.path(), position, length));
+      return installReader(userFiles, userFiles.openWithLease(access.path(), position, length));
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.CAPABILITY_REFUSED
           && e.errorCode() != ErrorCode.PERMISSION_DENIED) {
         throw e;
       }
       // The handle has expired; fall back to opening by name.
-      return use(as, as.openHeld(nodes.path(node), position, length));
+      return installReader(userFiles, userFiles.openWithLease(nodes.path(node), position, length));
     }
   }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /// starts.
 final class OpenStreams {
   static final int MAX_STREAMS = 16;
-  static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);
+  static final long IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final LongSupplier clock;
   private final List<StreamWindows> streams = new ArrayList<>();
@@ -29,17 +29,17 @@ final class OpenStreams {
   /// @param position offset of the first byte to read
   /// @param size file size in bytes
   /// @return the stream, or null if too many are active
-  synchronized @Nullable StreamWindows begin(
+  synchronized @Nullable StreamWindows tryOpen(
       LongFunction<InputStream> content, long position, long size) {
     // Close idle streams even below the limit: their buffers count against the client's memory
     // budget.
-    streams.stream().filter(it -> it.rests(REST_NANOS)).forEach(StreamWindows::end);
-    streams.removeIf(StreamWindows::ended);
+    streams.stream().filter(it -> it.isIdleFor(IDLE_TIMEOUT_NANOS)).forEach(StreamWindows::close);
+    streams.removeIf(StreamWindows::isClosed);
     if (streams.size() == MAX_STREAMS) {
       return null;
     }
-    StreamWindows begun = new StreamWindows(content, position, size, clock);
-    streams.add(begun);
-    return begun;
+    StreamWindows stream = new StreamWindows(content, position, size, clock);
+    streams.add(stream);
+    return stream;
   }
 }

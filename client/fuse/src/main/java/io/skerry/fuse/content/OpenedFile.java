@@ -5,7 +5,7 @@ import io.skerry.client.FileEditor;
 import io.skerry.client.FileStatus;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
-import io.skerry.fuse.content.DirtyBuffer.Stretch;
+import io.skerry.fuse.content.DirtyBuffer.DirtyRange;
 import io.skerry.fuse.protocol.Errno;
 import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.Operation;
@@ -30,34 +30,34 @@ import java.util.function.LongConsumer;
 /// error is sticky until the file is reopened for writing.
 public final class OpenedFile {
   private static final long CONTENDED_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final int MAX_READS = 64;
+  private static final int MAX_READ_ATTEMPTS = 64;
 
-  private final OpenedFiles all;
+  private final OpenedFiles openFiles;
   private final Node node;
   private final PageCacheState pages;
   private final UncommittedWrites uncommitted;
 
-  final AtomicInteger holders = new AtomicInteger();
+  final AtomicInteger handleCount = new AtomicInteger();
 
-  private final FileLease hold;
-  private boolean gone;
+  private final FileLease lease;
+  private boolean deleted;
 
   private final Writers writers;
-  private Optional<ReadAhead> version = Optional.empty();
+  private Optional<ReadAhead> reader = Optional.empty();
 
   /// Size of the latest known committed version.
   private long committedSize;
 
-  private long calmNanos = System.nanoTime();
+  private long contendedUntilNanos = System.nanoTime();
   private final WriteFailures failures = new WriteFailures();
 
-  OpenedFile(OpenedFiles all, Node node) {
-    this.all = all;
+  OpenedFile(OpenedFiles openFiles, Node node) {
+    this.openFiles = openFiles;
     this.node = node;
     this.pages = node.pages();
-    this.uncommitted = new UncommittedWrites(all.dirtyBytes);
-    this.hold = new FileLease(all.nodes, all.early, node);
-    this.writers = new Writers(hold);
+    this.uncommitted = new UncommittedWrites(openFiles.dirtyBytes);
+    this.lease = new FileLease(openFiles.nodes, openFiles.prefetched, node);
+    this.writers = new Writers(lease);
   }
 
   public Node node() {
@@ -67,226 +67,229 @@ public final class OpenedFile {
   /// Returns the access of the latest open in the requested mode, falling back to the other mode.
   /// Empty until the first open completes.
   public Optional<FileAccess> access(boolean toWrite) {
-    return hold.access(toWrite);
+    return lease.access(toWrite);
   }
 
   /// Returns the access of the latest open by any user, which suffices for reading attributes.
-  public Optional<FileAccess> newest() {
-    return hold.newest();
+  public Optional<FileAccess> latestAccess() {
+    return lease.latestAccess();
   }
 
   /// Returns this user's inode path for the file, or empty if only other users opened it.
-  public Optional<String> byNumber(FileSystem as) {
-    return hold.byNumber(as);
+  public Optional<String> inodePath(FileSystem userFiles) {
+    return lease.inodePath(userFiles);
   }
 
   /// Opens the latest committed version.
-  synchronized void openToRead(FileSystem as, String path) throws SkerryException, FuseException {
-    if (uncommitted.partlyAppended()) {
+  synchronized void openToRead(FileSystem userFiles, String path)
+      throws SkerryException, FuseException {
+    if (uncommitted.isPartlyAppended()) {
       commit();
     }
-    show(hold.open(as, path));
+    installReader(lease.open(userFiles, path));
   }
 
-  synchronized void openToWrite(FileSystem as, String path) throws SkerryException, FuseException {
-    FileEditor opened = hold.edit(as, path);
+  synchronized void openToWrite(FileSystem userFiles, String path)
+      throws SkerryException, FuseException {
+    FileEditor opened = lease.edit(userFiles, path);
     if (uncommitted.isEmpty()) {
-      made(as, opened);
+      installEditor(userFiles, opened);
     } else {
       opened.close();
     }
   }
 
-  synchronized void made(FileSystem as, FileEditor opened) {
-    failures.openedAgain();
-    writers.use(opened);
-    hold.uses(as, opened);
-    catchUp();
+  synchronized void installEditor(FileSystem userFiles, FileEditor opened) {
+    failures.clearStickyError();
+    writers.replaceWith(opened);
+    lease.registerEditor(userFiles, opened);
+    advanceToLatestVersion();
   }
 
-  private void show(SharedReader opened) {
-    catchUp();
-    version = Optional.of(new ReadAhead(opened, all.streams, all.early));
+  private void installReader(SharedReader opened) {
+    advanceToLatestVersion();
+    reader = Optional.of(new ReadAhead(opened, openFiles.streams, openFiles.prefetched));
   }
 
   /// Switches to the latest known version, which the next read opens.
-  private void catchUp() {
-    forgetVersion();
-    committedSize = hold.last().size();
-    pages.show(hold.last().version());
+  private void advanceToLatestVersion() {
+    closeReader();
+    committedSize = lease.lastStatus().size();
+    pages.switchVersion(lease.lastStatus().version());
   }
 
-  private void forgetVersion() {
-    version.ifPresent(ReadAhead::close);
-    version = Optional.empty();
+  private void closeReader() {
+    reader.ifPresent(ReadAhead::close);
+    reader = Optional.empty();
   }
 
   /// Returns the size including uncommitted writes. Uses `reported` until the first open completes.
-  public synchronized long size(long told) {
-    return uncommitted.size(hold.known().isPresent() ? committedSize : told);
+  public synchronized long size(long reported) {
+    return uncommitted.size(lease.statusIfOpened().isPresent() ? committedSize : reported);
   }
 
   /// Returns the size excluding holes. Never underestimates, because `tar` skips reading a file
   /// with zero blocks.
-  public synchronized long storedBytes(FileStatus told) {
-    boolean known = uncommitted.isEmpty() && node.mappers() == 0;
-    return known ? hold.known().orElse(told).storedBytes() : size(told.size());
+  public synchronized long storedBytes(FileStatus reported) {
+    boolean exact = uncommitted.isEmpty() && node.mappableHandles() == 0;
+    return exact ? lease.statusIfOpened().orElse(reported).storedBytes() : size(reported.size());
   }
 
   /// Returns whether the file has an open editor or uncommitted writes.
-  public synchronized boolean written() {
+  public synchronized boolean isOpenForWrite() {
     return !writers.isEmpty() || !uncommitted.isEmpty();
   }
 
   /// Returns the time of the last uncommitted write, if any.
-  public synchronized Optional<Instant> changed() {
+  public synchronized Optional<Instant> lastUncommittedWrite() {
     return uncommitted.lastWrite();
   }
 
   /// Applies a status from the metadata service, so that subsequent reads see other clients'
   /// commits.
-  public synchronized void noticed(FileStatus status) {
-    Optional<FileStatus> before = hold.known();
-    hold.seen(status);
-    boolean same = before.isPresent() && before.get().version() == hold.last().version();
-    if (!same && !uncommitted.partlyAppended()) {
-      catchUp();
+  public synchronized void updateStatus(FileStatus status) {
+    Optional<FileStatus> before = lease.statusIfOpened();
+    lease.updateStatus(status);
+    boolean sameVersion =
+        before.isPresent() && before.get().version() == lease.lastStatus().version();
+    if (!sameVersion && !uncommitted.isPartlyAppended()) {
+      advanceToLatestVersion();
     }
-    if (!same && before.isPresent()) {
-      calmNanos = System.nanoTime() + CONTENDED_NANOS;
+    if (!sameVersion && before.isPresent()) {
+      contendedUntilNanos = System.nanoTime() + CONTENDED_NANOS;
     }
   }
 
   /// Returns whether the file has several handles and was recently appended to or changed remotely.
-  public synchronized boolean contended() {
-    return holders.get() > 1 && calmNanos - System.nanoTime() > 0;
+  public synchronized boolean isContended() {
+    return handleCount.get() > 1 && contendedUntilNanos - System.nanoTime() > 0;
   }
 
   /// Returns whether the latest known version is sparse.
   public synchronized boolean hasHoles() {
-    return hold.last().storedBytes() < hold.last().size();
+    return lease.lastStatus().storedBytes() < lease.lastStatus().size();
   }
 
   /// Fetches the current status to pick up other clients' commits. Required after acquiring a lock.
-  public synchronized void look() throws SkerryException {
-    if (uncommitted.partlyAppended()) {
+  public synchronized void refresh() throws SkerryException {
+    if (uncommitted.isPartlyAppended()) {
       commit();
     }
-    FileAccess access = hold.access(/* toWrite= */ false).orElseThrow();
-    noticed(access.files().stat(access.path()));
+    FileAccess access = lease.access(/* toWrite= */ false).orElseThrow();
+    updateStatus(access.files().stat(access.path()));
   }
 
   /// Records that the metadata service has deleted the inode and retains only its data. Returns the
   /// last known status.
-  public synchronized FileStatus last() {
-    gone = true;
-    return hold.last();
+  public synchronized FileStatus markDeleted() {
+    deleted = true;
+    return lease.lastStatus();
   }
 
   /// Returns whether the inode was deleted after its last link was removed.
-  public synchronized boolean gone() {
-    return gone;
+  public synchronized boolean isDeleted() {
+    return deleted;
   }
 
   /// Reads until `target` is full or the file ends, and returns the number of bytes read.
   ///
   /// @param sizeListener called under this file's lock with the file size that the read sees
-  public int read(long position, MemorySegment target, LongConsumer sized)
+  public int read(long position, MemorySegment target, LongConsumer sizeListener)
       throws SkerryException, FuseException {
-    for (int tries = 1; ; tries++) {
+    for (int attempt = 1; ; attempt++) {
       try {
-        if (tries == 1) {
-          return readOnce(position, target, sized);
+        if (attempt == 1) {
+          return readOnce(position, target, sizeListener);
         }
         // That version is no longer available. Retry on the latest one, holding the lock so that
         // local commits cannot replace it.
         synchronized (this) {
-          show(hold.openAgain(position, (int) target.byteSize()));
-          return readOnce(position, target, sized);
+          installReader(lease.reopenReader(position, (int) target.byteSize()));
+          return readOnce(position, target, sizeListener);
         }
       } catch (SkerryException e) {
-        if (e.errorCode() != ErrorCode.VERSION_CONFLICT || tries == MAX_READS) {
+        if (e.errorCode() != ErrorCode.VERSION_CONFLICT || attempt == MAX_READ_ATTEMPTS) {
           throw e;
         }
       }
     }
   }
 
-  private int readOnce(long position, MemorySegment target, LongConsumer sized)
+  private int readOnce(long position, MemorySegment target, LongConsumer sizeListener)
       throws SkerryException, FuseException {
     long to = position + target.byteSize();
     Optional<ReadAhead> source;
-    List<Stretch> newer;
-    int wanted;
+    List<DirtyRange> dirty;
+    int length;
     synchronized (this) {
-      if (uncommitted.hide(to, committedSize)) {
+      if (uncommitted.blocksRead(to, committedSize)) {
         writeBack(); // unlike commit(), keeps the writes after an outage or quota error
       }
-      if (uncommitted.hide(to, committedSize)) {
+      if (uncommitted.blocksRead(to, committedSize)) {
         throw new FuseException(Errno.EIO);
       }
-      source = version().map(ReadAhead::forOneRead);
-      newer = uncommitted.over(position, to);
-      long size = uncommitted.readable(committedSize);
-      wanted = (int) (Math.clamp(size, position, to) - position);
-      sized.accept(size);
+      source = currentReader().map(ReadAhead::retainForRead);
+      dirty = uncommitted.overlay(position, to);
+      long size = uncommitted.readableSize(committedSize);
+      length = (int) (Math.clamp(size, position, to) - position);
+      sizeListener.accept(size);
     }
-    int got = source.isEmpty() ? 0 : source.get().read(position, target.asSlice(0, wanted));
-    target.asSlice(got, wanted - got).fill((byte) 0);
-    for (Stretch stretch : newer) {
-      stretch.copyTo(target.asSlice(stretch.position() - position));
+    int bytesRead = source.isEmpty() ? 0 : source.get().read(position, target.asSlice(0, length));
+    target.asSlice(bytesRead, length - bytesRead).fill((byte) 0);
+    for (DirtyRange range : dirty) {
+      range.copyTo(target.asSlice(range.position() - position));
     }
-    return wanted;
+    return length;
   }
 
-  private Optional<ReadAhead> version() throws SkerryException, FuseException {
-    if (version.isEmpty() && committedSize > 0) {
-      show(hold.openAgain(0, 0));
+  private Optional<ReadAhead> currentReader() throws SkerryException, FuseException {
+    if (reader.isEmpty() && committedSize > 0) {
+      installReader(lease.reopenReader(0, 0));
     }
-    return version;
+    return reader;
   }
 
   /// Buffers a write. Appends go to the end of the file regardless of their offset.
   ///
   /// @param thread ID of the writing thread
-  public synchronized void write(FileSystem as, Operation.Write write, int thread)
+  public synchronized void write(FileSystem userFiles, Operation.Write write, int thread)
       throws SkerryException {
     failures.requireUsable();
-    if (write.append() != uncommitted.appending() || hold.setsIds()) {
+    if (write.append() != uncommitted.isAppending() || lease.hasSetIdBits()) {
       commit();
-      writers.become(as);
+      writers.switchUserIfSetId(userFiles);
     }
     byte[] content = write.data().toArray(ValueLayout.JAVA_BYTE);
-    boolean many = uncommitted.put(write.offset(), content, write.append());
+    boolean shouldFlush = uncommitted.put(write.offset(), content, write.append());
     if (write.append()) {
-      pages.outdate(); // the kernel does not know the final offset
-      calmNanos = System.nanoTime() + CONTENDED_NANOS;
+      pages.markStale(); // the kernel does not know the final offset
+      contendedUntilNanos = System.nanoTime() + CONTENDED_NANOS;
     } else if (!write.mapped()) {
-      pages.written(new Range(write.offset(), write.offset() + content.length), thread);
+      pages.recordWrite(new Range(write.offset(), write.offset() + content.length), thread);
     }
-    if (hold.setsIds()) {
+    if (lease.hasSetIdBits()) {
       // Commit now so that the cleared setuid and setgid bits are visible immediately.
       commit();
-    } else if (many) {
-      sticking(this::handOn);
+    } else if (shouldFlush) {
+      runOrDiscardWrites(this::flush);
     }
   }
 
-  private void sticking(Writers.Step step) throws SkerryException {
+  private void runOrDiscardWrites(Writers.Step step) throws SkerryException {
     try {
       step.run();
     } catch (SkerryException | RuntimeException | Error e) {
-      failures.happened(e);
+      failures.recordFailure(e);
       uncommitted.clear();
-      pages.outdate(); // the page cache contains data that was never committed
-      writers.drop();
-      catchUp();
+      pages.markStale(); // the page cache contains data that was never committed
+      writers.closeAll();
+      advanceToLatestVersion();
       throw e;
     }
   }
 
-  private void handOn() throws SkerryException {
-    writers.write(uncommitted.appending(), uncommitted.handOn());
+  private void flush() throws SkerryException {
+    writers.write(uncommitted.isAppending(), uncommitted.drainForFlush());
   }
 
   /// Makes all writes durable and visible to other clients. Returns the last known status, or empty
@@ -294,13 +297,13 @@ public final class OpenedFile {
   public synchronized Optional<FileStatus> commit() throws SkerryException {
     failures.requireUsable();
     if (!uncommitted.isEmpty()) {
-      sticking(() -> store(CommitAttributes.NONE));
+      runOrDiscardWrites(() -> flushAndSync(CommitAttributes.NONE));
     }
-    return hold.known();
+    return lease.statusIfOpened();
   }
 
   /// Returns the number of errors that have discarded written data.
-  public synchronized int failures() {
+  public synchronized int failureCount() {
     return failures.count();
   }
 
@@ -309,55 +312,58 @@ public final class OpenedFile {
   /// @param failuresAtOpen value of {@link #failureCount} when the handle was opened
   /// @throws SkerryException if the commit fails or data was lost since then, even if another
   ///   handle already reported it
-  public synchronized void commitFor(int failuresKnown) throws SkerryException {
+  public synchronized void commitAndCheckErrors(int failuresAtOpen) throws SkerryException {
     commit();
-    failures.requireNoneSince(failuresKnown);
+    failures.requireNoneSince(failuresAtOpen);
   }
 
   /// Like {@link #commit()}, but also sets attributes in the same operation if the caller owns the
   /// file and was the last to open it for writing.
   ///
   /// @return the new status, or empty if this commit did not set the attributes
-  public synchronized Optional<FileStatus> commit(FileSystem as, CommitAttributes given)
+  public synchronized Optional<FileStatus> commit(FileSystem userFiles, CommitAttributes attributes)
       throws SkerryException {
     failures.requireUsable();
     if (uncommitted.isEmpty()) {
       return Optional.empty();
     }
-    boolean other = !given.in(hold.last());
-    sticking(() -> store(as == hold.writer().files() ? given : CommitAttributes.NONE));
-    return Optional.of(hold.last()).filter(status -> other && given.in(status));
+    boolean attributesDiffer = !attributes.matches(lease.lastStatus());
+    runOrDiscardWrites(
+        () ->
+            flushAndSync(userFiles == lease.writer().files() ? attributes : CommitAttributes.NONE));
+    return Optional.of(lease.lastStatus())
+        .filter(status -> attributesDiffer && attributes.matches(status));
   }
 
-  private void store(CommitAttributes given) throws SkerryException {
-    handOn();
-    FileEditor writer = writers.get(uncommitted.appending());
-    writer.sync(given);
+  private void flushAndSync(CommitAttributes attributes) throws SkerryException {
+    flush();
+    FileEditor writer = writers.get(uncommitted.isAppending());
+    writer.sync(attributes);
     uncommitted.clear();
-    pages.committed(writer.status().version());
-    hold.seen(writer.status());
-    catchUp();
+    pages.recordCommit(writer.status().version());
+    lease.updateStatus(writer.status());
+    advanceToLatestVersion();
   }
 
   /// Commits without an application request. After a transient error the writes stay buffered,
   /// provided none had been flushed earlier.
   synchronized void writeBack() throws SkerryException {
     if (!uncommitted.isEmpty()) {
-      sticking(this::storeOrKeep);
+      runOrDiscardWrites(this::syncOrRequeue);
     }
   }
 
-  private void storeOrKeep() throws SkerryException {
-    List<Stretch> kept = uncommitted.copies();
+  private void syncOrRequeue() throws SkerryException {
+    List<DirtyRange> snapshot = uncommitted.snapshot();
     try {
-      store(CommitAttributes.NONE);
+      flushAndSync(CommitAttributes.NONE);
     } catch (SkerryException e) {
-      if (kept.isEmpty() || !WriteBack.PASSING.contains(e.errorCode())) {
+      if (snapshot.isEmpty() || !WriteBack.TRANSIENT_ERRORS.contains(e.errorCode())) {
         throw e;
       }
-      writers.failed(uncommitted.appending());
-      all.log.accept("write-back failed, data remains buffered: " + e.getMessage());
-      uncommitted.restore(kept);
+      writers.retire(uncommitted.isAppending());
+      openFiles.log.accept("write-back failed, data remains buffered: " + e.getMessage());
+      uncommitted.restore(snapshot);
     }
   }
 
@@ -369,39 +375,40 @@ public final class OpenedFile {
     if (offset < 0 || offset >= committedSize) {
       throw new FuseException(Errno.ENXIO);
     }
-    return version().orElseThrow().next(offset, hole);
+    return currentReader().orElseThrow().seek(offset, hole);
   }
 
   /// Commits, then truncates or zero-extends the file.
-  public synchronized FileStatus truncate(FileSystem as, long size) throws SkerryException {
+  public synchronized FileStatus truncate(FileSystem userFiles, long size) throws SkerryException {
     commit();
-    writers.become(as);
-    sticking(() -> hold.seen(writers.truncate(size)));
-    catchUp();
-    return hold.last();
+    writers.switchUserIfSetId(userFiles);
+    runOrDiscardWrites(() -> lease.updateStatus(writers.truncate(size)));
+    advanceToLatestVersion();
+    return lease.lastStatus();
   }
 
   /// Commits, then applies a server-side change.
-  public synchronized void change(FileSystem as, ContentChange change) throws SkerryException {
+  public synchronized void change(FileSystem userFiles, ContentChange change)
+      throws SkerryException {
     commit();
-    writers.become(as);
-    forgetVersion(); // the change may take effect even if the call fails
-    FileAccess access = hold.writer();
-    hold.seen(change.make(access.files(), access.path()));
-    catchUp();
+    writers.switchUserIfSetId(userFiles);
+    closeReader(); // the change may take effect even if the call fails
+    FileAccess access = lease.writer();
+    lease.updateStatus(change.apply(access.files(), access.path()));
+    advanceToLatestVersion();
   }
 
   /// Commits remaining writes and releases all resources.
   synchronized void close() throws SkerryException {
     try {
-      if (!failures.sticks()) {
+      if (!failures.hasStickyError()) {
         commit();
       }
     } finally {
       uncommitted.clear();
-      writers.drop();
-      forgetVersion();
-      hold.close();
+      writers.closeAll();
+      closeReader();
+      lease.close();
     }
   }
 }

@@ -18,15 +18,15 @@ import java.util.function.Consumer;
 /// resources they share. Thread-safe.
 public final class OpenedFiles {
   final NodeTable nodes;
-  final PrefetchedFiles early;
+  final PrefetchedFiles prefetched;
   final OpenStreams streams = new OpenStreams(System::nanoTime);
   final AtomicLong dirtyBytes = new AtomicLong();
   final Consumer<String> log;
   private final Map<Long, OpenedFile> open = new ConcurrentHashMap<>();
 
-  public OpenedFiles(NodeTable nodes, PrefetchedFiles early, Consumer<String> log) {
+  public OpenedFiles(NodeTable nodes, PrefetchedFiles prefetched, Consumer<String> log) {
     this.nodes = nodes;
-    this.early = early;
+    this.prefetched = prefetched;
     this.log = log;
   }
 
@@ -40,7 +40,7 @@ public final class OpenedFiles {
   /// @throws SkerryException if the open fails; no reference is taken in that case
   public OpenedFile open(FileSystem files, Node node, String path, boolean read, boolean write)
       throws SkerryException, FuseException {
-    OpenedFile file = hold(node);
+    OpenedFile file = retain(node);
     try {
       if (write) {
         file.openToWrite(files, path);
@@ -61,36 +61,36 @@ public final class OpenedFiles {
     try {
       return nodes.path(node);
     } catch (FuseException e) {
-      return of(node).flatMap(file -> file.byNumber(files)).orElseThrow(() -> e);
+      return find(node).flatMap(file -> file.inodePath(files)).orElseThrow(() -> e);
     }
   }
 
   /// Takes a reference to a newly created file.
-  public OpenedFile created(FileSystem files, Node node, FileEditor editor) {
-    OpenedFile file = hold(node);
-    file.made(files, editor);
+  public OpenedFile registerCreated(FileSystem files, Node node, FileEditor editor) {
+    OpenedFile file = retain(node);
+    file.installEditor(files, editor);
     return file;
   }
 
-  private OpenedFile hold(Node node) {
-    nodes.opened(node);
+  private OpenedFile retain(Node node) {
+    nodes.pin(node);
     return open.compute(
         node.id(),
-        (id, known) -> {
-          OpenedFile file = known == null ? new OpenedFile(this, node) : known;
-          file.holders.incrementAndGet();
+        (id, existing) -> {
+          OpenedFile file = existing == null ? new OpenedFile(this, node) : existing;
+          file.handleCount.incrementAndGet();
           return file;
         });
   }
 
   /// Returns the node's file if it is open.
-  public Optional<OpenedFile> of(Node node) {
+  public Optional<OpenedFile> find(Node node) {
     return Optional.ofNullable(open.get(node.id()));
   }
 
   /// Returns the number of open handles on the node.
-  public int handles(Node node) {
-    return of(node).map(file -> file.holders.get()).orElse(0);
+  public int handleCount(Node node) {
+    return find(node).map(file -> file.handleCount.get()).orElse(0);
   }
 
   /// Releases a reference. Releasing the last one commits pending writes.
@@ -98,17 +98,17 @@ public final class OpenedFiles {
     Node node = file.node();
     open.computeIfPresent(
         node.id(),
-        (id, known) -> {
-          if (known.holders.decrementAndGet() > 0) {
-            return known;
+        (id, existing) -> {
+          if (existing.handleCount.decrementAndGet() > 0) {
+            return existing;
           }
-          finish(known);
+          closeAndLog(existing);
           return null;
         });
-    nodes.closed(node);
+    nodes.unpin(node);
   }
 
-  private void finish(OpenedFile file) {
+  private void closeAndLog(OpenedFile file) {
     try {
       file.close();
     } catch (SkerryException e) {
@@ -133,7 +133,7 @@ public final class OpenedFiles {
   public void closeAll() {
     for (OpenedFile file : all()) {
       if (open.remove(file.node().id(), file)) {
-        finish(file);
+        closeAndLog(file);
       }
     }
   }

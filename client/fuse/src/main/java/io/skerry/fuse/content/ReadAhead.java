@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /// after another.
 final class ReadAhead {
   /// Number of sequential reads before a stream is started.
-  private static final int STREAK = 2;
+  private static final int SEQUENTIAL_THRESHOLD = 2;
 
   /// How long a read waits for the stream before fetching directly. A shorter timeout would fetch
   /// data twice on low-bandwidth links.
@@ -31,29 +31,29 @@ final class ReadAhead {
 
   private final SharedReader shared;
   private final FileReader reader;
-  private final OpenStreams all;
-  private final PrefetchedFiles early;
+  private final OpenStreams streams;
+  private final PrefetchedFiles prefetched;
   private @Nullable StreamWindows stream;
-  private long expected;
-  private int streak;
+  private long expectedOffset;
+  private int sequentialReads;
   private boolean closed;
 
-  ReadAhead(SharedReader shared, OpenStreams all, PrefetchedFiles early) {
+  ReadAhead(SharedReader shared, OpenStreams streams, PrefetchedFiles prefetched) {
     this.shared = shared;
     this.reader = shared.retain();
-    this.all = all;
-    this.early = early;
+    this.streams = streams;
+    this.prefetched = prefetched;
   }
 
   /// Finds the next hole or data region from an offset within the file.
   ///
   /// @throws FuseException ENXIO if no data follows
-  long next(long offset, boolean hole) throws SkerryException, FuseException {
+  long seek(long offset, boolean hole) throws SkerryException, FuseException {
     long from = offset;
     for (long span = MIN_SEARCH_BYTES; from < reader.size(); from += span, span *= 2) {
-      for (ContentLocation piece : reader.locations(from, span)) {
-        if (piece.hole() == hole) {
-          return piece.position();
+      for (ContentLocation location : reader.locations(from, span)) {
+        if (location.hole() == hole) {
+          return location.position();
         }
       }
     }
@@ -64,7 +64,7 @@ final class ReadAhead {
   }
 
   /// Takes a reference for one {@link #read}, which may then run after {@link #close}.
-  ReadAhead forOneRead() {
+  ReadAhead retainForRead() {
     var _ = shared.retain();
     return this;
   }
@@ -80,25 +80,25 @@ final class ReadAhead {
   }
 
   private int copy(long position, MemorySegment target) throws SkerryException {
-    int wanted = (int) Math.min(target.byteSize(), Math.max(0, reader.size() - position));
-    if (wanted == 0) {
+    int length = (int) Math.min(target.byteSize(), Math.max(0, reader.size() - position));
+    if (length == 0) {
       return 0;
     }
-    Optional<byte[]> whole = early.content(reader);
-    if (whole.isPresent()) {
-      target.copyFrom(MemorySegment.ofArray(whole.get()).asSlice(position, wanted));
-      return wanted;
+    Optional<byte[]> prefetchedData = prefetched.content(reader);
+    if (prefetchedData.isPresent()) {
+      target.copyFrom(MemorySegment.ofArray(prefetchedData.get()).asSlice(position, length));
+      return length;
     }
-    int done = streamed(position, target.asSlice(0, wanted));
-    if (done < wanted) {
-      byte[] rest = new byte[wanted - done];
+    int done = readFromStream(position, target.asSlice(0, length));
+    if (done < length) {
+      byte[] rest = new byte[length - done];
       reader.read(position + done, rest, 0, rest.length);
       target.asSlice(done).copyFrom(MemorySegment.ofArray(rest));
     }
-    return wanted;
+    return length;
   }
 
-  private int streamed(long position, MemorySegment target) throws SkerryException {
+  private int readFromStream(long position, MemorySegment target) throws SkerryException {
     StreamWindows windows = streamFor(position, target.byteSize());
     try {
       return windows == null ? 0 : windows.copy(position, target, TIMEOUT);
@@ -112,22 +112,22 @@ final class ReadAhead {
   /// Detects sequential access. Kernel read-ahead requests may be reordered, so offsets within one
   /// window or two request lengths count as sequential.
   private synchronized @Nullable StreamWindows streamFor(long position, long length) {
-    boolean near = Math.abs(position - expected) <= Math.max(WINDOW_BYTES, 2 * length);
-    expected = near ? Math.max(expected, position + length) : position + length;
-    if (!near || (stream != null && stream.ended())) {
-      forget();
-    } else if (streak < STREAK) {
-      streak++;
+    boolean sequential = Math.abs(position - expectedOffset) <= Math.max(WINDOW_BYTES, 2 * length);
+    expectedOffset = sequential ? Math.max(expectedOffset, position + length) : position + length;
+    if (!sequential || (stream != null && stream.isClosed())) {
+      resetStream();
+    } else if (sequentialReads < SEQUENTIAL_THRESHOLD) {
+      sequentialReads++;
     } else if (stream == null && !closed) {
-      stream = all.begin(reader::stream, position, reader.size());
+      stream = streams.tryOpen(reader::stream, position, reader.size());
     }
     return stream;
   }
 
-  private void forget() {
-    streak = 0;
+  private void resetStream() {
+    sequentialReads = 0;
     if (stream != null) {
-      stream.end();
+      stream.close();
       stream = null;
     }
   }
@@ -135,8 +135,8 @@ final class ReadAhead {
   /// Closes the stream. Reads in progress still complete.
   synchronized void close() {
     closed = true;
-    early.forget(reader);
-    forget();
+    prefetched.release(reader);
+    resetStream();
     shared.release();
   }
 }

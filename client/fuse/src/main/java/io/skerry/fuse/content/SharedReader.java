@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /// retains the chunks of its version.
 final class SharedReader {
   private final FileReader reader;
-  private final AtomicInteger uses = new AtomicInteger(1);
+  private final AtomicInteger refCount = new AtomicInteger(1);
 
   /// Starts with a reference count of one.
   SharedReader(FileReader reader) {
@@ -16,12 +16,12 @@ final class SharedReader {
 
   /// Adds a reference. The caller must ensure that the count cannot reach zero concurrently.
   FileReader retain() {
-    uses.incrementAndGet();
+    refCount.incrementAndGet();
     return reader;
   }
 
   void release() {
-    if (uses.decrementAndGet() == 0) {
+    if (refCount.decrementAndGet() == 0) {
       reader.close();
     }
   }

@@ -21,25 +21,25 @@ final class StreamWindows {
 
   private final InputStream stream;
   private final long size;
-  private final long first;
+  private final long firstWindow;
   private final LongSupplier clock;
   private final ReentrantLock lock = new ReentrantLock();
   private final byte[][] windows = new byte[WINDOWS][0];
 
   /// Index of the next window to read from the stream.
-  private long next;
+  private long nextWindow;
 
-  private volatile long usedAt;
-  private volatile boolean ended;
+  private volatile long lastUsedNanos;
+  private volatile boolean closed;
 
   /// See {@link OpenStreams#tryOpen}.
   StreamWindows(LongFunction<InputStream> content, long position, long size, LongSupplier clock) {
-    this.first = position / WINDOW_BYTES;
-    this.next = first;
-    this.stream = content.apply(first * WINDOW_BYTES);
+    this.firstWindow = position / WINDOW_BYTES;
+    this.nextWindow = firstWindow;
+    this.stream = content.apply(firstWindow * WINDOW_BYTES);
     this.size = size;
     this.clock = clock;
-    this.usedAt = clock.getAsLong();
+    this.lastUsedNanos = clock.getAsLong();
   }
 
   /// Copies a range that lies within the file into `target`.
@@ -55,44 +55,44 @@ final class StreamWindows {
     }
     try {
       int done = 0;
-      while (done < length && reach((position + done) / WINDOW_BYTES)) {
-        long at = position + done;
-        int from = (int) (at % WINDOW_BYTES);
+      while (done < length && advanceTo((position + done) / WINDOW_BYTES)) {
+        long offset = position + done;
+        int from = (int) (offset % WINDOW_BYTES);
         int count = Math.min(length - done, WINDOW_BYTES - from);
         MemorySegment.copy(
-            windows[slot(at / WINDOW_BYTES)], from, target, ValueLayout.JAVA_BYTE, done, count);
+            windows[slot(offset / WINDOW_BYTES)], from, target, ValueLayout.JAVA_BYTE, done, count);
         done += count;
       }
       return done;
     } finally {
-      usedAt = clock.getAsLong();
+      lastUsedNanos = clock.getAsLong();
       lock.unlock();
     }
   }
 
-  private boolean reach(long window) {
-    while (next <= window && !ended) {
-      readOn();
+  private boolean advanceTo(long window) {
+    while (nextWindow <= window && !closed) {
+      readNextWindow();
     }
-    return !ended && window >= Math.max(first, next - WINDOWS);
+    return !closed && window >= Math.max(firstWindow, nextWindow - WINDOWS);
   }
 
-  private void readOn() {
-    int length = (int) Math.min(WINDOW_BYTES, size - next * WINDOW_BYTES);
-    int slot = slot(next);
-    boolean whole = false;
+  private void readNextWindow() {
+    int length = (int) Math.min(WINDOW_BYTES, size - nextWindow * WINDOW_BYTES);
+    int slot = slot(nextWindow);
+    boolean complete = false;
     try {
       if (windows[slot].length < length) {
         windows[slot] = new byte[length];
       }
-      whole = stream.readNBytes(windows[slot], 0, length) == length;
-      next++;
+      complete = stream.readNBytes(windows[slot], 0, length) == length;
+      nextWindow++;
     } catch (IOException e) {
       // The error may concern data that is never requested. A caller that needs it falls back to a
       // direct read, which reports the error.
     } finally {
-      if (!whole) {
-        end();
+      if (!complete) {
+        close();
       }
     }
   }
@@ -102,18 +102,18 @@ final class StreamWindows {
   }
 
   /// Returns whether the stream has been unused for at least `nanos`.
-  boolean rests(long nanos) {
-    return !lock.isLocked() && clock.getAsLong() - usedAt >= nanos;
+  boolean isIdleFor(long nanos) {
+    return !lock.isLocked() && clock.getAsLong() - lastUsedNanos >= nanos;
   }
 
   /// Returns whether the stream has failed or been closed.
-  boolean ended() {
-    return ended;
+  boolean isClosed() {
+    return closed;
   }
 
   /// Closes the stream without waiting for reads in progress.
-  void end() {
-    ended = true;
+  void close() {
+    closed = true;
     if (lock.tryLock()) {
       Arrays.fill(windows, new byte[0]); // free the buffers; the file may stay open
       lock.unlock();

@@ -1,6 +1,6 @@
 package io.skerry.fuse.content;
 
-import io.skerry.fuse.content.DirtyBuffer.Stretch;
+import io.skerry.fuse.content.DirtyBuffer.DirtyRange;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -11,31 +11,31 @@ import java.util.concurrent.atomic.AtomicLong;
 /// appended byte, because other clients may append before the commit. Guarded by the owning {@link
 /// OpenedFile}.
 final class UncommittedWrites {
-  private final DirtyBuffer waiting;
+  private final DirtyBuffer buffer;
   private boolean appending;
 
   /// End offset of the flushed data, or 0 if nothing was flushed.
-  private long handedOnEnd;
+  private long flushedEnd;
 
   private Instant lastWrite = Instant.EPOCH;
 
   /// @param total counter of dirty bytes shared by all files
   UncommittedWrites(AtomicLong total) {
-    waiting = new DirtyBuffer(total);
+    buffer = new DirtyBuffer(total);
   }
 
   boolean isEmpty() {
-    return waiting.isEmpty() && handedOnEnd == 0;
+    return buffer.isEmpty() && flushedEnd == 0;
   }
 
-  boolean appending() {
+  boolean isAppending() {
     return appending;
   }
 
   /// Returns whether the client library may have committed part of an append, so that a newer file
   /// size may already include it.
-  boolean partlyAppended() {
-    return appending && handedOnEnd > 0;
+  boolean isPartlyAppended() {
+    return appending && flushedEnd > 0;
   }
 
   Optional<Instant> lastWrite() {
@@ -48,13 +48,13 @@ final class UncommittedWrites {
   /// @return whether the buffer should be flushed
   boolean put(long position, byte[] content, boolean append) {
     appending = append;
-    waiting.put(append ? end() : position, content);
+    buffer.put(append ? end() : position, content);
     lastWrite = Instant.now();
-    return waiting.many();
+    return buffer.shouldFlush();
   }
 
   private long end() {
-    return Math.max(handedOnEnd, waiting.end());
+    return Math.max(flushedEnd, buffer.end());
   }
 
   /// Returns the file size including these writes, given the committed size.
@@ -63,39 +63,39 @@ final class UncommittedWrites {
   }
 
   /// Returns whether reading up to offset `to` requires a commit first.
-  boolean hide(long to, long committed) {
-    return handedOnEnd > 0 || (appending && !isEmpty() && to > committed);
+  boolean blocksRead(long to, long committed) {
+    return flushedEnd > 0 || (appending && !isEmpty() && to > committed);
   }
 
   /// Returns the file size seen by a read that requires no commit.
-  long readable(long committed) {
+  long readableSize(long committed) {
     return appending ? committed : size(committed);
   }
 
   /// Returns a copy of the buffered data that overlays the committed bytes in `[from, to)`.
-  List<Stretch> over(long from, long to) {
-    return appending ? List.of() : waiting.between(from, to);
+  List<DirtyRange> overlay(long from, long to) {
+    return appending ? List.of() : buffer.copyRange(from, to);
   }
 
   /// Returns a copy of all writes, or an empty list if some were already flushed.
-  List<Stretch> copies() {
-    return handedOnEnd == 0 ? waiting.between(0, waiting.end()) : List.of();
+  List<DirtyRange> snapshot() {
+    return flushedEnd == 0 ? buffer.copyRange(0, buffer.end()) : List.of();
   }
 
   /// Restores the buffer from a {@link #snapshot}.
-  void restore(List<Stretch> copies) {
+  void restore(List<DirtyRange> snapshot) {
     clear();
-    copies.forEach(stretch -> waiting.put(stretch.position(), stretch.content()));
+    snapshot.forEach(range -> buffer.put(range.position(), range.content()));
   }
 
-  List<Stretch> handOn() {
-    handedOnEnd = end();
-    return waiting.takeAll();
+  List<DirtyRange> drainForFlush() {
+    flushedEnd = end();
+    return buffer.drain();
   }
 
   /// Discards the writes after they were committed or lost.
   void clear() {
-    waiting.clear();
-    handedOnEnd = 0;
+    buffer.clear();
+    flushedEnd = 0;
   }
 }

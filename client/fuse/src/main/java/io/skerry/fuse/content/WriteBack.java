@@ -11,14 +11,14 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /// Periodically commits files that applications write without syncing or closing, such as logs (ADR
-/// 0127).
+/// 0029).
 public final class WriteBack {
   /// Possibly transient errors after which nothing has been appended, so the commit is safe to
   /// retry.
-  static final Set<ErrorCode> PASSING =
+  static final Set<ErrorCode> TRANSIENT_ERRORS =
       Set.of(
           ErrorCode.UNAVAILABLE,
-          ErrorCode.NOT_ENOUGH_COPIES,
+          ErrorCode.NOT_ENOUGH_REPLICAS,
           ErrorCode.NOT_ALLOCATED,
           ErrorCode.STALE_EPOCH,
           ErrorCode.NO_SPACE,
@@ -37,18 +37,18 @@ public final class WriteBack {
   }
 
   /// @param maxDelay time from a write to its commit; zero disables write-back
-  public void start(Duration within) {
-    if (!within.isZero()) {
-      long half = within.toNanos() / 2;
-      var _ = timer.scheduleWithFixedDelay(this::round, half, half, TimeUnit.NANOSECONDS);
+  public void start(Duration maxDelay) {
+    if (!maxDelay.isZero()) {
+      long half = maxDelay.toNanos() / 2;
+      var _ = timer.scheduleWithFixedDelay(this::commitDueFiles, half, half, TimeUnit.NANOSECONDS);
     }
   }
 
-  private void round() {
+  private void commitDueFiles() {
     for (OpenedFile file : due) {
       try {
-        if (file.changed().isPresent()) {
-          if (timer.isShutdown() || !serviceAnswers(file)) {
+        if (file.lastUncommittedWrite().isPresent()) {
+          if (timer.isShutdown() || !isServiceReachable(file)) {
             return;
           }
           file.writeBack();
@@ -57,11 +57,14 @@ public final class WriteBack {
         files.log.accept("uncommitted writes were lost: " + e.getMessage());
       }
     }
-    due = files.all().stream().filter(file -> file.changed().isPresent()).collect(toSet());
+    due =
+        files.all().stream()
+            .filter(file -> file.lastUncommittedWrite().isPresent())
+            .collect(toSet());
   }
 
   /// Probes the metadata service first, because a commit with an unknown outcome cannot be retried.
-  private static boolean serviceAnswers(OpenedFile file) {
+  private static boolean isServiceReachable(OpenedFile file) {
     FileAccess access = file.access(/* toWrite= */ true).orElseThrow();
     try {
       var _ = access.files().space(access.path()); // never served from the cache

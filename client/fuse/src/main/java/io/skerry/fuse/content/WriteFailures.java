@@ -10,47 +10,47 @@ import java.util.Optional;
 final class WriteFailures {
   private Optional<SkerryException> last = Optional.empty();
   private int count;
-  private boolean sticks;
+  private boolean sticky;
 
   int count() {
     return count;
   }
 
   /// @param reason the error; anything other than a {@link SkerryException} is reported as INTERNAL
-  void happened(Throwable reason) {
+  void recordFailure(Throwable reason) {
     last =
         Optional.of(
             reason instanceof SkerryException failure
                 ? failure
                 : new SkerryException(ErrorCode.INTERNAL, "", "write failed: " + reason, reason));
     count++;
-    sticks = true;
+    sticky = true;
   }
 
-  void openedAgain() {
-    sticks = false;
+  void clearStickyError() {
+    sticky = false;
   }
 
-  boolean sticks() {
-    return sticks;
+  boolean hasStickyError() {
+    return sticky;
   }
 
   void requireUsable() throws SkerryException {
-    if (sticks) {
-      throw again();
+    if (sticky) {
+      throw lastError();
     }
   }
 
   /// @param countAtOpen the failure count when the caller opened the file
-  void requireNoneSince(int known) throws SkerryException {
-    if (count > known) {
-      throw again();
+  void requireNoneSince(int countAtOpen) throws SkerryException {
+    if (count > countAtOpen) {
+      throw lastError();
     }
   }
 
-  private SkerryException again() {
-    SkerryException first = last.orElseThrow();
+  private SkerryException lastError() {
+    SkerryException cause = last.orElseThrow();
     return new SkerryException(
-        first.errorCode(), first.path(), String.valueOf(first.getMessage()), first);
+        cause.errorCode(), cause.path(), String.valueOf(cause.getMessage()), cause);
   }
 }

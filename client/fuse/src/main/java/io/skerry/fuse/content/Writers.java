@@ -12,15 +12,15 @@ import java.util.stream.Stream;
 /// The editors of an open file: one for positional writes and one for appends, which may interleave
 /// with other clients' appends. Guarded by the owning {@link OpenedFile}.
 final class Writers {
-  private final FileLease hold;
+  private final FileLease lease;
   private Optional<FileEditor> editor = Optional.empty();
   private Optional<FileEditor> appender = Optional.empty();
 
   /// A failed editor, left open to preserve the open-file lease and write access.
-  private Optional<FileEditor> spent = Optional.empty();
+  private Optional<FileEditor> retired = Optional.empty();
 
-  Writers(FileLease hold) {
-    this.hold = hold;
+  Writers(FileLease lease) {
+    this.lease = lease;
   }
 
   /// A write operation that may fail.
@@ -33,8 +33,8 @@ final class Writers {
   }
 
   /// Replaces all editors with a newly opened one.
-  void use(FileEditor opened) {
-    drop();
+  void replaceWith(FileEditor opened) {
+    closeAll();
     editor = Optional.of(opened);
   }
 
@@ -42,38 +42,38 @@ final class Writers {
   /// depends on the writer. Call before a modification, with no uncommitted writes.
   ///
   /// @param userFiles view of a user that has the file open for writing
-  void become(FileSystem as) throws SkerryException {
-    if (hold.setsIds() && hold.writer().files() != as) {
+  void switchUserIfSetId(FileSystem userFiles) throws SkerryException {
+    if (lease.hasSetIdBits() && lease.writer().files() != userFiles) {
       CreateOptions options = CreateOptions.defaults().updating().withoutCreating();
-      FileEditor his = as.edit(hold.wayToWrite(as), options);
-      use(his);
-      hold.uses(as, his);
+      FileEditor userEditor = userFiles.edit(lease.writableInodePath(userFiles), options);
+      replaceWith(userEditor);
+      lease.registerEditor(userFiles, userEditor);
     }
   }
 
   FileEditor get(boolean appending) throws SkerryException {
     if (appending) {
       if (appender.isEmpty()) {
-        appender = Optional.of(hold.editAgain(CreateOptions.defaults().appending()));
+        appender = Optional.of(lease.reopenEditor(CreateOptions.defaults().appending()));
       }
       return appender.get();
     }
     if (editor.isEmpty()) {
-      editor = Optional.of(hold.editAgain(CreateOptions.defaults().updating()));
+      editor = Optional.of(lease.reopenEditor(CreateOptions.defaults().updating()));
     }
     return editor.get();
   }
 
-  void write(boolean appending, List<DirtyBuffer.Stretch> stretches) throws SkerryException {
-    for (DirtyBuffer.Stretch stretch : stretches) {
-      get(appending).write(stretch.position(), stretch.content(), 0, stretch.length());
+  void write(boolean appending, List<DirtyBuffer.DirtyRange> ranges) throws SkerryException {
+    for (DirtyBuffer.DirtyRange range : ranges) {
+      get(appending).write(range.position(), range.content(), 0, range.length());
     }
   }
 
   /// Truncates or zero-extends the file.
   FileStatus truncate(long size) throws SkerryException {
     if (editor.isEmpty()) {
-      FileAccess access = hold.writer();
+      FileAccess access = lease.writer();
       return access.files().truncate(access.path(), size);
     }
     editor.get().truncate(size);
@@ -81,11 +81,11 @@ final class Writers {
   }
 
   /// Retires a failed editor. The next write opens a new one.
-  void failed(boolean appending) {
+  void retire(boolean appending) {
     Optional<FileEditor> failed = appending ? appender : editor;
     if (failed.isPresent()) {
-      spent.ifPresent(Writers::close);
-      spent = failed;
+      retired.ifPresent(Writers::close);
+      retired = failed;
     }
     if (appending) {
       appender = Optional.empty();
@@ -94,11 +94,11 @@ final class Writers {
     }
   }
 
-  void drop() {
-    Stream.of(editor, appender, spent).flatMap(Optional::stream).forEach(Writers::close);
+  void closeAll() {
+    Stream.of(editor, appender, retired).flatMap(Optional::stream).forEach(Writers::close);
     editor = Optional.empty();
     appender = Optional.empty();
-    spent = Optional.empty();
+    retired = Optional.empty();
   }
 
   private static void close(FileEditor dropped) {

@@ -14,14 +14,14 @@ import java.util.Optional;
 /// Aborts a FUSE connection through its `abort` file in `fusectl`, failing all pending requests.
 /// Once opened, the file stays bound to that connection even if the connection number is reused.
 final class ConnectionAborter implements AutoCloseable {
-  private static final Path USUAL = Path.of("/sys/fs/fuse/connections");
+  private static final Path CONNECTIONS_DIR = Path.of("/sys/fs/fuse/connections");
 
   // System call numbers, identical on all architectures. glibc has had wrappers only since 2022.
   private static final long FSOPEN = 430;
   private static final long FSCONFIG = 431;
   private static final long FSMOUNT = 432;
   private static final long CLOSE_ON_EXEC = 1;
-  private static final long CREATE = 6;
+  private static final long FSCONFIG_CMD_CREATE = 6;
 
   private static final MethodHandle SYSCALL =
       Libc.variadic(
@@ -29,47 +29,49 @@ final class ConnectionAborter implements AutoCloseable {
           JAVA_LONG);
 
   private final Path file;
-  private final Optional<Descriptor> ownMount;
+  private final Optional<Descriptor> privateMount;
 
-  private ConnectionAborter(Path file, Optional<Descriptor> ownMount) {
+  private ConnectionAborter(Path file, Optional<Descriptor> privateMount) {
     this.file = file;
-    this.ownMount = ownMount;
+    this.privateMount = privateMount;
   }
 
   /// @param connection minor device number of the mount
   /// @throws IOException if `fusectl` is not mounted (common in containers) and this process may
   ///   not mount it privately
   static ConnectionAborter of(String connection) throws IOException {
-    if (Files.isDirectory(USUAL.resolve(connection))) {
-      return new ConnectionAborter(USUAL.resolve(connection).resolve("abort"), Optional.empty());
+    if (Files.isDirectory(CONNECTIONS_DIR.resolve(connection))) {
+      return new ConnectionAborter(
+          CONNECTIONS_DIR.resolve(connection).resolve("abort"), Optional.empty());
     }
-    Descriptor mount = unattached();
+    Descriptor mount = mountDetached();
     return new ConnectionAborter(
-        Path.of("/proc/self/fd/" + mount.number(), connection, "abort"), Optional.of(mount));
+        Path.of("/proc/self/fd/" + mount.fd(), connection, "abort"), Optional.of(mount));
   }
 
   /// Creates a detached `fusectl` mount, which disappears when its last descriptor is closed.
-  private static Descriptor unattached() throws IOException {
+  private static Descriptor mountDetached() throws IOException {
     try (Arena arena = Arena.ofConfined();
-        Descriptor wanted =
-            new Descriptor(call(FSOPEN, arena.allocateFrom("fusectl").address(), CLOSE_ON_EXEC))) {
-      int _ = call(FSCONFIG, wanted.number(), CREATE);
-      return new Descriptor(call(FSMOUNT, wanted.number(), CLOSE_ON_EXEC));
+        Descriptor fsContext =
+            new Descriptor(
+                syscall(FSOPEN, arena.allocateFrom("fusectl").address(), CLOSE_ON_EXEC))) {
+      int _ = syscall(FSCONFIG, fsContext.fd(), FSCONFIG_CMD_CREATE);
+      return new Descriptor(syscall(FSMOUNT, fsContext.fd(), CLOSE_ON_EXEC));
     }
   }
 
-  private static int call(long which, long first, long second) throws IOException {
+  private static int syscall(long syscallNumber, long first, long second) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.state(arena);
-      long result = (long) SYSCALL.invokeExact(state, which, first, second, 0L, 0L, 0L);
+      MemorySegment state = Libc.allocateCallState(arena);
+      long result = (long) SYSCALL.invokeExact(state, syscallNumber, first, second, 0L, 0L, 0L);
       if (result < 0) {
-        throw Libc.failed("fusectl is not mounted on " + USUAL, Libc.errno(state));
+        throw Libc.toException("fusectl is not mounted on " + CONNECTIONS_DIR, Libc.errno(state));
       }
       return (int) result;
     } catch (IOException e) {
       throw e;
     } catch (Throwable e) {
-      throw Libc.impossible(e);
+      throw Libc.unexpected(e);
     }
   }
 
@@ -85,6 +87,6 @@ final class ConnectionAborter implements AutoCloseable {
 
   @Override
   public void close() {
-    ownMount.ifPresent(Descriptor::close);
+    privateMount.ifPresent(Descriptor::close);
   }
 }

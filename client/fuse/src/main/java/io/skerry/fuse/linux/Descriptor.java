@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /// A native file descriptor, not inherited by child processes.
 final class Descriptor implements AutoCloseable {
-  private static final int READ_WRITE = 2;
-  private static final int CLOSE_ON_EXEC = 02000000;
+  private static final int O_RDWR = 2;
+  private static final int O_CLOEXEC = 02000000;
 
   private static final MethodHandle OPEN = Libc.variadic("open", 2, JAVA_INT, ADDRESS, JAVA_INT);
   private static final MethodHandle CLOSE = Libc.function("close", JAVA_INT, JAVA_INT);
@@ -24,62 +24,61 @@ final class Descriptor implements AutoCloseable {
   private static final MethodHandle IOCTL =
       Libc.variadic("ioctl", 2, JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS);
 
-  private final int number;
+  private final int fd;
   private final AtomicBoolean closed = new AtomicBoolean();
 
-  Descriptor(int number) {
-    this.number = number;
+  Descriptor(int fd) {
+    this.fd = fd;
   }
 
   static Descriptor open(String path) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.state(arena);
-      int opened =
-          (int) OPEN.invokeExact(state, arena.allocateFrom(path), READ_WRITE | CLOSE_ON_EXEC);
+      MemorySegment state = Libc.allocateCallState(arena);
+      int opened = (int) OPEN.invokeExact(state, arena.allocateFrom(path), O_RDWR | O_CLOEXEC);
       if (opened < 0) {
-        throw Libc.failed(path, Libc.errno(state));
+        throw Libc.toException(path, Libc.errno(state));
       }
       return new Descriptor(opened);
     } catch (IOException e) {
       throw e;
     } catch (Throwable e) {
-      throw Libc.impossible(e);
+      throw Libc.unexpected(e);
     }
   }
 
-  int number() {
-    return number;
+  int fd() {
+    return fd;
   }
 
   /// @param state receives `errno`
   /// @return the number of bytes read, or a negative value on error
   long read(MemorySegment state, MemorySegment target) {
     try {
-      return (long) READ.invokeExact(state, number, target, target.byteSize());
+      return (long) READ.invokeExact(state, fd, target, target.byteSize());
     } catch (Throwable e) {
-      throw Libc.impossible(e);
+      throw Libc.unexpected(e);
     }
   }
 
   long write(MemorySegment state, MemorySegment source) {
     try {
-      return (long) WRITE.invokeExact(state, number, source, source.byteSize());
+      return (long) WRITE.invokeExact(state, fd, source, source.byteSize());
     } catch (Throwable e) {
-      throw Libc.impossible(e);
+      throw Libc.unexpected(e);
     }
   }
 
   /// @param argument pointer to the ioctl argument
-  void control(String what, long request, MemorySegment argument) throws IOException {
+  void ioctl(String errorContext, long request, MemorySegment argument) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.state(arena);
-      if ((int) IOCTL.invokeExact(state, number, request, argument) < 0) {
-        throw Libc.failed(what, Libc.errno(state));
+      MemorySegment state = Libc.allocateCallState(arena);
+      if ((int) IOCTL.invokeExact(state, fd, request, argument) < 0) {
+        throw Libc.toException(errorContext, Libc.errno(state));
       }
     } catch (IOException e) {
       throw e;
     } catch (Throwable e) {
-      throw Libc.impossible(e);
+      throw Libc.unexpected(e);
     }
   }
 
@@ -90,9 +89,9 @@ final class Descriptor implements AutoCloseable {
     }
     try (Arena arena = Arena.ofConfined()) {
       // Linux releases the descriptor even if close fails.
-      int _ = (int) CLOSE.invokeExact(Libc.state(arena), number);
+      int _ = (int) CLOSE.invokeExact(Libc.allocateCallState(arena), fd);
     } catch (Throwable e) {
-      throw Libc.impossible(e);
+      throw Libc.unexpected(e);
     }
   }
 }

@@ -10,10 +10,10 @@ import java.lang.foreign.ValueLayout;
 public final class FuseDevice implements FuseChannel {
   static final String PATH = "/dev/fuse";
 
-  private static final long CLONE = 0x8004e500L;
+  private static final long FUSE_DEV_IOC_CLONE = 0x8004e500L;
 
   private final Descriptor descriptor;
-  private final MemorySegment state = Libc.state(Arena.ofAuto());
+  private final MemorySegment state = Libc.allocateCallState(Arena.ofAuto());
 
   FuseDevice(Descriptor descriptor) {
     this.descriptor = descriptor;
@@ -32,7 +32,7 @@ public final class FuseDevice implements FuseChannel {
       }
       // ENOENT: the request was interrupted while being read.
       if (errno != Libc.EINTR && errno != Libc.EAGAIN && errno != Libc.ENOENT) {
-        throw Libc.failed(PATH, errno);
+        throw Libc.toException(PATH, errno);
       }
     }
   }
@@ -45,18 +45,18 @@ public final class FuseDevice implements FuseChannel {
         return false;
       }
       if (errno != Libc.EINTR) {
-        throw Libc.failed(PATH, errno);
+        throw Libc.toException(PATH, errno);
       }
     }
     return true;
   }
 
   @Override
-  public FuseChannel another() throws IOException {
+  public FuseChannel openClone() throws IOException {
     Descriptor clone = Descriptor.open(PATH);
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment source = arena.allocateFrom(ValueLayout.JAVA_INT, descriptor.number());
-      clone.control("cannot clone the FUSE device", CLONE, source);
+      MemorySegment source = arena.allocateFrom(ValueLayout.JAVA_INT, descriptor.fd());
+      clone.ioctl("cannot clone the FUSE device", FUSE_DEV_IOC_CLONE, source);
       return new FuseDevice(clone);
     } catch (IOException e) {
       clone.close();
@@ -65,12 +65,12 @@ public final class FuseDevice implements FuseChannel {
   }
 
   @Override
-  public FuseChannel shared() {
+  public FuseChannel sharedView() {
     return new FuseDevice(descriptor);
   }
 
-  int number() {
-    return descriptor.number();
+  int fd() {
+    return descriptor.fd();
   }
 
   @Override

@@ -44,12 +44,12 @@ final class Libc {
   ///
   /// @param fixedArguments number of arguments before the variadic ones
   static MethodHandle variadic(
-      String name, int first, MemoryLayout result, MemoryLayout... arguments) {
+      String name, int fixedArguments, MemoryLayout result, MemoryLayout... arguments) {
     return LINKER.downcallHandle(
         LINKER.defaultLookup().findOrThrow(name),
         descriptor(result, arguments),
         CAPTURE,
-        Linker.Option.firstVariadicArg(first));
+        Linker.Option.firstVariadicArg(fixedArguments));
   }
 
   private static FunctionDescriptor descriptor(MemoryLayout result, MemoryLayout... arguments) {
@@ -57,7 +57,7 @@ final class Libc {
   }
 
   /// Allocates the segment in which a call captures `errno`.
-  static MemorySegment state(Arena arena) {
+  static MemorySegment allocateCallState(Arena arena) {
     return arena.allocate(STATE);
   }
 
@@ -66,12 +66,12 @@ final class Libc {
   }
 
   /// Creates the exception for a failed call.
-  static IOException failed(String what, int errno) {
-    return new IOException(what + ": " + text(errno));
+  static IOException toException(String context, int errno) {
+    return new IOException(context + ": " + strerror(errno));
   }
 
   /// Wraps a throwable that `invokeExact` declares but a native call should never throw.
-  static IllegalStateException impossible(Throwable thrown) {
+  static IllegalStateException unexpected(Throwable thrown) {
     if (thrown instanceof Error error) {
       throw error;
     }
@@ -86,11 +86,11 @@ final class Libc {
                   MemoryLayout.sequenceLayout(256, ValueLayout.JAVA_BYTE)),
               ValueLayout.JAVA_INT));
 
-  private static String text(int errno) {
+  private static String strerror(int errno) {
     try {
       return ((MemorySegment) STRERROR.invokeExact(errno)).getString(0);
     } catch (Throwable e) {
-      throw impossible(e);
+      throw unexpected(e);
     }
   }
 }

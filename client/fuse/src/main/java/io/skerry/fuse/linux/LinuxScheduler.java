@@ -13,12 +13,12 @@ import java.util.concurrent.TimeUnit;
 /// Reads the kernel's tick clock and the scheduling state of other processes' threads.
 public class LinuxScheduler {
   private static final int CLOCK_MONOTONIC_COARSE = 6;
-  private static final MethodHandle CLOCK =
+  private static final MethodHandle CLOCK_GETTIME =
       Libc.function(
           "clock_gettime", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT, ValueLayout.ADDRESS);
 
   /// Works for any thread, even one hidden in `/proc`.
-  private static final MethodHandle POLICY =
+  private static final MethodHandle SCHED_GETSCHEDULER =
       Libc.function("sched_getscheduler", ValueLayout.JAVA_INT, ValueLayout.JAVA_INT);
 
   private final Path proc;
@@ -33,10 +33,11 @@ public class LinuxScheduler {
 
   /// Returns whether `/proc` is mounted, belongs to this PID namespace and reports thread CPU
   /// times.
-  public boolean showsThreads() {
-    int own = (int) ProcessHandle.current().pid();
+  public boolean hasThreadStats() {
+    int pid = (int) ProcessHandle.current().pid();
     try {
-      return proc.resolve("self").toRealPath().endsWith(Integer.toString(own)) && ranNanos(own) > 0;
+      return proc.resolve("self").toRealPath().endsWith(Integer.toString(pid))
+          && cpuTimeNanos(pid) > 0;
     } catch (IOException e) {
       return false;
     }
@@ -47,37 +48,41 @@ public class LinuxScheduler {
   public long tickNanos() {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment time = arena.allocate(ValueLayout.JAVA_LONG, 2);
-      var _ = (int) CLOCK.invokeExact(Libc.state(arena), CLOCK_MONOTONIC_COARSE, time);
+      var _ =
+          (int)
+              CLOCK_GETTIME.invokeExact(
+                  Libc.allocateCallState(arena), CLOCK_MONOTONIC_COARSE, time);
       return TimeUnit.SECONDS.toNanos(time.getAtIndex(ValueLayout.JAVA_LONG, 0))
           + time.getAtIndex(ValueLayout.JAVA_LONG, 1);
     } catch (Throwable e) {
-      throw Libc.impossible(e);
+      throw Libc.unexpected(e);
     }
   }
 
   /// Returns whether a thread may be running or waiting for a CPU. False only if it is known to be
   /// asleep or to have exited.
-  public boolean runnable(int thread) {
+  public boolean isRunnable(int thread) {
     String stat = read(thread, "stat");
     if (stat.isEmpty()) {
-      return !ended(thread);
+      return !hasExited(thread);
     }
     // the thread name may contain parentheses
-    return stat.startsWith(") R", stat.lastIndexOf(')')); 
+    return stat.startsWith(") R", stat.lastIndexOf(')'));
   }
 
   /// Returns true only if the thread definitely does not exist.
-  public boolean ended(int thread) {
+  public boolean hasExited(int thread) {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.state(arena);
-      return (int) POLICY.invokeExact(state, thread) < 0 && Libc.errno(state) == Libc.ESRCH;
+      MemorySegment state = Libc.allocateCallState(arena);
+      return (int) SCHED_GETSCHEDULER.invokeExact(state, thread) < 0
+          && Libc.errno(state) == Libc.ESRCH;
     } catch (Throwable e) {
-      throw Libc.impossible(e);
+      throw Libc.unexpected(e);
     }
   }
 
   /// Returns the CPU time consumed by a thread, or 0 if unavailable.
-  public long ranNanos(int thread) {
+  public long cpuTimeNanos(int thread) {
     String times = read(thread, "schedstat");
     return times.isEmpty() ? 0 : Long.parseLong(times, 0, times.indexOf(' '), 10);
   }

@@ -12,13 +12,13 @@ public enum MountFlag {
   /// which the kernel opens without a FUSE request.
   DEFAULT_PERMISSIONS("default_permissions");
 
-  private final String word;
+  private final String optionName;
 
-  MountFlag(String word) {
-    this.word = word;
+  MountFlag(String optionName) {
+    this.optionName = optionName;
   }
 
-  public String word() {
-    return word;
+  public String optionName() {
+    return optionName;
   }
 }

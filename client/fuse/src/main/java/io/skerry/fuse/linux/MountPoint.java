@@ -26,24 +26,24 @@ import java.util.stream.Collectors;
 /// @param dir absolute path of the mount point
 public record MountPoint(Path dir) {
   private static final String TYPE = "fuse.skerry";
-  private static final Path TABLE = Path.of("/proc/self/mountinfo");
-  private static final long COMMAND_SECONDS = 20;
-  private static final long RESPONSE_SECONDS = 5;
+  private static final Path MOUNTINFO = Path.of("/proc/self/mountinfo");
+  private static final long COMMAND_TIMEOUT_SECONDS = 20;
+  private static final long PROBE_TIMEOUT_SECONDS = 5;
 
   /// Larger values do not improve throughput, and a page fault in a mapped file reads this much.
   private static final int READ_AHEAD_KIB = 512;
 
-  private static final long READ_ONLY = 1;
-  private static final long NO_SETUID = 2;
-  private static final long NO_DEVICES = 4;
-  private static final long NO_EXEC = 8;
-  private static final int DETACH = 2;
+  private static final long MS_RDONLY = 1;
+  private static final long MS_NOSUID = 2;
+  private static final long MS_NODEV = 4;
+  private static final long MS_NOEXEC = 8;
+  private static final int MNT_DETACH = 2;
 
   private static final MethodHandle MOUNT =
       Libc.function("mount", JAVA_INT, ADDRESS, ADDRESS, ADDRESS, JAVA_LONG, ADDRESS);
   private static final MethodHandle UNMOUNT = Libc.function("umount2", JAVA_INT, ADDRESS, JAVA_INT);
   private static final MethodHandle ACCESS = Libc.function("access", JAVA_INT, ADDRESS, JAVA_INT);
-  private static final MethodHandle UID = Libc.function("geteuid", JAVA_INT);
+  private static final MethodHandle GETEUID = Libc.function("geteuid", JAVA_INT);
 
   /// Mounts the file system and returns its FUSE device.
   ///
@@ -58,32 +58,32 @@ public record MountPoint(Path dir) {
   /// Returns the effective uid of this process.
   public static int userId() {
     try (Arena arena = Arena.ofConfined()) {
-      return (int) UID.invokeExact(Libc.state(arena));
+      return (int) GETEUID.invokeExact(Libc.allocateCallState(arena));
     } catch (Throwable e) {
-      throw Libc.impossible(e);
+      throw Libc.unexpected(e);
     }
   }
 
   /// Formats the flags that are not `MS_*` bits as mount options, each preceded by a comma.
-  private static String words(Set<MountFlag> flags) {
+  private static String formatOptions(Set<MountFlag> flags) {
     return flags.stream()
         .filter(flag -> flag != MountFlag.READ_ONLY && flag != MountFlag.NO_EXEC)
         .sorted()
-        .map(flag -> ',' + flag.word())
+        .map(flag -> ',' + flag.optionName())
         .collect(Collectors.joining());
   }
 
-  private FuseDevice mountAsRoot(String source, Set<MountFlag> kinds) throws IOException {
+  private FuseDevice mountAsRoot(String source, Set<MountFlag> mountFlags) throws IOException {
     FuseDevice device = new FuseDevice(Descriptor.open(FuseDevice.PATH));
     String options =
-        "fd=" + device.number() + ",rootmode=40000,user_id=0,group_id=0" + words(kinds);
+        "fd=" + device.fd() + ",rootmode=40000,user_id=0,group_id=0" + formatOptions(mountFlags);
     long flags =
-        NO_SETUID
-            | NO_DEVICES
-            | (kinds.contains(MountFlag.READ_ONLY) ? READ_ONLY : 0)
-            | (kinds.contains(MountFlag.NO_EXEC) ? NO_EXEC : 0);
+        MS_NOSUID
+            | MS_NODEV
+            | (mountFlags.contains(MountFlag.READ_ONLY) ? MS_RDONLY : 0)
+            | (mountFlags.contains(MountFlag.NO_EXEC) ? MS_NOEXEC : 0);
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.state(arena);
+      MemorySegment state = Libc.allocateCallState(arena);
       int result =
           (int)
               MOUNT.invokeExact(
@@ -95,13 +95,13 @@ public record MountPoint(Path dir) {
                   arena.allocateFrom(options));
       if (result < 0) {
         device.close();
-        throw Libc.failed(dir + ": cannot mount", Libc.errno(state));
+        throw Libc.toException(dir + ": cannot mount", Libc.errno(state));
       }
       return device;
     } catch (IOException e) {
       throw e;
     } catch (Throwable e) {
-      throw Libc.impossible(e);
+      throw Libc.unexpected(e);
     }
   }
 
@@ -109,26 +109,29 @@ public record MountPoint(Path dir) {
     String options =
         "nosuid,nodev,subtype=skerry,fsname="
             + source.replace(",", "\\,")
-            + words(flags)
+            + formatOptions(flags)
             + (flags.contains(MountFlag.NO_EXEC) ? ",noexec" : "")
             + (flags.contains(MountFlag.READ_ONLY) ? ",ro" : ",rw");
     return new FuseDevice(FuserMount.mount(options, dir));
   }
 
   /// Returns whether a Skerry file system is mounted here, even if its process has died.
-  public boolean mounted() throws IOException {
+  public boolean isMounted() throws IOException {
     return device().isPresent();
   }
 
   /// Returns the MAJOR:MINOR device number of the topmost Skerry mount here.
   private Optional<String> device() throws IOException {
-    String wanted = escaped(dir.toString());
-    for (String line : Files.readAllLines(TABLE, StandardCharsets.ISO_8859_1).reversed()) {
-      String[] words = line.split(" ");
+    String escapedDir = escape(dir.toString());
+    for (String line : Files.readAllLines(MOUNTINFO, StandardCharsets.ISO_8859_1).reversed()) {
+      String[] fields = line.split(" ");
       // The mount point is the fifth field; the file system type follows the "-" separator.
-      int dash = List.of(words).indexOf("-");
-      if (words.length > 4 && dash > 0 && words[4].equals(wanted) && words[dash + 1].equals(TYPE)) {
-        return Optional.of(words[2]);
+      int dash = List.of(fields).indexOf("-");
+      if (fields.length > 4
+          && dash > 0
+          && fields[4].equals(escapedDir)
+          && fields[dash + 1].equals(TYPE)) {
+        return Optional.of(fields[2]);
       }
     }
     return Optional.empty();
@@ -136,7 +139,7 @@ public record MountPoint(Path dir) {
 
   /// Raises kernel read-ahead beyond what FUSE can negotiate. Best effort: requires root and a
   /// writable sysfs. Call after `FUSE_INIT`, which lowers the value.
-  public void widenReadAhead() {
+  public void increaseReadAhead() {
     try {
       Optional<String> device = device();
       if (device.isPresent()) {
@@ -149,7 +152,7 @@ public record MountPoint(Path dir) {
   }
 
   /// Encodes a path as in mountinfo: raw bytes, with whitespace and backslashes escaped in octal.
-  private static String escaped(String path) {
+  private static String escape(String path) {
     StringBuilder text = new StringBuilder();
     for (byte b : path.getBytes(StandardCharsets.UTF_8)) {
       char c = (char) (b & 0xff);
@@ -166,19 +169,19 @@ public record MountPoint(Path dir) {
   /// killed.
   ///
   /// @param log receives a warning if the watchdog is unavailable
-  public void watch(Consumer<String> log) {
+  public void startWatchdog(Consumer<String> log) {
     Watchdog.start(this, log);
   }
 
   /// Aborts the FUSE connection without unmounting. All further operations fail, and uncommitted
   /// writes may be lost.
   public void abort() throws IOException {
-    try (ConnectionAborter connection = abortSwitch()) {
+    try (ConnectionAborter connection = openAborter()) {
       connection.abort();
     }
   }
 
-  ConnectionAborter abortSwitch() throws IOException {
+  ConnectionAborter openAborter() throws IOException {
     String device = device().orElseThrow(() -> new IOException(dir + ": not mounted"));
     return ConnectionAborter.of(device.substring(device.indexOf(':') + 1));
   }
@@ -186,28 +189,30 @@ public record MountPoint(Path dir) {
   /// Returns whether there is a mount here whose process has died.
   ///
   /// @throws IOException if the mount does not respond
-  public boolean abandoned() throws IOException {
-    if (!mounted()) {
+  public boolean isStale() throws IOException {
+    if (!isMounted()) {
       return false;
     }
     return CompletableFuture.supplyAsync(
-            () -> Optional.of(disconnected()), task -> Thread.ofPlatform().daemon().start(task))
-        .completeOnTimeout(Optional.empty(), RESPONSE_SECONDS, TimeUnit.SECONDS)
+            () -> Optional.of(isDisconnected()), task -> Thread.ofPlatform().daemon().start(task))
+        .completeOnTimeout(Optional.empty(), PROBE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
         .join()
         .orElseThrow(
             () ->
                 new IOException(
                     dir
-                        + ": already mounted and not responding. The cluster may be unavailable; check `skerry health`. `skerry unmount --force` removes the mount and discards writes that were not yet closed or synced"));
+                        + ": already mounted and not responding. The cluster may be unavailable;"
+                        + " check `skerry health`. `skerry unmount --force` removes the mount and"
+                        + " discards writes that were not yet closed or synced"));
   }
 
-  private boolean disconnected() {
+  private boolean isDisconnected() {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.state(arena);
+      MemorySegment state = Libc.allocateCallState(arena);
       MemorySegment path = arena.allocateFrom(dir.toString());
       return (int) ACCESS.invokeExact(state, path, 0) < 0 && Libc.errno(state) == Libc.ENOTCONN;
     } catch (Throwable e) {
-      throw Libc.impossible(e);
+      throw Libc.unexpected(e);
     }
   }
 
@@ -224,18 +229,18 @@ public record MountPoint(Path dir) {
 
   private void unmountAsRoot(boolean lazily) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment state = Libc.state(arena);
+      MemorySegment state = Libc.allocateCallState(arena);
       MemorySegment path = arena.allocateFrom(dir.toString());
-      if ((int) UNMOUNT.invokeExact(state, path, lazily ? DETACH : 0) < 0) {
+      if ((int) UNMOUNT.invokeExact(state, path, lazily ? MNT_DETACH : 0) < 0) {
         int errno = Libc.errno(state);
         throw errno == Libc.EINVAL
             ? new IOException(dir + ": not mounted")
-            : Libc.failed(dir.toString(), errno);
+            : Libc.toException(dir.toString(), errno);
       }
     } catch (IOException e) {
       throw e;
     } catch (Throwable e) {
-      throw Libc.impossible(e);
+      throw Libc.unexpected(e);
     }
   }
 
@@ -248,11 +253,11 @@ public record MountPoint(Path dir) {
     command.add(dir.toString());
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     process.getOutputStream().close();
-    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     try {
-      if (!process.waitFor(COMMAND_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
+      if (!process.waitFor(COMMAND_TIMEOUT_SECONDS, TimeUnit.SECONDS) || process.exitValue() != 0) {
         process.destroyForcibly();
-        throw new IOException(dir + ": " + said.strip());
+        throw new IOException(dir + ": " + output.strip());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -12,23 +12,23 @@ import java.util.function.LongSupplier;
 
 /// Reads the caller's supplementary groups from `/proc`, since FUSE requests do not include them.
 /// This costs more than most requests, so the result is cached briefly for threads without
-/// `CAP_SETGID` (ADR 0031).
+/// `CAP_SETGID` (ADR 0007).
 public final class ProcessGroups {
   /// Short, because groups can also change through setuid programs, and thread IDs are reused.
-  private static final long KEPT_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long CACHE_TTL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   private static final long CAP_SETGID = 1L << 6;
 
   /// Size of the direct-mapped cache, indexed by thread ID.
-  private static final int PLACES = 1_024;
+  private static final int CACHE_SLOTS = 1_024;
 
-  private final AtomicReferenceArray<Kept> kept = new AtomicReferenceArray<>(PLACES);
+  private final AtomicReferenceArray<CacheEntry> cache = new AtomicReferenceArray<>(CACHE_SLOTS);
   private final Path proc;
   private final LongSupplier nanoClock;
 
   private record Caller(int thread, int uid, int gid) {}
 
-  private record Kept(Caller caller, long readNanos, List<Integer> groups) {}
+  private record CacheEntry(Caller caller, long readNanos, List<Integer> groups) {}
 
   public ProcessGroups() {
     this(Path.of("/proc"), System::nanoTime);
@@ -47,16 +47,18 @@ public final class ProcessGroups {
     }
     Caller caller = new Caller(thread, uid, gid);
     long now = nanoClock.getAsLong();
-    Kept last = kept.get(thread % PLACES);
-    if (last != null && last.caller.equals(caller) && now - last.readNanos < KEPT_NANOS) {
-      return last.groups;
+    CacheEntry cached = cache.get(thread % CACHE_SLOTS);
+    if (cached != null
+        && cached.caller.equals(caller)
+        && now - cached.readNanos < CACHE_TTL_NANOS) {
+      return cached.groups;
     }
     try {
       String status =
           Files.readString(proc.resolve(thread + "/status"), StandardCharsets.ISO_8859_1);
       List<Integer> groups = groups(status);
-      if (!mayChangeThem(status)) {
-        kept.set(thread % PLACES, new Kept(caller, now, groups));
+      if (!canSetGroups(status)) {
+        cache.set(thread % CACHE_SLOTS, new CacheEntry(caller, now, groups));
       }
       return groups;
     } catch (IOException e) {
@@ -64,14 +66,14 @@ public final class ProcessGroups {
     }
   }
 
-  private static boolean mayChangeThem(String status) {
+  private static boolean canSetGroups(String status) {
     String permitted = field(status, "CapPrm");
     return permitted.isEmpty() || (Long.parseUnsignedLong(permitted, 16) & CAP_SETGID) != 0;
   }
 
   private static List<Integer> groups(String status) {
     return Arrays.stream(field(status, "Groups").split(" "))
-        .filter(word -> !word.isEmpty())
+        .filter(token -> !token.isEmpty())
         .map(Long::parseLong)
         .filter(gid -> gid <= Integer.MAX_VALUE)
         .map(Long::intValue)
@@ -82,9 +84,9 @@ public final class ProcessGroups {
   /// appears earlier in the file, and the kernel escapes LF in it but not CR.
   private static String field(String status, String name) {
     String label = '\n' + name + ':';
-    int at = status.indexOf(label);
-    return at < 0
+    int index = status.indexOf(label);
+    return index < 0
         ? ""
-        : status.substring(at + label.length(), status.indexOf('\n', at + 1)).strip();
+        : status.substring(index + label.length(), status.indexOf('\n', index + 1)).strip();
   }
 }

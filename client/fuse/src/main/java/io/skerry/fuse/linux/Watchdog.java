@@ -7,11 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/// Runs an idle shell that aborts the FUSE connection when this process dies (ADR 0140). The kernel
+/// Runs an idle shell that aborts the FUSE connection when this process dies (ADR 0029). The kernel
 /// aborts it only after the last thread exits, but a thread that is invalidating pages may sleep
 /// uninterruptibly on a request that will never get a reply.
 final class Watchdog {
-  private static final long START_SECONDS = 10;
+  private static final long START_TIMEOUT_SECONDS = 10;
 
   /// Standard output is the connection's `abort` file. SIGUSR1 arrives when the parent thread dies,
   /// whereas standard input closes only with the last thread. Other signals are ignored because
@@ -34,36 +34,37 @@ final class Watchdog {
   private Watchdog() {}
 
   /// Returns once the watchdog is running or its failure has been logged.
-  static void start(MountPoint point, Consumer<String> log) {
-    CompletableFuture<Boolean> tried = new CompletableFuture<>();
+  static void start(MountPoint mountPoint, Consumer<String> log) {
+    CompletableFuture<Boolean> startup = new CompletableFuture<>();
     Thread.ofPlatform()
         .name("fuse-watchdog")
         .daemon()
         .start(
             () -> {
               log.accept(
-                  "watchdog unavailable; if this process is killed, applications may hang until a forced unmount: "
-                      + watch(point, tried));
-              tried.complete(true);
+                  "watchdog unavailable; if this process is killed, applications may hang until a"
+                      + " forced unmount: "
+                      + runShell(mountPoint, startup));
+              startup.complete(true);
             });
-    tried.completeOnTimeout(false, START_SECONDS, TimeUnit.SECONDS).join();
+    startup.completeOnTimeout(false, START_TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
   }
 
   /// Starts the shell and blocks until it exits.
   ///
   /// @return the reason why the watchdog is not running
-  private static String watch(MountPoint point, CompletableFuture<Boolean> watching) {
+  private static String runShell(MountPoint mountPoint, CompletableFuture<Boolean> startup) {
     try {
       Process shell;
-      try (ConnectionAborter abort = point.abortSwitch()) {
-        shell = new ProcessBuilder(COMMAND).redirectOutput(abort.file().toFile()).start();
+      try (ConnectionAborter aborter = mountPoint.openAborter()) {
+        shell = new ProcessBuilder(COMMAND).redirectOutput(aborter.file().toFile()).start();
       }
-      String said = new String(shell.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (!said.isEmpty()) {
+      String stderr = new String(shell.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
+      if (!stderr.isEmpty()) {
         shell.destroyForcibly().waitFor();
-        return said.strip();
+        return stderr.strip();
       }
-      watching.complete(true);
+      startup.complete(true);
       return "exited with status " + shell.waitFor();
     } catch (IOException e) {
       return String.valueOf(e.getMessage());

@@ -25,11 +25,11 @@ final class AttributeOperations {
 
   private static final int WRITE = 2;
 
-  private final RequestContext surface;
+  private final RequestContext context;
   private final ContentOperations contents;
 
-  AttributeOperations(RequestContext surface, ContentOperations contents) {
-    this.surface = surface;
+  AttributeOperations(RequestContext context, ContentOperations contents) {
+    this.context = context;
     this.contents = contents;
   }
 
@@ -37,82 +37,90 @@ final class AttributeOperations {
   /// open or be a working directory.
   void get(Node node, int thread, Reply reply) throws SkerryException, FuseException {
     try {
-      LeasedStatus found = surface.kept(node);
-      surface.allow(node, found, reply);
-      reply.known(surface.attributes(node, found.status()));
+      LeasedStatus found = context.leasedStatus(node);
+      context.allowAttributeCaching(node, found, reply);
+      reply.attributesWithTimeout(context.attributes(node, found.status()));
       // The kernel ignores the size in a reply that races with an invalidation, and repeats GETATTR
       // at the next read. Skip the invalidation for the file's only user, whose open drops the
       // pages before it reads.
-      if (surface.opened().handles(node) != 1 || !node.pages().endIsOf(thread)) {
-        surface.sizeIsTold(node, reply);
+      if (context.openFiles().handleCount(node) != 1 || !node.pages().isEofThread(thread)) {
+        context.invalidateStaleEof(node, reply);
       }
     } catch (SkerryException e) {
-      boolean gone = e.errorCode() == ErrorCode.STALE || e.errorCode() == ErrorCode.NOT_FOUND;
-      reply.known(node.told().filter(_ -> gone).orElseThrow(() -> e).unlinked());
+      boolean deleted = e.errorCode() == ErrorCode.STALE || e.errorCode() == ErrorCode.NOT_FOUND;
+      reply.attributesWithTimeout(
+          node.reportedAttributes().filter(_ -> deleted).orElseThrow(() -> e).unlinked());
     } catch (FuseException e) {
-      reply.known(
-          node.told().filter(_ -> e.errno() == Errno.ESTALE).orElseThrow(() -> e).unlinked());
+      reply.attributesWithTimeout(
+          node.reportedAttributes()
+              .filter(_ -> e.errno() == Errno.ESTALE)
+              .orElseThrow(() -> e)
+              .unlinked());
     }
   }
 
-  void set(Node node, SetAttributes wanted, Reply reply) throws SkerryException, FuseException {
-    if (wanted.mode().isPresent() && node.type() == FileType.SYMBOLIC_LINK) {
+  void set(Node node, SetAttributes requested, Reply reply) throws SkerryException, FuseException {
+    if (requested.mode().isPresent() && node.type() == FileType.SYMBOLIC_LINK) {
       throw new FuseException(Errno.EOPNOTSUPP, "a symbolic link has no mode");
     }
-    OptionalInt mode = wanted.mode().stream().map(bits -> bits & Modes.PERMISSIONS).findFirst();
-    TimestampUpdate times = TimestampUpdate.of(wanted);
-    Optional<OpenedFile> file = surface.opened().of(node);
+    OptionalInt mode = requested.mode().stream().map(bits -> bits & Modes.PERMISSIONS).findFirst();
+    TimestampUpdate times = TimestampUpdate.of(requested);
+    Optional<OpenedFile> file = context.openFiles().find(node);
     // Commit first; a later commit would overwrite the timestamps.
-    CommitAttributes given = times.given(mode);
-    Optional<FileStatus> seen =
-        file.isPresent() ? file.get().commit(surface.files(), given) : Optional.empty();
-    boolean got = seen.isPresent();
-    String path = surface.pathToChange(node);
-    if (wanted.size().isPresent()) {
-      seen = Optional.of(cut(node, path, wanted));
+    CommitAttributes commitAttributes = times.toCommitAttributes(mode);
+    Optional<FileStatus> latest =
+        file.isPresent() ? file.get().commit(context.files(), commitAttributes) : Optional.empty();
+    boolean appliedByCommit = latest.isPresent();
+    String path = context.pathForUpdate(node);
+    if (requested.size().isPresent()) {
+      latest = Optional.of(truncate(node, path, requested));
     }
-    if (wanted.uid().isPresent() || wanted.gid().isPresent()) {
-      Optional<String> owner = number(wanted.uid());
-      seen =
-          Optional.of(surface.files().setOwner(path, owner, number(wanted.gid()), LinkPolicy.KEEP));
+    if (requested.uid().isPresent() || requested.gid().isPresent()) {
+      Optional<String> owner = formatId(requested.uid());
+      latest =
+          Optional.of(
+              context
+                  .files()
+                  .setOwner(path, owner, formatId(requested.gid()), LinkPolicy.NO_FOLLOW));
     }
-    if (mode.isPresent() && !(got && seen.get().mode() == mode.getAsInt())) {
-      seen = Optional.of(surface.files().setMode(path, mode.getAsInt()));
+    if (mode.isPresent() && !(appliedByCommit && latest.get().mode() == mode.getAsInt())) {
+      latest = Optional.of(context.files().setMode(path, mode.getAsInt()));
     }
-    if (!times.none() && (times.now() || !got || !given.in(seen.get()))) {
-      seen = Optional.of(setTimes(node, path, times));
+    if (!times.isEmpty()
+        && (times.now() || !appliedByCommit || !commitAttributes.matches(latest.get()))) {
+      latest = Optional.of(setTimes(node, path, times));
     }
-    FileStatus status = seen.isPresent() ? seen.get() : surface.status(node);
+    FileStatus status = latest.isPresent() ? latest.get() : context.status(node);
     if (status.inode() != node.inode()) {
       throw new FuseException(Errno.ESTALE);
     }
-    file.ifPresent(open -> open.noticed(status));
-    reply.known(surface.attributes(node, status));
+    file.ifPresent(open -> open.updateStatus(status));
+    reply.attributesWithTimeout(context.attributes(node, status));
   }
 
-  private FileStatus cut(Node node, String path, SetAttributes wanted)
+  private FileStatus truncate(Node node, String path, SetAttributes requested)
       throws SkerryException, FuseException {
-    long size = wanted.size().orElseThrow();
+    long size = requested.size().orElseThrow();
     if (node.type() == FileType.DIRECTORY) {
       throw new FuseException(Errno.EISDIR);
     }
     if (node.type() != FileType.REGULAR || size < 0) {
       throw new FuseException(Errno.EINVAL);
     }
-    Optional<OpenedFile> file = surface.opened().of(node);
+    Optional<OpenedFile> file = context.openFiles().find(node);
     if (file.isEmpty()) {
-      return surface.files().truncate(path, size);
+      return context.files().truncate(path, size);
     }
-    if (contents.writes(wanted.handle())) {
-      return contents.truncate(wanted.handle().orElseThrow(), size);
+    if (contents.writes(requested.handle())) {
+      return contents.truncate(requested.handle().orElseThrow(), size);
     }
     // Another handle being open for writing does not authorize this caller.
-    FileStatus allowed = surface.files().access(path, WRITE);
-    file.get().noticed(allowed);
-    return surface.files().truncate(path, size);
+    FileStatus status = context.files().access(path, WRITE);
+    file.get().updateStatus(status);
+    return context.files().truncate(path, size);
   }
 
-  private static Optional<String> number(OptionalInt id) {
+  private static Optional<String> formatId(OptionalInt id) {
     return id.isPresent() ? Optional.of(Integer.toUnsignedString(id.getAsInt())) : Optional.empty();
   }
 
@@ -120,24 +128,24 @@ final class AttributeOperations {
       throws SkerryException {
     if (times.now() && node.type() != FileType.SYMBOLIC_LINK) {
       // touch needs only write permission and uses the cluster's clock.
-      return surface.files().touch(path);
+      return context.files().touch(path);
     }
-    return surface.files().setTimes(path, times.atime(), times.mtime(), LinkPolicy.KEEP);
+    return context.files().setTimes(path, times.atime(), times.mtime(), LinkPolicy.NO_FOLLOW);
   }
 
   void access(Node node, Operation.Access access) throws SkerryException, FuseException {
-    int wanted = access.rights() & 7;
-    FileStatus found = surface.files().access(surface.path(node), wanted);
+    int requested = access.mask() & 7;
+    FileStatus found = context.files().access(context.path(node), requested);
     if (found.inode() != node.inode()) {
       throw new FuseException(Errno.ESTALE);
     }
   }
 
   /// Reports the capacity and free space of the namespace.
-  void room(Reply reply) throws SkerryException, FuseException {
+  void statfs(Reply reply) throws SkerryException, FuseException {
     SpaceStatus space =
-        surface.files().space(surface.nodes().path(surface.nodes().node(NodeTable.ROOT)));
-    reply.room(
+        context.files().space(context.nodes().path(context.nodes().node(NodeTable.ROOT)));
+    reply.statfs(
         space.contentCapacityBytes() / BLOCK_BYTES,
         space.contentFreeBytes() / BLOCK_BYTES,
         space.inodes(),

@@ -22,29 +22,29 @@ import java.util.concurrent.ConcurrentHashMap;
 /// superuser. Otherwise root is squashed to `nobody`.
 public final class CallerFileSystems {
   private static final PosixUser NOBODY = new PosixUser(65_534, 65_534, List.of());
-  private static final int ROOT = 0;
+  private static final int ROOT_UID = 0;
 
   /// The cache is cleared at this size; views are cheap to recreate.
-  private static final int MAX_KEPT = 1_000;
+  private static final int MAX_CACHED_VIEWS = 1_000;
 
-  private final FileSystem own;
-  private final Optional<Everybody> everybody;
+  private final FileSystem mountFiles;
+  private final Optional<MultiUserSettings> multiUser;
   private final ProcessGroups groups = new ProcessGroups();
-  private final Map<PosixUser, FileSystem> kept = new ConcurrentHashMap<>();
+  private final Map<PosixUser, FileSystem> views = new ConcurrentHashMap<>();
 
   /// Settings of multi-user mode.
   ///
   /// @param mountOwnerUid uid of the user that created the mount
-  private record Everybody(int mounter, boolean superuser) {}
+  private record MultiUserSettings(int mountOwnerUid, boolean superuser) {}
 
-  private CallerFileSystems(FileSystem own, Optional<Everybody> everybody) {
-    this.own = own;
-    this.everybody = everybody;
+  private CallerFileSystems(FileSystem mountFiles, Optional<MultiUserSettings> multiUser) {
+    this.mountFiles = mountFiles;
+    this.multiUser = multiUser;
   }
 
   /// Runs all requests as the connection's identity.
-  public static CallerFileSystems allAsOne(FileSystem own) {
-    return new CallerFileSystems(own, Optional.empty());
+  public static CallerFileSystems singleUser(FileSystem mountFiles) {
+    return new CallerFileSystems(mountFiles, Optional.empty());
   }
 
   /// Runs each request as its caller.
@@ -52,41 +52,44 @@ public final class CallerFileSystems {
   /// @param mountOwnerUid uid of the user that creates the mount
   /// @throws SkerryException NOT_PERMITTED if the connection's identity may not impersonate any
   ///   user
-  public static CallerFileSystems each(Skerry skerry, int mounter) throws SkerryException {
+  public static CallerFileSystems multiUser(Skerry skerry, int mountOwnerUid)
+      throws SkerryException {
     UserAccount user = skerry.cluster().whoAmI();
-    boolean superuser = user.role().equals(Role.ADMIN.word());
-    if (!superuser && user.actsFor().isEmpty()) {
+    boolean superuser = user.role().equals(Role.ADMIN.label());
+    if (!superuser && user.impersonationRanges().isEmpty()) {
       throw new SkerryException(
           ErrorCode.NOT_PERMITTED,
           user.name(),
           user.name()
-              + ": allow_other requires permission to impersonate users; an administrator can grant it with: skerry user impersonate "
+              + ": allow_other requires permission to impersonate users; an administrator can grant"
+              + " it with: skerry user impersonate "
               + user.name()
               + " USERS");
     }
-    return new CallerFileSystems(skerry.files(), Optional.of(new Everybody(mounter, superuser)));
+    return new CallerFileSystems(
+        skerry.files(), Optional.of(new MultiUserSettings(mountOwnerUid, superuser)));
   }
 
   /// Returns whether all callers have the same permissions.
-  boolean alike() {
-    return everybody.isEmpty();
+  boolean isSingleUser() {
+    return multiUser.isEmpty();
   }
 
   /// Returns whether `files` is the view of the connection's own identity.
-  boolean own(FileSystem files) {
-    return files == own;
+  boolean isMountIdentity(FileSystem files) {
+    return files == mountFiles;
   }
 
   /// Returns the view for the caller of a request.
   FileSystem files(RequestHeader header) {
-    if (everybody.isEmpty()) {
-      return own;
+    if (multiUser.isEmpty()) {
+      return mountFiles;
     }
-    if (header.uid() == ROOT) {
-      return everybody.get().superuser() ? own : files(NOBODY);
+    if (header.uid() == ROOT_UID) {
+      return multiUser.get().superuser() ? mountFiles : files(NOBODY);
     }
-    if (header.uid() == everybody.get().mounter()) {
-      return own;
+    if (header.uid() == multiUser.get().mountOwnerUid()) {
+      return mountFiles;
     }
     // The cluster does not support IDs of 2^31 and above.
     int gid = header.gid() < 0 ? NOBODY.gid() : header.gid();
@@ -97,9 +100,9 @@ public final class CallerFileSystems {
   }
 
   private FileSystem files(PosixUser user) {
-    if (kept.size() >= MAX_KEPT) {
-      kept.clear();
+    if (views.size() >= MAX_CACHED_VIEWS) {
+      views.clear();
     }
-    return kept.computeIfAbsent(user, own::actingFor);
+    return views.computeIfAbsent(user, mountFiles::impersonate);
   }
 }

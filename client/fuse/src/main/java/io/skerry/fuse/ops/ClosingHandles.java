@@ -16,18 +16,19 @@ final class ClosingHandles {
   private final long timeoutNanos;
   private final Map<Long, Closing> byHandle = new ConcurrentHashMap<>();
 
-  private record Closing(long node, long untilNanos, CountDownLatch released) {}
+  private record Closing(long node, long deadlineNanos, CountDownLatch released) {}
 
   /// @param timeout how long after `close` to wait for the RELEASE
   ClosingHandles(Duration timeout) {
     this.timeoutNanos = timeout.toNanos();
   }
 
-  void closed(long handle, long node) {
-    long until = System.nanoTime() + timeoutNanos;
+  void onClose(long handle, long node) {
+    long deadline = System.nanoTime() + timeoutNanos;
     byHandle.compute(
         handle,
-        (_, old) -> new Closing(node, until, old == null ? new CountDownLatch(1) : old.released()));
+        (_, old) ->
+            new Closing(node, deadline, old == null ? new CountDownLatch(1) : old.released()));
   }
 
   /// Signals that the handle's locks have been released.
@@ -39,27 +40,27 @@ final class ClosingHandles {
   }
 
   /// Returns whether another handle on the node may be about to be released.
-  boolean any(long node, long ownHandle) {
-    return !others(node, ownHandle).isEmpty();
+  boolean hasPending(long node, long callerHandle) {
+    return !others(node, callerHandle).isEmpty();
   }
 
-  private List<Closing> others(long node, long ownHandle) {
+  private List<Closing> others(long node, long callerHandle) {
     long now = System.nanoTime();
     return byHandle.entrySet().stream()
-        .filter(other -> other.getKey() != ownHandle)
+        .filter(other -> other.getKey() != callerHandle)
         .map(Map.Entry::getValue)
-        .filter(closing -> closing.node() == node && closing.untilNanos() - now > 0)
+        .filter(closing -> closing.node() == node && closing.deadlineNanos() - now > 0)
         .toList();
   }
 
   /// Waits until the node's other closing handles are released or time out.
-  void await(long node, long ownHandle) {
+  void await(long node, long callerHandle) {
     try {
-      for (Closing closing : others(node, ownHandle)) {
+      for (Closing closing : others(node, callerHandle)) {
         var _ =
             closing
                 .released()
-                .await(closing.untilNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+                .await(closing.deadlineNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -41,28 +41,28 @@ final class ContentOperations {
   /// file's monitor.
   private static final Duration RELEASE_TIMEOUT = Duration.ofMillis(100);
 
-  private final OpenedFiles opened;
-  private final Prefetcher ahead;
-  private final EstaleRetryPins tries;
+  private final OpenedFiles openFiles;
+  private final Prefetcher prefetcher;
+  private final EstaleRetryPins retryPins;
   private final LockOperations locks = new LockOperations();
   private final ClosingHandles closing = new ClosingHandles(RELEASE_TIMEOUT);
   private final Map<Long, Handle> handles = new ConcurrentHashMap<>();
 
   /// Callbacks, by handle, to run once the kernel has invalidated the file's pages. It does so
   /// before `open` returns, so the first request on the handle proves completion.
-  private final Map<Long, Runnable> dropping = new ConcurrentHashMap<>();
+  private final Map<Long, Runnable> pendingInvalidations = new ConcurrentHashMap<>();
 
   private final AtomicLong lastHandle = new AtomicLong();
-  private volatile boolean mapsDirectHandles;
+  private volatile boolean directIoMmap;
 
-  ContentOperations(OpenedFiles opened, Prefetcher ahead, EstaleRetryPins tries) {
-    this.opened = opened;
-    this.ahead = ahead;
-    this.tries = tries;
+  ContentOperations(OpenedFiles openFiles, Prefetcher prefetcher, EstaleRetryPins retryPins) {
+    this.openFiles = openFiles;
+    this.prefetcher = prefetcher;
+    this.retryPins = retryPins;
   }
 
-  void begin(boolean mapsDirect) {
-    mapsDirectHandles = mapsDirect;
+  void init(boolean directIoMmapSupported) {
+    directIoMmap = directIoMmapSupported;
   }
 
   /// A FUSE file handle, corresponding to one open file description.
@@ -77,120 +77,129 @@ final class ContentOperations {
       Optional<ReadPermission> reads,
       boolean writes,
       boolean direct,
-      int failures,
-      Set<Locker> lockers) {
-    static Handle of(OpenedFile file, FileSystem as, boolean reads, boolean writes, int flags) {
+      int failuresAtOpen,
+      Set<LockOwner> lockOwners) {
+    static Handle of(
+        OpenedFile file, FileSystem userFiles, boolean reads, boolean writes, int flags) {
       // Appends bypass the page cache: their offset depends on other clients' appends.
       boolean direct = writes && (flags & OpenFlags.APPEND) != 0;
-      Optional<ReadPermission> right =
-          reads ? Optional.of(new ReadPermission(file, as)) : Optional.empty();
+      Optional<ReadPermission> permission =
+          reads ? Optional.of(new ReadPermission(file, userFiles)) : Optional.empty();
       return new Handle(
-          file, as, right, writes, direct, file.failures(), ConcurrentHashMap.newKeySet());
+          file,
+          userFiles,
+          permission,
+          writes,
+          direct,
+          file.failureCount(),
+          ConcurrentHashMap.newKeySet());
     }
 
     /// Returns 1 if this handle permits a writable mapping, otherwise 0.
-    int mappers() {
+    int mappableCount() {
       return reads.isPresent() && writes ? 1 : 0;
     }
 
-    void requireReads() throws SkerryException, FuseException {
+    void requireReadable() throws SkerryException, FuseException {
       reads.orElseThrow(() -> new FuseException(Errno.EBADF)).require();
     }
 
     /// Commits, and reports any writes lost since this handle was opened.
     void commit() throws SkerryException {
-      file.commitFor(failures);
+      file.commitAndCheckErrors(failuresAtOpen);
     }
   }
 
-  private record Locker(LockSpec.Kind kind, long owner) {}
+  private record LockOwner(LockSpec.Kind kind, long owner) {}
 
-  private Handle handle(long number) throws FuseException {
-    Handle handle = handles.get(number);
+  private Handle handle(long handleId) throws FuseException {
+    Handle handle = handles.get(handleId);
     if (handle == null) {
       throw new FuseException(Errno.EBADF);
     }
-    Optional.ofNullable(dropping.remove(number)).ifPresent(Runnable::run);
+    Optional.ofNullable(pendingInvalidations.remove(handleId)).ifPresent(Runnable::run);
     return handle;
   }
 
   /// Returns whether the handle exists and is open for writing.
-  boolean writes(OptionalLong number) {
-    Handle handle = number.isPresent() ? handles.get(number.getAsLong()) : null;
+  boolean writes(OptionalLong handleId) {
+    Handle handle = handleId.isPresent() ? handles.get(handleId.getAsLong()) : null;
     return handle != null && handle.writes();
   }
 
-  void open(RequestContext surface, Node node, Operation.Open open, int thread, Reply reply)
+  void open(RequestContext context, Node node, Operation.Open open, int thread, Reply reply)
       throws SkerryException, FuseException {
     if (node.type() != FileType.REGULAR) {
       throw new FuseException(node.type() == FileType.DIRECTORY ? Errno.EISDIR : Errno.ENXIO);
     }
-    boolean reads = (open.flags() & OpenFlags.ACCESS) != OpenFlags.WRITE_ONLY;
-    boolean writes = (open.flags() & OpenFlags.ACCESS) != OpenFlags.READ_ONLY;
+    boolean reads = (open.flags() & OpenFlags.ACCESS_MODE) != OpenFlags.WRITE_ONLY;
+    boolean writes = (open.flags() & OpenFlags.ACCESS_MODE) != OpenFlags.READ_ONLY;
     if ((open.flags() & OpenFlags.EXECUTE) != 0) {
       // The kernel checks only that some execute bit is set.
-      var _ = surface.files().access(surface.path(node), EXECUTE);
+      var _ = context.files().access(context.path(node), EXECUTE);
     }
     if (!writes) {
-      ahead.opens(surface.files(), node);
+      prefetcher.beforeOpen(context.files(), node);
     }
     String path =
-        tries.holds(thread, node) ? surface.path(node) : opened.path(surface.files(), node);
-    OpenedFile file = opened.open(surface.files(), node, path, reads, writes);
-    Handle handle = Handle.of(file, surface.files(), reads, writes, open.flags());
-    answer(handle, thread, reply);
-    if (handle.mappers() > 0 && file.hasHoles()) {
+        retryPins.isPinned(thread, node)
+            ? context.path(node)
+            : openFiles.path(context.files(), node);
+    OpenedFile file = openFiles.open(context.files(), node, path, reads, writes);
+    Handle handle = Handle.of(file, context.files(), reads, writes, open.flags());
+    replyOpened(handle, thread, reply);
+    if (handle.mappableCount() > 0 && file.hasHoles()) {
       // the cached block count may show holes that a mapping fills
-      reply.outdateAttributes(node.id()); 
+      reply.invalidateAttributesFirst(node.id());
     }
   }
 
-  private void answer(Handle handle, int thread, Reply reply) {
-    long number = lastHandle.incrementAndGet();
-    handles.put(number, handle);
-    handle.file().node().addMappers(handle.mappers());
+  private void replyOpened(Handle handle, int thread, Reply reply) {
+    long handleId = lastHandle.incrementAndGet();
+    handles.put(handleId, handle);
+    handle.file().node().addMappableHandles(handle.mappableCount());
     // Under contention the kernel may miss a size increase and report end of file too early.
     boolean direct =
-        handle.direct() || (mapsDirectHandles && !handle.writes() && handle.file().contended());
-    Optional<Runnable> drop =
-        direct ? Optional.empty() : handle.file().node().pages().dropAtOpen(thread);
-    drop.ifPresent(done -> dropping.put(number, done));
-    int kept = drop.isEmpty() ? OpenFlags.KEEP_PAGES : 0;
-    reply.opened(number, direct ? kept | OpenFlags.DIRECT : kept);
+        handle.direct() || (directIoMmap && !handle.writes() && handle.file().isContended());
+    Optional<Runnable> invalidation =
+        direct ? Optional.empty() : handle.file().node().pages().invalidateOnOpen(thread);
+    invalidation.ifPresent(done -> pendingInvalidations.put(handleId, done));
+    int cacheFlag = invalidation.isEmpty() ? OpenFlags.FOPEN_KEEP_CACHE : 0;
+    reply.opened(handleId, direct ? cacheFlag | OpenFlags.FOPEN_DIRECT_IO : cacheFlag);
   }
 
-  void create(RequestContext surface, Node parent, Operation.Create create, int thread, Reply reply)
+  void create(RequestContext context, Node parent, Operation.Create create, int thread, Reply reply)
       throws SkerryException, FuseException {
-    String path = surface.nodes().path(parent, create.name());
+    String path = context.nodes().path(parent, create.name());
     CreateOptions options =
         CreateOptions.defaults()
             .withMode(create.mode() & Modes.PERMISSIONS)
             .withUmask(NameOperations.umask(create.umask()));
-    boolean reads = (create.flags() & OpenFlags.ACCESS) != OpenFlags.WRITE_ONLY;
+    boolean reads = (create.flags() & OpenFlags.ACCESS_MODE) != OpenFlags.WRITE_ONLY;
     FileEditor editor;
     try {
-      editor = surface.files().edit(path, options);
+      editor = context.files().edit(path, options);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.ALREADY_EXISTS
           || (create.flags() & OpenFlags.EXCLUSIVE) != 0) {
         throw e;
       }
-      editor = appeared(surface.files(), path, options, reads);
+      editor = openConcurrentlyCreated(context.files(), path, options, reads);
     }
     FileStatus status = editor.status();
-    Node node = surface.nodes().lookedUp(parent, create.name(), status);
-    OpenedFile file = opened.created(surface.files(), node, editor);
+    Node node = context.nodes().recordLookup(parent, create.name(), status);
+    OpenedFile file = openFiles.registerCreated(context.files(), node, editor);
     if ((create.flags() & OpenFlags.TRUNCATE) != 0 && status.size() > 0) {
       // Another client created the file after the kernel's lookup.
-      file.truncate(surface.files(), 0);
+      file.truncate(context.files(), 0);
     }
-    reply.entry(node.id(), surface.attributes(node, status));
-    answer(Handle.of(file, surface.files(), reads, true, create.flags()), thread, reply);
+    reply.entry(node.id(), context.attributes(node, status));
+    replyOpened(Handle.of(file, context.files(), reads, true, create.flags()), thread, reply);
   }
 
   /// Opens a file that was created after the kernel's lookup. For a symbolic link, returns ESTALE
   /// so that the kernel repeats the lookup and resolves the link itself.
-  private static FileEditor appeared(
+  private static FileEditor openConcurrentlyCreated(
       FileSystem files, String path, CreateOptions options, boolean reads)
       throws SkerryException, FuseException {
     FileEditor editor;
@@ -204,7 +213,7 @@ final class ContentOperations {
     }
     try {
       if (reads) {
-        var _ = files.access(editor.byNumber(), READ);
+        var _ = files.access(editor.inodePath(), READ);
       }
       return editor;
     } catch (SkerryException e) {
@@ -215,22 +224,22 @@ final class ContentOperations {
 
   void read(Operation.Read read, int thread, Reply reply) throws SkerryException, FuseException {
     Handle handle = handle(read.handle());
-    MemorySegment target = reply.unfilled(Math.min(read.size(), MAX_READ_BYTES));
+    MemorySegment target = reply.reserve(Math.min(read.size(), MAX_READ_BYTES));
     if (read.direct()) {
-      reply.filled(read(handle, read.offset(), target, _ -> {}));
+      reply.advance(read(handle, read.offset(), target, _ -> {}));
       return;
     }
     Range range = new Range(read.offset(), read.offset() + target.byteSize());
-    try (PageCacheState.Fill fill = handle.file().node().pages().fill(range, thread)) {
-      reply.filled(read(handle, read.offset(), target, fill::answered));
+    try (PageCacheState.Fill fill = handle.file().node().pages().beginFill(range, thread)) {
+      reply.advance(read(handle, read.offset(), target, fill::markServed));
     }
   }
 
-  private int read(Handle handle, long position, MemorySegment target, LongConsumer sized)
+  private int read(Handle handle, long position, MemorySegment target, LongConsumer sizeListener)
       throws SkerryException, FuseException {
-    handle.requireReads();
-    locks.require(handle.file());
-    return handle.file().read(position, target, sized);
+    handle.requireReadable();
+    locks.requireNotLost(handle.file());
+    return handle.file().read(position, target, sizeListener);
   }
 
   void write(Operation.Write write, int thread, Reply reply) throws SkerryException, FuseException {
@@ -238,30 +247,30 @@ final class ContentOperations {
     if (!handle.writes()) {
       throw new FuseException(Errno.EBADF);
     }
-    locks.require(handle.file());
+    locks.requireNotLost(handle.file());
     handle.file().write(handle.opener(), write, thread);
     // The kernel guarantees a following FSYNC only for writes that went through the page cache.
     if (write.sync() && (handle.direct() || write.uncached())) {
       handle.commit();
     }
     Node node = handle.file().node();
-    if (write.append() && handle.direct() && node.pages().endIsOld()) {
-      reply.dropFirst(node.id(), node.pages()::dropEnd);
+    if (write.append() && handle.direct() && node.pages().hasStaleEof()) {
+      reply.invalidatePagesFirst(node.id(), node.pages()::invalidateEof);
     }
     reply.int32((int) write.data().byteSize()).int32(0);
   }
 
-  FileStatus truncate(long number, long size) throws SkerryException, FuseException {
-    Handle handle = handle(number);
+  FileStatus truncate(long handleId, long size) throws SkerryException, FuseException {
+    Handle handle = handle(handleId);
     return handle.file().truncate(handle.opener(), size);
   }
 
   /// Reports the whole file as data if another handle may have filled holes through a mapping (ADR
-  /// 0136).
+  /// 0015).
   void seek(Operation.Seek seek, Reply reply) throws SkerryException, FuseException {
     Handle handle = handle(seek.handle());
     OpenedFile file = handle.file();
-    if (file.node().mappers() == handle.mappers()) {
+    if (file.node().mappableHandles() == handle.mappableCount()) {
       reply.int64(file.seek(seek.offset(), seek.hole()));
       return;
     }
@@ -275,13 +284,13 @@ final class ContentOperations {
   void copyRange(Operation.CopyRange copy, Reply reply) throws SkerryException, FuseException {
     Handle source = handle(copy.handle());
     Handle target = handle(copy.targetHandle());
-    source.requireReads();
+    source.requireReadable();
     if (!target.writes()) {
       throw new FuseException(Errno.EBADF);
     }
-    locks.require(source.file());
-    locks.require(target.file());
-    reply.copied(RangeCopy.share(source.file(), target.file(), target.opener(), copy));
+    locks.requireNotLost(source.file());
+    locks.requireNotLost(target.file());
+    reply.copied(RangeCopy.cloneRange(source.file(), target.file(), target.opener(), copy));
   }
 
   void flush(Operation.Flush flush) throws SkerryException, FuseException {
@@ -291,10 +300,10 @@ final class ContentOperations {
         handle.commit();
       }
     } finally {
-      handle.lockers().remove(new Locker(LockSpec.Kind.RANGE, flush.owner()));
+      handle.lockOwners().remove(new LockOwner(LockSpec.Kind.RANGE, flush.owner()));
       locks.release(handle.file(), LockSpec.Kind.RANGE, flush.owner());
-      if (!handle.lockers().isEmpty()) {
-        closing.closed(flush.handle(), handle.file().node().id());
+      if (!handle.lockOwners().isEmpty()) {
+        closing.onClose(flush.handle(), handle.file().node().id());
       }
     }
   }
@@ -310,11 +319,11 @@ final class ContentOperations {
   void setLock(Operation.SetLock set, Reply reply) throws SkerryException, FuseException {
     Handle handle = handle(set.handle());
     long node = handle.file().node().id();
-    boolean doubtful = closing.any(node, set.handle());
+    boolean releasePending = closing.hasPending(node, set.handle());
     try {
       setLock(handle, set, reply);
     } catch (FuseException e) {
-      if (!doubtful || e.errno() != Errno.EAGAIN) {
+      if (!releasePending || e.errno() != Errno.EAGAIN) {
         throw e;
       }
       closing.await(node, set.handle());
@@ -327,7 +336,7 @@ final class ContentOperations {
     if (set.lock().type() != Operation.LockType.NONE) {
       synchronized (handle.file()) {
         LockSpec.Kind kind = set.wholeFile() ? LockSpec.Kind.FILE : LockSpec.Kind.RANGE;
-        handle.lockers().add(new Locker(kind, set.owner()));
+        handle.lockOwners().add(new LockOwner(kind, set.owner()));
       }
     }
     locks.set(handle.file(), set, reply);
@@ -341,28 +350,28 @@ final class ContentOperations {
     Handle handle = handle(release.handle());
     handles.remove(release.handle());
     OpenedFile file = handle.file();
-    file.node().addMappers(-handle.mappers());
+    file.node().addMappableHandles(-handle.mappableCount());
     try {
       unlock(handle);
     } finally {
       closing.released(release.handle());
-      opened.release(file);
-      if (opened.of(file.node()).isEmpty()) {
-        locks.closed(file);
+      openFiles.release(file);
+      if (openFiles.find(file.node()).isEmpty()) {
+        locks.onLastClose(file);
       }
     }
   }
 
   /// Releases the locks of a closed handle. RELEASE is asynchronous, so the kernel may already have
   /// reused an owner ID for a new open of the same file; that owner's locks are preserved.
-  private void unlock(Handle gone) throws SkerryException {
+  private void unlock(Handle released) throws SkerryException {
     Optional<SkerryException> failure = Optional.empty();
-    for (Locker locker : gone.lockers()) {
+    for (LockOwner lockOwner : released.lockOwners()) {
       try {
-        unlock(gone, locker);
+        unlock(released, lockOwner);
       } catch (SkerryException e) {
         // continue: only attempted releases are retried in the background
-        failure = Optional.of(e); 
+        failure = Optional.of(e);
       }
     }
     if (failure.isPresent()) {
@@ -370,18 +379,19 @@ final class ContentOperations {
     }
   }
 
-  private void unlock(Handle gone, Locker locker) throws SkerryException {
-    synchronized (gone.file()) {
+  private void unlock(Handle released, LockOwner lockOwner) throws SkerryException {
+    synchronized (released.file()) {
       if (handles.values().stream()
-          .noneMatch(other -> other.file() == gone.file() && other.lockers().contains(locker))) {
-        locks.release(gone.file(), locker.kind(), locker.owner());
+          .noneMatch(
+              other -> other.file() == released.file() && other.lockOwners().contains(lockOwner))) {
+        locks.release(released.file(), lockOwner.kind(), lockOwner.owner());
       }
     }
   }
 
   void allocate(Operation.Allocate allocate) throws SkerryException, FuseException {
     Handle handle = handle(allocate.handle());
-    locks.require(handle.file());
-    Fallocate.make(handle.file(), handle.opener(), allocate);
+    locks.requireNotLost(handle.file());
+    Fallocate.execute(handle.file(), handle.opener(), allocate);
   }
 }

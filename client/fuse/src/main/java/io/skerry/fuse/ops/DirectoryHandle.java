@@ -19,83 +19,83 @@ import org.jspecify.annotations.Nullable;
 /// entries again if they did not fit the application's buffer. They must be identical even after
 /// concurrent deletes, so recent entries are buffered. Not thread-safe.
 final class DirectoryHandle {
-  private static final int DOTS = 2;
+  private static final int DOT_ENTRIES = 2;
 
   /// Maximum number of entries per reply, all of which the kernel may request again.
-  static final int MAX_GIVEN = 512;
+  static final int MAX_REPLY_ENTRIES = 512;
 
-  private static final int MAX_KEPT = 2 * MAX_GIVEN;
+  private static final int MAX_BUFFERED_ENTRIES = 2 * MAX_REPLY_ENTRIES;
 
   /// How long the page fetched by OPENDIR remains usable for the first READDIR.
   private static final long FRESH_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   /// Lookups during a listing before its dentries are leased. Fewer do not justify delaying
   /// modifications.
-  private static final int SEARCHES_BEFORE_LOAN = 64;
+  private static final int LOOKUPS_BEFORE_LEASE = 64;
 
   /// Entries fetched per cache refill. A refill costs about as much as a few dozen individual
   /// lookups.
-  private static final int REFILLED = 2_000;
+  private static final int REFILL_ENTRIES = 2_000;
 
-  private final RequestContext surface;
+  private final RequestContext context;
   private final Node node;
   private final LocalChangeCounter changes;
-  private long filesBefore;
-  private long namesBefore;
-  private int searchesBefore;
+  private long fileChangesAtStart;
+  private long dentryChangesAtStart;
+  private int lookupsAtStart;
   private long refilledUntil;
-  private long begunNanos;
+  private long startNanos;
   private RewindableIterator<FileStatus> entries;
   private long position;
 
   /// Whether the caller lacks search permission, and so can see only names.
   private boolean namesOnly;
 
-  DirectoryHandle(RequestContext surface, Node node, LocalChangeCounter changes) {
+  DirectoryHandle(RequestContext context, Node node, LocalChangeCounter changes) {
     this.changes = changes;
-    this.surface = surface;
+    this.context = context;
     this.node = node;
-    this.entries = new RewindableIterator<>(Collections.emptyIterator(), MAX_KEPT);
+    this.entries = new RewindableIterator<>(Collections.emptyIterator(), MAX_BUFFERED_ENTRIES);
   }
 
   /// Fetches the first page. Fails if the caller may not list the directory.
-  void begin() throws SkerryException, FuseException {
-    long files = changes.ofFiles();
-    long names = changes.ofNames(node.id());
-    String path = surface.nodes().path(node);
+  void startListing() throws SkerryException, FuseException {
+    long fileChanges = changes.fileChanges();
+    long dentryChanges = changes.dentryChanges(node.id());
+    String path = context.nodes().path(node);
     DirectoryListing listing;
     try {
-      listing = surface.files().list(path);
+      listing = context.files().list(path);
       namesOnly = false;
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.PERMISSION_DENIED) {
         throw e;
       }
-      listing = surface.files().listNames(path);
+      listing = context.files().listNames(path);
       namesOnly = true;
     }
-    entries = new RewindableIterator<>(listing.iterator(), MAX_KEPT);
+    entries = new RewindableIterator<>(listing.iterator(), MAX_BUFFERED_ENTRIES);
     position = 0;
-    filesBefore = files;
-    namesBefore = names;
+    fileChangesAtStart = fileChanges;
+    dentryChangesAtStart = dentryChanges;
     refilledUntil = 0;
-    searchesBefore = node.searches();
-    begunNanos = System.nanoTime();
+    lookupsAtStart = node.childLookups();
+    startNanos = System.nanoTime();
   }
 
   /// Seeks to an offset. Rewinding to 0, or beyond the buffered entries, starts a new listing.
-  void goTo(long wanted) throws SkerryException, FuseException {
-    if (wanted == 0 && position == 0) {
+  void seek(long offset) throws SkerryException, FuseException {
+    if (offset == 0 && position == 0) {
       refresh();
     }
-    if (wanted < position) {
-      if (wanted > 0 && entries.backTo(Math.max(0, wanted - DOTS))) {
-        position = wanted;
+    if (offset < position) {
+      if (offset > 0 && entries.rewindTo(Math.max(0, offset - DOT_ENTRIES))) {
+        position = offset;
       } else {
-        begin();
+        startListing();
       }
     }
-    while (position < wanted && hasNext()) {
+    while (position < offset && hasNext()) {
       next();
     }
   }
@@ -103,14 +103,15 @@ final class DirectoryHandle {
   /// Refetches a stale first page. The kernel does not report a `rewinddir` that precedes the first
   /// read.
   private void refresh() throws SkerryException, FuseException {
-    if (changes.ofNames(node.id()) == namesBefore && System.nanoTime() - begunNanos < FRESH_NANOS) {
+    if (changes.dentryChanges(node.id()) == dentryChangesAtStart
+        && System.nanoTime() - startNanos < FRESH_NANOS) {
       return;
     }
     try {
-      begin();
+      startListing();
     } catch (SkerryException e) {
       // an open directory stays readable after chmod
-      if (e.errorCode() != ErrorCode.PERMISSION_DENIED) { 
+      if (e.errorCode() != ErrorCode.PERMISSION_DENIED) {
         throw e;
       }
     }
@@ -118,24 +119,24 @@ final class DirectoryHandle {
 
   /// Returns whether entries are being looked up during the listing (as by `ls -l`) and this mount
   /// has not added or removed any.
-  boolean lookedAt() {
-    return position > DOTS
-        && node.searches() - searchesBefore >= SEARCHES_BEFORE_LOAN
-        && changes.ofNames(node.id()) == namesBefore;
+  boolean isStatScan() {
+    return position > DOT_ENTRIES
+        && node.childLookups() - lookupsAtStart >= LOOKUPS_BEFORE_LEASE
+        && changes.dentryChanges(node.id()) == dentryChangesAtStart;
   }
 
   /// Reloads the next entries into the metadata cache to avoid one request per entry. They are
   /// missing if their page arrived before the delegation or they were evicted.
   void refill() throws SkerryException, FuseException {
-    FileStatus next = present();
+    FileStatus next = peek();
     if (next == null || namesOnly || position < refilledUntil) {
       return;
     }
-    CachedFiles kept = CachedFiles.of(surface.files());
-    if (kept.stat(surface.nodes().path(node, next.name())).isEmpty()) {
+    CachedFiles cache = CachedFiles.of(context.files());
+    if (cache.cachedStatus(context.nodes().path(node, next.name())).isEmpty()) {
       refilledUntil = Long.MAX_VALUE; // do not retry after a failure, which may be slow
-      kept.listAhead(surface.nodes().path(node), next.name(), REFILLED);
-      refilledUntil = position + REFILLED;
+      cache.prefetchListing(context.nodes().path(node), next.name(), REFILL_ENTRIES);
+      refilledUntil = position + REFILL_ENTRIES;
     }
   }
 
@@ -144,12 +145,12 @@ final class DirectoryHandle {
   }
 
   boolean hasNext() throws SkerryException {
-    return position < DOTS || present() != null;
+    return position < DOT_ENTRIES || peek() != null;
   }
 
-  private @Nullable FileStatus present() throws SkerryException {
+  private @Nullable FileStatus peek() throws SkerryException {
     try {
-      return entries.present();
+      return entries.peek();
     } catch (UncheckedIOException e) {
       if (e.getCause() instanceof SkerryException failure) {
         throw failure;
@@ -159,7 +160,7 @@ final class DirectoryHandle {
   }
 
   void next() {
-    if (position >= DOTS) {
+    if (position >= DOT_ENTRIES) {
       entries.next();
     }
     position++;
@@ -168,24 +169,24 @@ final class DirectoryHandle {
   /// Returns the status of the current entry. Null for "." and "..", in a names-only listing, and
   /// if the status might overwrite a newer local change in the kernel's cache.
   @Nullable FileStatus status() {
-    return position < DOTS || namesOnly || changes.ofFiles() != filesBefore
+    return position < DOT_ENTRIES || namesOnly || changes.fileChanges() != fileChangesAtStart
         ? null
-        : entries.present();
+        : entries.peek();
   }
 
   /// Returns the current entry, of which only the name, inode and type are reliable. Empty for "."
   /// and "..".
-  Optional<FileStatus> named() {
-    return position < DOTS ? Optional.empty() : Optional.ofNullable(entries.present());
+  Optional<FileStatus> listedStatus() {
+    return position < DOT_ENTRIES ? Optional.empty() : Optional.ofNullable(entries.peek());
   }
 
   DirectoryEntry entry() {
-    FileStatus status = named().orElse(null);
+    FileStatus status = listedStatus().orElse(null);
     if (status == null) {
       // The mount root is its own parent, as in a local file system.
-      Node meant = position == 0 ? node : surface.nodes().parent(node).orElse(node);
+      Node target = position == 0 ? node : context.nodes().parent(node).orElse(node);
       int type = Modes.entryType(FileType.DIRECTORY);
-      return new DirectoryEntry(meant.inode(), position == 0 ? "." : "..", type);
+      return new DirectoryEntry(target.inode(), position == 0 ? "." : "..", type);
     }
     return new DirectoryEntry(status.inode(), status.name(), Modes.entryType(status.type()));
   }

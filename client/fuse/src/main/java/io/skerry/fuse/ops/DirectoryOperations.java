@@ -18,60 +18,68 @@ import java.util.concurrent.atomic.AtomicLong;
 final class DirectoryOperations {
   /// Entry limit for the first reply, which reveals whether the application stats the entries, and
   /// for leased replies, which it must consume before the lease expires.
-  private static final int FEW = 128;
+  private static final int SMALL_REPLY_ENTRIES = 128;
 
   private final Map<Long, DirectoryHandle> listings = new ConcurrentHashMap<>();
   private final AtomicLong lastHandle = new AtomicLong();
   private final LocalChangeCounter changes;
-  private final Prefetcher ahead;
-  private final KernelDentryLeases lent;
+  private final Prefetcher prefetcher;
+  private final KernelDentryLeases dentryLeases;
   private final FailureLog failures;
 
   DirectoryOperations(
-      LocalChangeCounter changes, Prefetcher ahead, KernelDentryLeases lent, FailureLog failures) {
+      LocalChangeCounter changes,
+      Prefetcher prefetcher,
+      KernelDentryLeases dentryLeases,
+      FailureLog failures) {
     this.failures = failures;
-    this.lent = lent;
+    this.dentryLeases = dentryLeases;
     this.changes = changes;
-    this.ahead = ahead;
+    this.prefetcher = prefetcher;
   }
 
-  void open(RequestContext surface, Node node, Reply reply) throws SkerryException, FuseException {
-    ahead.opens(surface.files(), node);
-    DirectoryHandle listing = new DirectoryHandle(surface, node, changes);
-    listing.begin();
-    long number = lastHandle.incrementAndGet();
-    listings.put(number, listing);
-    reply.opened(number, 0);
+  void open(RequestContext context, Node node, Reply reply) throws SkerryException, FuseException {
+    prefetcher.beforeOpen(context.files(), node);
+    DirectoryHandle listing = new DirectoryHandle(context, node, changes);
+    listing.startListing();
+    long handleId = lastHandle.incrementAndGet();
+    listings.put(handleId, listing);
+    reply.opened(handleId, 0);
   }
 
   void read(
-      RequestContext surface, Node node, Operation.ReadDirectory read, int thread, Reply reply)
+      RequestContext context, Node node, Operation.ReadDirectory read, int thread, Reply reply)
       throws SkerryException, FuseException {
     DirectoryHandle listing = listings.get(read.handle());
     if (listing == null) {
       throw new FuseException(Errno.EBADF);
     }
     synchronized (listing) {
-      listing.goTo(read.offset());
+      listing.seek(read.offset());
       if (read.offset() == 0) {
-        ahead.listing(surface.files(), node);
+        prefetcher.onListingStart(context.files(), node);
       }
-      boolean lookedAt = !reply.mayBeStale() && listing.lookedAt();
-      if (lookedAt && listing.hasNext()) {
+      boolean statScan = !reply.mayBeStale() && listing.isStatScan();
+      if (statScan && listing.hasNext()) {
         refill(listing);
       }
       // READDIRPLUS is not negotiated in multi-user mode.
-      boolean lends = lookedAt && read.plus();
-      ReaddirPlusReply entries = new ReaddirPlusReply(surface, node, read.size());
-      int most = lends || read.offset() == 0 ? FEW : DirectoryHandle.MAX_GIVEN;
-      for (int given = 0; given < most && listing.hasNext(); given++) {
-        if (!(lends ? entries.add(listing) : write(surface, node, listing, read, reply))) {
+      boolean leaseEntries = statScan && read.plus();
+      ReaddirPlusReply entries = new ReaddirPlusReply(context, node, read.size());
+      int limit =
+          leaseEntries || read.offset() == 0
+              ? SMALL_REPLY_ENTRIES
+              : DirectoryHandle.MAX_REPLY_ENTRIES;
+      for (int count = 0; count < limit && listing.hasNext(); count++) {
+        if (!(leaseEntries ? entries.add(listing) : write(context, node, listing, read, reply))) {
           break;
         }
-        listing.named().ifPresent(entry -> ahead.listed(surface.files(), node, entry));
+        listing
+            .listedStatus()
+            .ifPresent(entry -> prefetcher.onEntryListed(context.files(), node, entry));
         listing.next();
       }
-      entries.write(lent, thread, reply);
+      entries.write(dentryLeases, thread, reply);
     }
   }
 
@@ -79,18 +87,19 @@ final class DirectoryOperations {
     try {
       listing.refill();
     } catch (SkerryException e) {
-      failures.passedOver("cannot prefetch directory entries, falling back to individual lookups", e);
+      failures.logIgnored(
+          "cannot prefetch directory entries, falling back to individual lookups", e);
     }
   }
 
   /// @return false if the entry does not fit in the reply
   private boolean write(
-      RequestContext surface,
+      RequestContext context,
       Node node,
       DirectoryHandle listing,
       Operation.ReadDirectory read,
       Reply reply) {
-    if (read.plus() && !reply.hasRoomForNode(read.size())) {
+    if (read.plus() && !reply.canFitPlusEntry(read.size())) {
       return false;
     }
     DirectoryEntry entry = listing.entry();
@@ -99,7 +108,7 @@ final class DirectoryOperations {
       if (status == null || !reply.mayBeStale()) {
         reply.noNode();
       } else {
-        surface.entry(node, entry.name(), status, reply);
+        context.replyEntry(node, entry.name(), status, reply);
       }
     }
     return reply.directoryEntry(entry, listing.position() + 1, read.size());

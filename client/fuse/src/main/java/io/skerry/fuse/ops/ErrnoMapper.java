@@ -18,11 +18,11 @@ final class ErrnoMapper {
       // Not EAGAIN, which could make an application retry forever.
       case VERSION_CONFLICT -> Errno.ESTALE;
       case NOT_LEADER, RETRY, BUSY -> Errno.EIO;
-      default -> named(code.posix());
+      default -> fromName(code.posix());
     };
   }
 
-  private static Errno named(String name) {
+  private static Errno fromName(String name) {
     for (Errno errno : Errno.values()) {
       if (errno.name().equals(name)) {
         return errno;

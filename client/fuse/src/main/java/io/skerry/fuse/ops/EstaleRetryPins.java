@@ -18,69 +18,69 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
-/// Ensures that the kernel's single retry after ESTALE succeeds (ADR 0139).
+/// Ensures that the kernel's single retry after ESTALE succeeds (ADR 0029).
 ///
 /// If a file is replaced between its lookup and its use, the mount returns ESTALE and the kernel
 /// retries once; a second ESTALE would reach the application. The file found by the retry's lookup
 /// is therefore pinned open briefly and accessed by inode, even if it is replaced again.
 final class EstaleRetryPins {
   /// Time allowed for the retry's path walk over a high-latency link.
-  private static final Duration EXPECTED = Duration.ofSeconds(10);
+  private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Duration HELD = Duration.ofSeconds(2);
+  private static final Duration PIN_DURATION = Duration.ofSeconds(2);
 
   /// Bounds the attempts when the file is replaced each time before it can be opened.
-  private static final int MAX_LOOKS = 16;
+  private static final int MAX_ATTEMPTS = 16;
 
   private final NodeTable nodes;
-  private final OpenedFiles opened;
+  private final OpenedFiles openFiles;
 
   // Keyed by the ID of the calling thread.
-  private final Map<Integer, Object> expected = new ConcurrentHashMap<>();
-  private final Map<Integer, Hold> held = new ConcurrentHashMap<>();
+  private final Map<Integer, Object> retrying = new ConcurrentHashMap<>();
+  private final Map<Integer, Pin> pins = new ConcurrentHashMap<>();
 
-  EstaleRetryPins(NodeTable nodes, OpenedFiles opened) {
+  EstaleRetryPins(NodeTable nodes, OpenedFiles openFiles) {
     this.nodes = nodes;
-    this.opened = opened;
+    this.openFiles = openFiles;
   }
 
-  private record Hold(Node node, Object unique) {}
+  private record Pin(Node node, Object token) {}
 
   /// Records that a thread received ESTALE and will retry.
-  void expect(int thread) {
-    Object unique = new Object();
-    expected.put(thread, unique);
-    after(EXPECTED, () -> expected.remove(thread, unique));
+  void expectRetry(int thread) {
+    Object token = new Object();
+    retrying.put(thread, token);
+    schedule(RETRY_TIMEOUT, () -> retrying.remove(thread, token));
   }
 
   /// Ends the retry once an operation on a regular file succeeds. A lookup does not end it, because
   /// one retry may issue two.
-  void reached(int thread, Node node) {
+  void onSuccess(int thread, Node node) {
     if (node.type() == FileType.REGULAR) {
-      expected.remove(thread);
+      retrying.remove(thread);
     }
   }
 
   /// Pins the named file if the thread is retrying. Call before replying to a lookup.
   ///
   /// @return the status of the pinned file, or empty if none was pinned
-  Optional<LeasedStatus> hold(int thread, FileSystem as, Node parent, String name)
+  Optional<LeasedStatus> pinIfRetrying(int thread, FileSystem userFiles, Node parent, String name)
       throws SkerryException {
-    for (int look = 0; look < MAX_LOOKS && expected.containsKey(thread); look++) {
+    for (int attempt = 0; attempt < MAX_ATTEMPTS && retrying.containsKey(thread); attempt++) {
       String path = nodes.path(parent, name);
-      LeasedStatus found = CachedFiles.of(as).find(path);
+      LeasedStatus found = CachedFiles.of(userFiles).lookup(path);
       if (found.status().type() != FileType.REGULAR) {
         break;
       }
-      Node node = nodes.lookedUp(parent, name, found.status());
+      Node node = nodes.recordLookup(parent, name, found.status());
       try {
-        keep(thread, opened.open(as, node, path, /* read= */ true, /* write= */ false));
+        addPin(thread, openFiles.open(userFiles, node, path, /* read= */ true, /* write= */ false));
         return Optional.of(found);
       } catch (FuseException e) {
         // The file was replaced again; retry.
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.NOT_FOUND) {
-          expected.remove(thread); // no read permission: fall back to access by name
+          retrying.remove(thread); // no read permission: fall back to access by name
         }
       } finally {
         nodes.forget(node.id(), 1); // undo the lookup count; the kernel has no reply yet
@@ -89,26 +89,26 @@ final class EstaleRetryPins {
     return Optional.empty();
   }
 
-  private void keep(int thread, OpenedFile file) {
-    Hold hold = new Hold(file.node(), new Object());
-    held.put(thread, hold);
-    after(
-        HELD,
+  private void addPin(int thread, OpenedFile file) {
+    Pin pin = new Pin(file.node(), new Object());
+    pins.put(thread, pin);
+    schedule(
+        PIN_DURATION,
         () -> {
-          held.remove(thread, hold);
-          opened.release(file);
+          pins.remove(thread, pin);
+          openFiles.release(file);
         });
   }
 
   /// Returns whether the node is pinned for this thread's retry.
-  boolean holds(int thread, Node node) {
-    Hold hold = held.get(thread);
-    return hold != null && hold.node() == node;
+  boolean isPinned(int thread, Node node) {
+    Pin pin = pins.get(thread);
+    return pin != null && pin.node() == node;
   }
 
-  private static void after(Duration time, Runnable task) {
+  private static void schedule(Duration delay, Runnable task) {
     CompletableFuture.delayedExecutor(
-            time.toNanos(), TimeUnit.NANOSECONDS, Thread::startVirtualThread)
+            delay.toNanos(), TimeUnit.NANOSECONDS, Thread::startVirtualThread)
         .execute(task);
   }
 }

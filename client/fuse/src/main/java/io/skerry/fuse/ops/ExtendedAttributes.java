@@ -20,74 +20,74 @@ import java.util.List;
 /// Handles `user.*` extended attributes and POSIX ACLs, which Linux exposes as extended attributes.
 /// All other names are rejected locally, without a metadata request.
 final class ExtendedAttributes {
-  private static final String USER = "user.";
-  private static final int CREATE = 1;
-  private static final int REPLACE = 2;
+  private static final String USER_PREFIX = "user.";
+  private static final int XATTR_CREATE = 1;
+  private static final int XATTR_REPLACE = 2;
 
-  private final RequestContext surface;
-  private final Accounts accounts;
+  private final RequestContext context;
+  private final AccountIdCache accounts;
 
-  ExtendedAttributes(RequestContext surface, Accounts accounts) {
-    this.surface = surface;
+  ExtendedAttributes(RequestContext context, AccountIdCache accounts) {
+    this.context = context;
     this.accounts = accounts;
   }
 
   private FileAttributes attributes() {
-    return surface.files().attributes();
+    return context.files().attributes();
   }
 
   /// Linux allows these attributes only on regular files and directories. The client library would
   /// follow a symbolic link.
-  private static boolean has(Node node) {
+  private static boolean supportsXattrs(Node node) {
     return node.type() == FileType.REGULAR || node.type() == FileType.DIRECTORY;
   }
 
-  private static void requireUser(String name) throws FuseException {
-    if (!name.startsWith(USER)) {
-      throw new FuseException(Errno.EOPNOTSUPP, "only user.* attributes and POSIX ACLs are supported");
+  private static void requireUserPrefix(String name) throws FuseException {
+    if (!name.startsWith(USER_PREFIX)) {
+      throw new FuseException(
+          Errno.EOPNOTSUPP, "only user.* attributes and POSIX ACLs are supported");
     }
   }
 
-  private static void requireLists(Node node) throws FuseException {
-    if (!has(node)) {
-      throw new FuseException(
-          Errno.EOPNOTSUPP, "ACLs are supported only on files and directories");
+  private static void requireAclSupport(Node node) throws FuseException {
+    if (!supportsXattrs(node)) {
+      throw new FuseException(Errno.EOPNOTSUPP, "ACLs are supported only on files and directories");
     }
   }
 
   void get(Node node, Operation.GetExtendedAttribute get, Reply reply)
       throws SkerryException, FuseException {
-    if (PosixAcl.is(get.name())) {
-      reply.value(acl(node, get.name()), get.size());
+    if (PosixAcl.isAclName(get.name())) {
+      reply.xattr(acl(node, get.name()), get.size());
       return;
     }
-    requireUser(get.name());
-    if (!has(node)) {
+    requireUserPrefix(get.name());
+    if (!supportsXattrs(node)) {
       throw new FuseException(Errno.ENODATA);
     }
-    reply.value(attributes().get(surface.path(node), get.name()), get.size());
+    reply.xattr(attributes().get(context.path(node), get.name()), get.size());
   }
 
   /// Returns the encoded ACL, or fails with ENODATA if the file has only mode bits.
   private byte[] acl(Node node, String name) throws SkerryException, FuseException {
-    requireLists(node);
+    requireAclSupport(node);
     boolean defaults = name.equals(PosixAcl.DEFAULT);
-    if (!surface.status(node).hasAcl()) {
+    if (!context.status(node).hasAcl()) {
       // fast path: `ls -l` queries every file, and few have an ACL
-      throw new FuseException(Errno.ENODATA); 
+      throw new FuseException(Errno.ENODATA);
     }
-    FileAcls lists = attributes().acl(surface.path(node));
-    List<AclEntry> entries = defaults ? lists.defaults() : lists.access();
+    FileAcls acls = attributes().acl(context.path(node));
+    List<AclEntry> entries = defaults ? acls.defaults() : acls.access();
     if (entries.isEmpty()) {
       throw new FuseException(Errno.ENODATA);
     }
-    return PosixAcl.encoded(entries, accounts);
+    return PosixAcl.encode(entries, accounts);
   }
 
   private void setAcl(Node node, String name, List<AclEntry> entries)
       throws SkerryException, FuseException {
-    requireLists(node);
-    String path = surface.pathToChange(node);
+    requireAclSupport(node);
+    String path = context.pathForUpdate(node);
     if (name.equals(PosixAcl.DEFAULT)) {
       attributes().setDefaultAcl(path, entries);
     } else {
@@ -98,10 +98,10 @@ final class ExtendedAttributes {
   void list(Node node, Operation.ListExtendedAttributes list, Reply reply)
       throws SkerryException, FuseException {
     ByteArrayOutputStream names = new ByteArrayOutputStream();
-    if (has(node)) {
+    if (supportsXattrs(node)) {
       List<String> all = new ArrayList<>();
-      if (surface.remembered(node).filter(CachedFiles.Remembered::bare).isEmpty()) {
-        all.addAll(attributes().list(surface.path(node)));
+      if (context.cachedEntry(node).filter(CachedFiles.CachedStatus::noXattrs).isEmpty()) {
+        all.addAll(attributes().list(context.path(node)));
       }
       all.addAll(aclNames(node));
       for (String name : all) {
@@ -109,18 +109,18 @@ final class ExtendedAttributes {
         names.write(0);
       }
     }
-    reply.value(names.toByteArray(), list.size());
+    reply.xattr(names.toByteArray(), list.size());
   }
 
   /// Returns the ACL attribute names for LISTXATTR. Recent tools copy an ACL only if it is listed.
   private List<String> aclNames(Node node) throws SkerryException, FuseException {
     List<String> names = new ArrayList<>();
-    if (surface.status(node).hasAcl()) {
-      FileAcls lists = attributes().acl(surface.path(node));
-      if (lists.access().stream().anyMatch(entry -> entry.tag() == AclEntry.Tag.MASK)) {
+    if (context.status(node).hasAcl()) {
+      FileAcls acls = attributes().acl(context.path(node));
+      if (acls.access().stream().anyMatch(entry -> entry.tag() == AclEntry.Tag.MASK)) {
         names.add(PosixAcl.ACCESS);
       }
-      if (!lists.defaults().isEmpty()) {
+      if (!acls.defaults().isEmpty()) {
         names.add(PosixAcl.DEFAULT);
       }
     }
@@ -129,34 +129,34 @@ final class ExtendedAttributes {
 
   void set(Node node, Operation.SetExtendedAttribute set) throws SkerryException, FuseException {
     byte[] value = set.value().toArray(ValueLayout.JAVA_BYTE);
-    if (PosixAcl.is(set.name())) {
-      setAcl(node, set.name(), PosixAcl.decoded(value));
+    if (PosixAcl.isAclName(set.name())) {
+      setAcl(node, set.name(), PosixAcl.decode(value));
       return;
     }
-    requireUser(set.name());
-    if (!has(node)) {
+    requireUserPrefix(set.name());
+    if (!supportsXattrs(node)) {
       throw new FuseException(Errno.EPERM);
     }
-    FileAttributes.Existing existing =
+    FileAttributes.SetMode existing =
         switch (set.flags()) {
-          case 0 -> FileAttributes.Existing.ANY;
-          case CREATE -> FileAttributes.Existing.MUST_NOT_EXIST;
-          case REPLACE -> FileAttributes.Existing.MUST_EXIST;
+          case 0 -> FileAttributes.SetMode.ANY;
+          case XATTR_CREATE -> FileAttributes.SetMode.MUST_NOT_EXIST;
+          case XATTR_REPLACE -> FileAttributes.SetMode.MUST_EXIST;
           default -> throw new FuseException(Errno.EINVAL);
         };
-    attributes().set(surface.pathToChange(node), set.name(), value, existing);
+    attributes().set(context.pathForUpdate(node), set.name(), value, existing);
   }
 
   void remove(Node node, Operation.RemoveExtendedAttribute remove)
       throws SkerryException, FuseException {
-    if (PosixAcl.is(remove.name())) {
+    if (PosixAcl.isAclName(remove.name())) {
       setAcl(node, remove.name(), List.of());
       return;
     }
-    requireUser(remove.name());
-    if (!has(node)) {
+    requireUserPrefix(remove.name());
+    if (!supportsXattrs(node)) {
       throw new FuseException(Errno.EPERM);
     }
-    attributes().remove(surface.pathToChange(node), remove.name());
+    attributes().remove(context.pathForUpdate(node), remove.name());
   }
 }

@@ -22,16 +22,16 @@ final class FailureLog {
   static final int MAX_REASONS = 200;
 
   /// Minimum interval between messages for the same error code.
-  static final Duration PAUSE = Duration.ofSeconds(10);
+  static final Duration MIN_INTERVAL = Duration.ofSeconds(10);
 
-  private static final Set<Errno> UNEXPLAINED =
+  private static final Set<Errno> LOGGED_ERRNOS =
       EnumSet.of(Errno.EIO, Errno.EOPNOTSUPP, Errno.ENOSPC);
 
   private final Consumer<String> log;
   private final LongSupplier nanos;
-  private final Set<String> said = ConcurrentHashMap.newKeySet();
-  private final Map<ErrorCode, Line> lastFailed = new EnumMap<>(ErrorCode.class);
-  private final Map<ErrorCode, Line> lastPassedOver = new EnumMap<>(ErrorCode.class);
+  private final Set<String> logged = ConcurrentHashMap.newKeySet();
+  private final Map<ErrorCode, LastLogged> lastFailed = new EnumMap<>(ErrorCode.class);
+  private final Map<ErrorCode, LastLogged> lastIgnored = new EnumMap<>(ErrorCode.class);
 
   FailureLog(Consumer<String> log, LongSupplier nanos) {
     this.log = log;
@@ -39,31 +39,31 @@ final class FailureLog {
   }
 
   /// When an error was last logged, and how many occurrences were suppressed since.
-  private record Line(long nanos, long leftOut) {}
+  private record LastLogged(long nanos, long suppressed) {}
 
   /// Logs an unsupported request, once per operation and reason.
-  void refused(Operation operation, FuseException failure) {
-    if (failure.reason().isEmpty() || said.size() >= MAX_REASONS) {
+  void logUnsupported(Operation operation, FuseException failure) {
+    if (failure.reason().isEmpty() || logged.size() >= MAX_REASONS) {
       return;
     }
-    String line = line(operation, failure.errno(), failure.reason().get());
-    if (said.add(line)) {
-      log.accept("not supported, " + line);
+    String message = format(operation, failure.errno(), failure.reason().get());
+    if (logged.add(message)) {
+      log.accept("not supported, " + message);
     }
   }
 
   /// Logs a client library error unless its errno is self-explanatory.
-  void failed(Operation operation, SkerryException failure) {
+  void logFailure(Operation operation, SkerryException failure) {
     Errno errno = ErrnoMapper.errno(failure.errorCode());
-    if (UNEXPLAINED.contains(errno)) {
-      sparingly(
-          lastFailed, failure.errorCode(), "failed, " + line(operation, errno, reason(failure)));
+    if (LOGGED_ERRNOS.contains(errno)) {
+      logRateLimited(
+          lastFailed, failure.errorCode(), "failed, " + format(operation, errno, reason(failure)));
     }
   }
 
   /// Logs an error that is not returned to any application.
-  void passedOver(String consequence, SkerryException failure) {
-    sparingly(lastPassedOver, failure.errorCode(), consequence + ": " + reason(failure));
+  void logIgnored(String consequence, SkerryException failure) {
+    logRateLimited(lastIgnored, failure.errorCode(), consequence + ": " + reason(failure));
   }
 
   /// Replaces control characters, since file names may contain line breaks.
@@ -71,19 +71,21 @@ final class FailureLog {
     return String.valueOf(failure.getMessage()).replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
   }
 
-  private synchronized void sparingly(Map<ErrorCode, Line> last, ErrorCode code, String line) {
+  private synchronized void logRateLimited(
+      Map<ErrorCode, LastLogged> last, ErrorCode code, String message) {
     long now = nanos.getAsLong();
-    Line before = last.get(code);
-    if (before != null && now - before.nanos() < PAUSE.toNanos()) {
-      last.put(code, new Line(before.nanos(), before.leftOut() + 1));
+    LastLogged previous = last.get(code);
+    if (previous != null && now - previous.nanos() < MIN_INTERVAL.toNanos()) {
+      last.put(code, new LastLogged(previous.nanos(), previous.suppressed() + 1));
       return;
     }
-    last.put(code, new Line(now, 0));
-    long leftOut = before == null ? 0 : before.leftOut();
-    log.accept(leftOut == 0 ? line : line + " (" + leftOut + " similar messages suppressed)");
+    last.put(code, new LastLogged(now, 0));
+    long suppressed = previous == null ? 0 : previous.suppressed();
+    log.accept(
+        suppressed == 0 ? message : message + " (" + suppressed + " similar messages suppressed)");
   }
 
-  private static String line(Operation operation, Errno errno, String reason) {
+  private static String format(Operation operation, Errno errno, String reason) {
     return "returned " + errno + ": " + operation.getClass().getSimpleName() + ": " + reason;
   }
 }

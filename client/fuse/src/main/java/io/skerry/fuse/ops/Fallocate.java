@@ -10,7 +10,7 @@ import io.skerry.fuse.protocol.FuseException;
 import io.skerry.fuse.protocol.Operation;
 
 /// Implements fallocate(2). Free space is checked but not reserved: every write creates a new
-/// chunk, so preallocated storage could never be used (ADR 0105).
+/// chunk, so preallocated storage could never be used (ADR 0015).
 final class Fallocate {
   private static final int KEEP_SIZE = 1;
   private static final int PUNCH_HOLE = 2;
@@ -18,25 +18,26 @@ final class Fallocate {
 
   private Fallocate() {}
 
-  static void make(OpenedFile file, FileSystem as, Operation.Allocate wanted)
+  static void execute(OpenedFile file, FileSystem userFiles, Operation.Allocate request)
       throws SkerryException, FuseException {
-    int kind = wanted.mode() & ~KEEP_SIZE;
+    int kind = request.mode() & ~KEEP_SIZE;
     if (kind != 0 && kind != PUNCH_HOLE && kind != ZERO_RANGE) {
-      throw new FuseException(Errno.EOPNOTSUPP, "fallocate mode " + wanted.mode());
+      throw new FuseException(Errno.EOPNOTSUPP, "fallocate mode " + request.mode());
     }
-    long end = wanted.offset() + wanted.length();
+    long end = request.offset() + request.length();
     if (kind != PUNCH_HOLE) {
-      requireRoom(file, end - Math.max(wanted.offset(), file.size(0)));
+      requireFreeSpace(file, end - Math.max(request.offset(), file.size(0)));
     }
-    if ((wanted.mode() & KEEP_SIZE) == 0) {
-      file.change(as, (files, path) -> files.extend(path, end));
+    if ((request.mode() & KEEP_SIZE) == 0) {
+      file.change(userFiles, (files, path) -> files.extend(path, end));
     }
     if (kind != 0) {
-      file.change(as, (files, path) -> files.punchHole(path, wanted.offset(), wanted.length()));
+      file.change(
+          userFiles, (files, path) -> files.punchHole(path, request.offset(), request.length()));
     }
   }
 
-  private static void requireRoom(OpenedFile file, long bytes)
+  private static void requireFreeSpace(OpenedFile file, long bytes)
       throws SkerryException, FuseException {
     if (bytes <= 0) {
       return;

@@ -16,59 +16,61 @@ import java.util.concurrent.locks.LockSupport;
 /// depend on kernel locks: the conflicting change may come from this mount, whose request holds
 /// them.
 public final class KernelCacheInvalidator implements CacheInvalidationListener {
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long RETRY_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   private final NodeTable nodes;
-  private final KernelDentryLeases names;
-  private final KernelCache memory;
+  private final KernelDentryLeases dentryLeases;
+  private final KernelCache kernelCache;
 
-  public KernelCacheInvalidator(NodeTable nodes, KernelDentryLeases names, KernelCache memory) {
-    this.names = names;
+  public KernelCacheInvalidator(
+      NodeTable nodes, KernelDentryLeases dentryLeases, KernelCache kernelCache) {
+    this.dentryLeases = dentryLeases;
     this.nodes = nodes;
-    this.memory = memory;
+    this.kernelCache = kernelCache;
   }
 
   @Override
-  public void forget(String namespace, List<Long> inodes) {
-    memory.takeBack();
+  public void invalidate(String namespace, List<Long> inodes) {
+    kernelCache.advanceGeneration();
     if (inodes.isEmpty()) {
       nodes.all().forEach(this::invalidateAttributes);
     }
-    inodes.forEach(inode -> nodes.ofInode(inode).ifPresent(this::invalidateAttributes));
-    names.recall(inodes, this::drop);
+    inodes.forEach(inode -> nodes.findByInode(inode).ifPresent(this::invalidateAttributes));
+    dentryLeases.recall(inodes, this::invalidateDentries);
   }
 
   /// Invalidates dentries sequentially, because each notification occupies a thread.
-  private Future<?> drop(List<KernelDentryLeases.Name> kept) {
-    CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
-    for (KernelDentryLeases.Name name : kept) {
-      all = all.thenCompose(_ -> memory.dropName(name.parent(), name.text()));
+  private Future<?> invalidateDentries(List<KernelDentryLeases.Dentry> dentries) {
+    CompletableFuture<Void> chain = CompletableFuture.completedFuture(null);
+    for (KernelDentryLeases.Dentry dentry : dentries) {
+      chain =
+          chain.thenCompose(_ -> kernelCache.invalidateDentry(dentry.parent(), dentry.fileName()));
     }
-    return all;
+    return chain;
   }
 
   /// Notifies the kernel only if it may have cached attributes. A notification also makes it ignore
   /// the size in a concurrent reply, which a lock holder may need in order to seek to the end.
   private void invalidateAttributes(Node node) {
-    node.allowed().ifPresent(times -> invalidateAttributes(node, times));
+    node.latestGrant().ifPresent(grants -> invalidateAttributes(node, grants));
   }
 
   /// Retries while the kernel does not know the node: either the LOOKUP reply or a FORGET is still
   /// in flight.
-  private void invalidateAttributes(Node node, long times) {
-    while (!told(node) && node.keptUntilNanos() - System.nanoTime() > 0) {
-      Optional<Node> known = nodes.ofInode(node.inode());
-      if (known.isEmpty() || Thread.currentThread().isInterrupted()) {
+  private void invalidateAttributes(Node node, long grants) {
+    while (!notifyKernel(node) && node.cachedUntilNanos() - System.nanoTime() > 0) {
+      Optional<Node> current = nodes.findByInode(node.inode());
+      if (current.isEmpty() || Thread.currentThread().isInterrupted()) {
         return;
       }
-      LockSupport.parkNanos(PAUSE_NANOS);
+      LockSupport.parkNanos(RETRY_DELAY_NANOS);
     }
-    node.takenBack(times);
+    node.revokeGrants(grants);
   }
 
-  private boolean told(Node node) {
+  private boolean notifyKernel(Node node) {
     try {
-      return memory.forgetAttributes(node.id());
+      return kernelCache.invalidateAttributes(node.id());
     } catch (IOException e) {
       return false; // the attributes will expire by timeout
     }

@@ -21,44 +21,44 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /// Tracks short leases that let the kernel cache dentries, avoiding a LOOKUP for every path
-/// component (ADR 0146) or directory entry (ADR 0147). A conflicting change waits until the lease
+/// component (ADR 0030) or directory entry (ADR 0030). A conflicting change waits until the lease
 /// expires. Thread-safe.
 ///
 /// The kernel starts the entry timeout only when the requesting thread runs again and consumes the
 /// reply, so this class must detect when that has happened.
 public final class KernelDentryLeases {
-  static final Duration TIME = Duration.ofMillis(20);
-  static final int MAX_LOANS = 1_024;
+  static final Duration LEASE_DURATION = Duration.ofMillis(20);
+  static final int MAX_LEASES = 1_024;
 
   /// Lease duration plus one tick at the lowest Linux tick rate (100 Hz).
-  private static final long OVER_NANOS = TIME.plusMillis(10).toNanos();
+  private static final long EXPIRY_NANOS = LEASE_DURATION.plusMillis(10).toNanos();
 
   /// CPU time after which a thread is assumed to have consumed its reply.
-  private static final long RAN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+  private static final long MIN_CPU_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
   /// Delay before a starved thread's dentries are invalidated by force. Shorter than the metadata
   /// service's minimum wait for a recall.
   private static final long STARVED_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
   /// Longer than the metadata service's maximum wait for a recall.
-  private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long RECALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private static final long SWEEP_NANOS = TimeUnit.SECONDS.toNanos(1);
-  private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+  private static final long POLL_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
   private final LinuxScheduler scheduler;
   private final Consumer<String> log;
-  private final boolean possible;
-  private final List<Loan> loans = new ArrayList<>();
-  private final Map<Integer, Loan> untaken = new ConcurrentHashMap<>();
-  private final AtomicLong receipts = new AtomicLong();
-  private long sweptNanos;
+  private final boolean enabled;
+  private final List<Lease> leases = new ArrayList<>();
+  private final Map<Integer, Lease> unstarted = new ConcurrentHashMap<>();
+  private final AtomicLong markerCounter = new AtomicLong();
+  private long lastSweepNanos;
 
   KernelDentryLeases(LinuxScheduler scheduler, Consumer<String> log) {
     this.scheduler = scheduler;
     this.log = log;
-    possible = scheduler.showsThreads();
-    if (!possible) {
+    enabled = scheduler.hasThreadStats();
+    if (!enabled) {
       log.accept("dentry caching is disabled: /proc does not report thread CPU times");
     }
   }
@@ -67,128 +67,132 @@ public final class KernelDentryLeases {
   ///
   /// @param parent FUSE node ID of the parent directory
   /// @param invalidationKeys keys whose invalidation recalls the lease
-  record Name(long parent, String text, Node node, List<Long> marks) {}
+  record Dentry(long parent, String fileName, Node node, List<Long> invalidationKeys) {}
 
   /// A marker in a READDIRPLUS reply that reveals when the kernel has consumed the reply.
   ///
   /// @param id negative node ID that the kernel returns in a FORGET after caching the entries
   /// @param sent callback to run once the reply has been written
-  record Receipt(long number, Runnable sent) {}
+  record AckMarker(long id, Runnable sent) {}
 
-  private static final class Loan {
+  private static final class Lease {
     private final int thread;
-    private final List<Name> names;
+    private final List<Dentry> dentries;
 
     /// ID of the {@link AckMarker}, or 0 if there is none.
-    private final long receipt;
+    private final long markerId;
 
     private volatile boolean sent;
 
     /// Upper bound on the time at which the kernel started the timeout; empty until known.
-    private volatile OptionalLong taken = OptionalLong.empty();
+    private volatile OptionalLong startNanos = OptionalLong.empty();
 
     /// The thread's CPU time when it was first polled.
-    private volatile OptionalLong ran = OptionalLong.empty();
+    private volatile OptionalLong cpuNanos = OptionalLong.empty();
 
-    Loan(int thread, List<Name> names, long receipt) {
+    Lease(int thread, List<Dentry> dentries, long markerId) {
       this.thread = thread;
-      this.names = names;
-      this.receipt = receipt;
+      this.dentries = dentries;
+      this.markerId = markerId;
     }
 
     /// @param invalidationKeys an empty set matches all dentries
-    List<Name> hangingOn(Set<Long> marks) {
-      return names.stream()
-          .filter(name -> marks.isEmpty() || !Collections.disjoint(marks, name.marks()))
+    List<Dentry> matching(Set<Long> invalidationKeys) {
+      return dentries.stream()
+          .filter(
+              dentry ->
+                  invalidationKeys.isEmpty()
+                      || !Collections.disjoint(invalidationKeys, dentry.invalidationKeys()))
           .toList();
     }
 
-    boolean over(long now) {
-      return now - taken.orElse(now) > OVER_NANOS;
+    boolean isExpired(long now) {
+      return now - startNanos.orElse(now) > EXPIRY_NANOS;
     }
   }
 
   /// Grants a lease on one dentry. Call before replying to the thread.
   ///
   /// @return a callback to run once the reply has been written, or empty if no lease was granted
-  Optional<Runnable> lend(int thread, Name name) {
-    return open(new Loan(thread, List.of(name), 0));
+  Optional<Runnable> grant(int thread, Dentry dentry) {
+    return register(new Lease(thread, List.of(dentry), 0));
   }
 
   /// Grants a lease on the entries of a READDIRPLUS reply. The thread may sleep or run for a long
   /// time while consuming them, so a marker is used instead of its scheduling state.
-  Optional<Receipt> lendListed(int thread, List<Name> names) {
-    long number = Long.MIN_VALUE | (receipts.incrementAndGet() << Integer.SIZE) | thread;
-    return names.isEmpty()
+  Optional<AckMarker> grantForListing(int thread, List<Dentry> dentries) {
+    long id = Long.MIN_VALUE | (markerCounter.incrementAndGet() << Integer.SIZE) | thread;
+    return dentries.isEmpty()
         ? Optional.empty()
-        : open(new Loan(thread, names, number)).map(sent -> new Receipt(number, sent));
+        : register(new Lease(thread, dentries, id)).map(sent -> new AckMarker(id, sent));
   }
 
   /// Handles the FORGET of an {@link AckMarker}. Ignored if the thread already has a newer lease.
-  void received(long number) {
-    Loan loan = untaken.get((int) number);
-    if (loan != null && loan.receipt == number) {
-      taken(loan);
+  void onMarkerForgotten(long id) {
+    Lease lease = unstarted.get((int) id);
+    if (lease != null && lease.markerId == id) {
+      markStarted(lease);
     }
   }
 
-  private Optional<Runnable> open(Loan loan) {
-    if (!possible || loan.thread <= 0) { // 0: a thread in another PID namespace
+  private Optional<Runnable> register(Lease lease) {
+    if (!enabled || lease.thread <= 0) { // 0: a thread in another PID namespace
       return Optional.empty();
     }
     long now = scheduler.tickNanos();
-    if (sweepDue(now)) {
-      untaken.values().forEach(this::look);
+    if (claimSweep(now)) {
+      unstarted.values().forEach(this::pollThread);
     }
     synchronized (this) {
-      loans.removeIf(old -> old.over(now));
-      if (loans.size() >= MAX_LOANS) {
+      leases.removeIf(old -> old.isExpired(now));
+      if (leases.size() >= MAX_LEASES) {
         return Optional.empty();
       }
-      loans.add(loan);
+      leases.add(lease);
     }
-    untaken.put(loan.thread, loan);
-    return Optional.of(() -> loan.sent = true);
+    unstarted.put(lease.thread, lease);
+    return Optional.of(() -> lease.sent = true);
   }
 
-  private synchronized boolean sweepDue(long now) {
-    boolean due = now - sweptNanos > SWEEP_NANOS;
+  private synchronized boolean claimSweep(long now) {
+    boolean due = now - lastSweepNanos > SWEEP_NANOS;
     if (due) {
-      sweptNanos = now;
+      lastSweepNanos = now;
     }
     return due;
   }
 
   /// Records a new request from a thread, which proves that it has consumed the previous reply.
-  void asks(int thread) {
-    Loan loan = untaken.get(thread);
-    if (loan != null) {
-      taken(loan);
+  void onRequest(int thread) {
+    Lease lease = unstarted.get(thread);
+    if (lease != null) {
+      markStarted(lease);
     }
   }
 
-  private void taken(Loan loan) {
-    loan.taken = OptionalLong.of(scheduler.tickNanos());
-    untaken.remove(loan.thread, loan);
+  private void markStarted(Lease lease) {
+    lease.startNanos = OptionalLong.of(scheduler.tickNanos());
+    unstarted.remove(lease.thread, lease);
   }
 
   /// Infers from scheduler state whether a thread that sends no further requests has consumed the
   /// reply that woke it.
-  private void look(Loan loan) {
-    if (!loan.sent || loan.taken.isPresent()) {
+  private void pollThread(Lease lease) {
+    if (!lease.sent || lease.startNanos.isPresent()) {
       return;
     }
-    if (loan.receipt != 0) {
-      if (scheduler.ended(loan.thread)) {
-        taken(loan);
+    if (lease.markerId != 0) {
+      if (scheduler.hasExited(lease.thread)) {
+        markStarted(lease);
       }
       return;
     }
-    long ran = scheduler.ranNanos(loan.thread);
-    if (!scheduler.runnable(loan.thread) || ran - loan.ran.orElse(ran) > RAN_NANOS) {
-      taken(loan);
-    } else if (loan.ran.isEmpty() && ran > 0) {
-      loan.ran = OptionalLong.of(ran);
+    long cpuNanos = scheduler.cpuTimeNanos(lease.thread);
+    if (!scheduler.isRunnable(lease.thread)
+        || cpuNanos - lease.cpuNanos.orElse(cpuNanos) > MIN_CPU_NANOS) {
+      markStarted(lease);
+    } else if (lease.cpuNanos.isEmpty() && cpuNanos > 0) {
+      lease.cpuNanos = OptionalLong.of(cpuNanos);
     }
   }
 
@@ -197,56 +201,56 @@ public final class KernelDentryLeases {
   ///
   /// @param invalidationKeys an empty list matches all leases
   /// @param invalidation forcibly invalidates the dentries of a thread that is starved of CPU
-  void recall(List<Long> marks, Function<List<Name>, Future<?>> drop) {
-    Map<Loan, List<Name>> hanging = hanging(new HashSet<>(marks));
-    List<Loan> open = new ArrayList<>(hanging.keySet());
-    if (open.isEmpty()) {
+  void recall(List<Long> invalidationKeys, Function<List<Dentry>, Future<?>> invalidation) {
+    Map<Lease, List<Dentry>> affected = findAffected(new HashSet<>(invalidationKeys));
+    List<Lease> pending = new ArrayList<>(affected.keySet());
+    if (pending.isEmpty()) {
       return;
     }
-    Map<Loan, Future<?>> dropped = new HashMap<>();
-    long began = scheduler.tickNanos();
+    Map<Lease, Future<?>> forced = new HashMap<>();
+    long recallStart = scheduler.tickNanos();
     while (!Thread.currentThread().isInterrupted()) {
       long now = scheduler.tickNanos();
-      open.removeIf(loan -> loan.over(now));
-      if (open.isEmpty() || now - began > TIMEOUT_NANOS) {
+      pending.removeIf(lease -> lease.isExpired(now));
+      if (pending.isEmpty() || now - recallStart > RECALL_TIMEOUT_NANOS) {
         break;
       }
-      for (Loan loan : open) {
-        List<Name> names = hanging.getOrDefault(loan, List.of());
-        names.forEach(name -> name.node().forgetWalks());
-        look(loan);
-        if (loan.taken.isEmpty()
-            && now - began > STARVED_NANOS
-            && dropped.computeIfAbsent(loan, _ -> drop.apply(names)).state()
+      for (Lease lease : pending) {
+        List<Dentry> dentries = affected.getOrDefault(lease, List.of());
+        dentries.forEach(dentry -> dentry.node().resetWalks());
+        pollThread(lease);
+        if (lease.startNanos.isEmpty()
+            && now - recallStart > STARVED_NANOS
+            && forced.computeIfAbsent(lease, _ -> invalidation.apply(dentries)).state()
                 == Future.State.SUCCESS) {
-          taken(loan);
+          markStarted(lease);
         }
       }
-      LockSupport.parkNanos(PAUSE_NANOS);
+      LockSupport.parkNanos(POLL_INTERVAL_NANOS);
     }
-    dropped.forEach(this::report);
+    forced.forEach(this::report);
   }
 
-  private void report(Loan loan, Future<?> drop) {
+  private void report(Lease lease, Future<?> invalidation) {
     String outcome =
-        switch (drop.state()) {
+        switch (invalidation.state()) {
           case SUCCESS -> "were invalidated, detaching any mounts below them";
-          case FAILED -> "could not be invalidated: " + drop.exceptionNow().getMessage();
+          case FAILED -> "could not be invalidated: " + invalidation.exceptionNow().getMessage();
           case RUNNING, CANCELLED -> "were not invalidated in time";
         };
     log.accept(
         "thread %d appears to be stalled; the dentries leased to it %s"
-            .formatted(loan.thread, outcome));
+            .formatted(lease.thread, outcome));
   }
 
-  private synchronized Map<Loan, List<Name>> hanging(Set<Long> marks) {
-    Map<Loan, List<Name>> found = new HashMap<>();
-    if (!loans.isEmpty()) {
+  private synchronized Map<Lease, List<Dentry>> findAffected(Set<Long> invalidationKeys) {
+    Map<Lease, List<Dentry>> found = new HashMap<>();
+    if (!leases.isEmpty()) {
       long now = scheduler.tickNanos();
-      loans.removeIf(old -> old.over(now));
-      loans.stream()
-          .filter(loan -> loan.sent)
-          .forEach(loan -> found.put(loan, loan.hangingOn(marks)));
+      leases.removeIf(old -> old.isExpired(now));
+      leases.stream()
+          .filter(lease -> lease.sent)
+          .forEach(lease -> found.put(lease, lease.matching(invalidationKeys)));
       found.values().removeIf(List::isEmpty);
     }
     return found;

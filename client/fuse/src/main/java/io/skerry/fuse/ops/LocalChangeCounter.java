@@ -10,19 +10,19 @@ final class LocalChangeCounter {
   /// Number of counters that directories are hashed to.
   private static final int COUNTERS = 1_024;
 
-  private final AtomicLongArray names = new AtomicLongArray(COUNTERS);
-  private final AtomicLong files = new AtomicLong();
+  private final AtomicLongArray dentryCounters = new AtomicLongArray(COUNTERS);
+  private final AtomicLong fileCounter = new AtomicLong();
 
   /// Returns a counter that increases when an entry is added to or removed from the directory. Hash
   /// collisions cause spurious increases.
-  long ofNames(long directory) {
-    return names.get(counter(directory));
+  long dentryChanges(long directory) {
+    return dentryCounters.get(slot(directory));
   }
 
   /// Returns a counter that increases when any existing file is modified, linked, unlinked or
   /// renamed.
-  long ofFiles() {
-    return files.get();
+  long fileChanges() {
+    return fileCounter.get();
   }
 
   /// Records a completed request, whether or not it succeeded.
@@ -34,11 +34,12 @@ final class LocalChangeCounter {
           Operation.MakeDirectory _,
           Operation.MakeNode _,
           Operation.MakeSymbolicLink _ ->
-          names.incrementAndGet(counter(node));
-      case Operation.Link _, Operation.Unlink _, Operation.RemoveDirectory _ -> renamed(node);
+          dentryCounters.incrementAndGet(slot(node));
+      case Operation.Link _, Operation.Unlink _, Operation.RemoveDirectory _ ->
+          countLinkChange(node);
       case Operation.Rename rename -> {
-        renamed(node);
-        renamed(rename.newParent());
+        countLinkChange(node);
+        countLinkChange(rename.newParent());
       }
       case Operation.SetAttributes _,
           Operation.SetExtendedAttribute _,
@@ -46,21 +47,21 @@ final class LocalChangeCounter {
           Operation.Write _,
           Operation.CopyRange _,
           Operation.Allocate _ ->
-          files.incrementAndGet();
+          fileCounter.incrementAndGet();
       default -> {
         if (commits) {
-          files.incrementAndGet();
+          fileCounter.incrementAndGet();
         }
       }
     }
   }
 
-  private void renamed(long directory) {
-    names.incrementAndGet(counter(directory));
-    files.incrementAndGet();
+  private void countLinkChange(long directory) {
+    dentryCounters.incrementAndGet(slot(directory));
+    fileCounter.incrementAndGet();
   }
 
-  private static int counter(long directory) {
+  private static int slot(long directory) {
     return Math.floorMod(directory, COUNTERS);
   }
 }

@@ -22,16 +22,16 @@ import java.util.concurrent.ConcurrentHashMap;
 /// writes made under a lock are committed before it is released.
 final class LockOperations {
   /// A blocked lock request has no timeout; only a signal interrupts it.
-  private static final Duration FOR_EVER = Duration.ofDays(36_500);
+  private static final Duration NO_TIMEOUT = Duration.ofDays(36_500);
 
   /// IDs of the nodes on which this mount may hold locks.
-  private final Set<Long> locked = ConcurrentHashMap.newKeySet();
+  private final Set<Long> lockedNodes = ConcurrentHashMap.newKeySet();
 
   /// Fails if this mount has lost a lock on the file.
-  void require(OpenedFile file) throws SkerryException {
-    if (!locked.isEmpty() && locked.contains(file.node().id())) {
+  void requireNotLost(OpenedFile file) throws SkerryException {
+    if (!lockedNodes.isEmpty() && lockedNodes.contains(file.node().id())) {
       FileAccess access = access(file, /* toWrite= */ false);
-      access.files().locks().require(access.path());
+      access.files().locks().checkHeld(access.path());
     }
   }
 
@@ -40,12 +40,12 @@ final class LockOperations {
   }
 
   void get(OpenedFile file, Operation.GetLock get, Reply reply) throws SkerryException {
-    LockSpec wanted = spec(get.lock(), LockSpec.Kind.RANGE, get.owner());
-    FileAccess access = access(file, wanted.exclusive());
-    Optional<LockHolder> holder = access.files().locks().find(access.path(), wanted);
+    LockSpec requested = spec(get.lock(), LockSpec.Kind.RANGE, get.owner());
+    FileAccess access = access(file, requested.exclusive());
+    Optional<LockHolder> holder = access.files().locks().findConflict(access.path(), requested);
     reply.lock(
         holder
-            .map(LockOperations::shown)
+            .map(LockOperations::toLockRange)
             .orElseGet(
                 () ->
                     new Operation.LockRange(
@@ -53,13 +53,13 @@ final class LockOperations {
   }
 
   /// Reports pid 0 for a lock held by another client.
-  private static Operation.LockRange shown(LockHolder holder) {
+  private static Operation.LockRange toLockRange(LockHolder holder) {
     LockSpec lock = holder.lock();
     return new Operation.LockRange(
         lock.start(),
         lock.end(),
         lock.exclusive() ? LockType.EXCLUSIVE : LockType.SHARED,
-        holder.own() ? lock.process() : 0);
+        holder.local() ? lock.pid() : 0);
   }
 
   private static LockSpec spec(Operation.LockRange lock, LockSpec.Kind kind, long owner) {
@@ -69,7 +69,7 @@ final class LockOperations {
         lock.end(),
         lock.type() == LockType.EXCLUSIVE,
         OptionalLong.of(owner),
-        lock.process());
+        lock.pid());
   }
 
   void set(OpenedFile file, Operation.SetLock set, Reply reply)
@@ -80,26 +80,28 @@ final class LockOperations {
       release(file, spec);
       return;
     }
-    locked.add(file.node().id());
-    Optional<RequestInterrupts> waiting =
-        set.waits() ? Optional.of(reply.signals()) : Optional.empty();
-    if (taken(access(file, !set.wholeFile() && spec.exclusive()), spec, waiting).isEmpty()) {
+    lockedNodes.add(file.node().id());
+    Optional<RequestInterrupts> interrupts =
+        set.blocking() ? Optional.of(reply.interrupts()) : Optional.empty();
+    if (acquire(access(file, !set.wholeFile() && spec.exclusive()), spec, interrupts).isEmpty()) {
       throw new FuseException(Errno.EAGAIN);
     }
-    file.look();
-    reply.dropFirst(file.node().id(), file.node().pages()::dropAll);
+    file.refresh();
+    reply.invalidatePagesFirst(file.node().id(), file.node().pages()::invalidateStale);
   }
 
   /// @param interrupts the request's interrupts if it blocks; empty for a non-blocking request
-  private static OptionalLong taken(
-      FileAccess access, LockSpec spec, Optional<RequestInterrupts> waiting)
+  private static OptionalLong acquire(
+      FileAccess access, LockSpec spec, Optional<RequestInterrupts> interrupts)
       throws SkerryException, FuseException {
     FileLocks locks = access.files().locks();
-    if (waiting.isEmpty()) {
-      return locks.tryTake(access.path(), spec);
+    if (interrupts.isEmpty()) {
+      return locks.tryAcquire(access.path(), spec);
     }
     try {
-      return waiting.get().heardBy(() -> locks.take(access.path(), spec, FOR_EVER));
+      return interrupts
+          .get()
+          .runInterruptibly(() -> locks.acquire(access.path(), spec, NO_TIMEOUT));
     } catch (InterruptedException e) {
       throw new FuseException(Errno.EINTR);
     }
@@ -107,7 +109,7 @@ final class LockOperations {
 
   /// Releases all of an owner's locks of the given kind.
   void release(OpenedFile file, LockSpec.Kind kind, long owner) throws SkerryException {
-    if (locked.contains(file.node().id())) {
+    if (lockedNodes.contains(file.node().id())) {
       release(file, new LockSpec(kind, 0, Long.MAX_VALUE, false, OptionalLong.of(owner), 0));
     }
   }
@@ -115,7 +117,7 @@ final class LockOperations {
   private static void release(OpenedFile file, LockSpec spec) throws SkerryException {
     FileAccess access = access(file, /* toWrite= */ false);
     FileLocks locks = access.files().locks();
-    if (!locks.has(access.path(), spec.kind(), spec.owner().orElseThrow())) {
+    if (!locks.mayHold(access.path(), spec.kind(), spec.owner().orElseThrow())) {
       return;
     }
     try {
@@ -126,7 +128,7 @@ final class LockOperations {
   }
 
   /// Called when the last handle on the file has been released.
-  void closed(OpenedFile file) {
-    locked.remove(file.node().id());
+  void onLastClose(OpenedFile file) {
+    lockedNodes.remove(file.node().id());
   }
 }

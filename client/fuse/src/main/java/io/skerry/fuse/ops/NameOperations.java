@@ -19,33 +19,33 @@ import java.util.Optional;
 /// Handles requests that look up, create, remove or rename directory entries. The metadata service
 /// retains files that are unlinked while open.
 final class NameOperations {
-  private static final int NO_REPLACE = 1;
-  private static final int EXCHANGE = 2;
+  private static final int RENAME_NOREPLACE = 1;
+  private static final int RENAME_EXCHANGE = 2;
   private static final int UMASK = 0777;
 
   /// The kernel's limit. Older servers accepted one byte more.
   private static final int MAX_LINK_TARGET_BYTES = 4_095;
 
-  private final RequestContext surface;
+  private final RequestContext context;
 
-  NameOperations(RequestContext surface) {
-    this.surface = surface;
+  NameOperations(RequestContext context) {
+    this.context = context;
   }
 
   Node lookUp(Node parent, Operation.Lookup lookup, Reply reply)
       throws SkerryException, FuseException {
-    Optional<LeasedStatus> known =
-        surface.nodes().known(parent, lookup.name(), surface.files(), surface.moment());
-    if (known.isPresent()) {
-      return surface.entry(parent, lookup.name(), known.get(), reply);
+    Optional<LeasedStatus> cached =
+        context.nodes().cachedStatus(parent, lookup.name(), context.files(), context.generation());
+    if (cached.isPresent()) {
+      return context.replyEntry(parent, lookup.name(), cached.get(), reply);
     }
-    String path = surface.nodes().path(parent, lookup.name());
+    String path = context.nodes().path(parent, lookup.name());
     try {
-      return surface.entry(
-          parent, lookup.name(), CachedFiles.of(surface.files()).find(path), reply);
+      return context.replyEntry(
+          parent, lookup.name(), CachedFiles.of(context.files()).lookup(path), reply);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.NOT_FOUND) {
-        surface.nodes().removed(parent, lookup.name());
+        context.nodes().recordRemoval(parent, lookup.name());
       }
       throw e;
     }
@@ -53,7 +53,7 @@ final class NameOperations {
 
   void readLink(Node node, Reply reply) throws SkerryException, FuseException {
     String target =
-        surface.status(node).linkTarget().orElseThrow(() -> new FuseException(Errno.EINVAL));
+        context.status(node).linkTarget().orElseThrow(() -> new FuseException(Errno.EINVAL));
     byte[] bytes = target.getBytes(StandardCharsets.UTF_8);
     if (bytes.length > MAX_LINK_TARGET_BYTES) {
       throw new FuseException(Errno.ENAMETOOLONG);
@@ -61,82 +61,84 @@ final class NameOperations {
     reply.bytes(bytes);
   }
 
-  void makeDirectory(Node parent, Operation.MakeDirectory make, Reply reply)
+  void makeDirectory(Node parent, Operation.MakeDirectory request, Reply reply)
       throws SkerryException, FuseException {
-    String path = surface.nodes().path(parent, make.name());
-    FileStatus made =
-        surface.files().makeDirectory(path, make.mode() & Modes.PERMISSIONS, umask(make.umask()));
-    surface.entry(parent, make.name(), made, reply);
+    String path = context.nodes().path(parent, request.name());
+    FileStatus created =
+        context
+            .files()
+            .createDirectory(path, request.mode() & Modes.PERMISSIONS, umask(request.umask()));
+    context.replyEntry(parent, request.name(), created, reply);
   }
 
-  void makeSymbolicLink(Node parent, Operation.MakeSymbolicLink make, Reply reply)
+  void makeSymbolicLink(Node parent, Operation.MakeSymbolicLink request, Reply reply)
       throws SkerryException, FuseException {
-    String path = surface.nodes().path(parent, make.name());
-    FileStatus made = surface.files().createSymbolicLink(path, make.target());
-    surface.entry(parent, make.name(), made, reply);
+    String path = context.nodes().path(parent, request.name());
+    FileStatus created = context.files().createSymbolicLink(path, request.target());
+    context.replyEntry(parent, request.name(), created, reply);
   }
 
-  void makeNode(Node parent, Operation.MakeNode make, Reply reply)
+  void makeNode(Node parent, Operation.MakeNode request, Reply reply)
       throws SkerryException, FuseException {
-    String path = surface.nodes().path(parent, make.name());
-    int mode = make.mode() & Modes.PERMISSIONS;
-    int umask = umask(make.umask());
-    FileType type = Modes.type(make.mode());
-    FileStatus made =
+    String path = context.nodes().path(parent, request.name());
+    int mode = request.mode() & Modes.PERMISSIONS;
+    int umask = umask(request.umask());
+    FileType type = Modes.type(request.mode());
+    FileStatus created =
         switch (type) {
-          case REGULAR -> makeFile(path, mode, umask);
+          case REGULAR -> createFile(path, mode, umask);
           case DIRECTORY, SYMBOLIC_LINK -> throw new FuseException(Errno.EINVAL);
           case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE ->
-              surface
+              context
                   .files()
-                  .createSpecial(path, type, mode, umask, Modes.fromKernel(make.device()));
+                  .createSpecial(path, type, mode, umask, Modes.decodeDevice(request.device()));
         };
-    surface.entry(parent, make.name(), made, reply);
+    context.replyEntry(parent, request.name(), created, reply);
   }
 
-  static int umask(int sent) {
-    return sent & UMASK;
+  static int umask(int requested) {
+    return requested & UMASK;
   }
 
-  private FileStatus makeFile(String path, int mode, int umask) throws SkerryException {
+  private FileStatus createFile(String path, int mode, int umask) throws SkerryException {
     CreateOptions options = CreateOptions.defaults().withMode(mode).withUmask(umask);
-    try (FileEditor made = surface.files().edit(path, options)) {
-      return made.status();
+    try (FileEditor created = context.files().edit(path, options)) {
+      return created.status();
     }
   }
 
   void link(Node parent, Operation.Link link, Reply reply) throws SkerryException, FuseException {
-    Node existing = surface.nodes().node(link.existing());
-    String path = surface.nodes().path(parent, link.name());
-    FileStatus made = surface.files().createLink(path, surface.pathToChange(existing));
-    surface.entry(parent, link.name(), made, reply);
+    Node existing = context.nodes().node(link.existing());
+    String path = context.nodes().path(parent, link.name());
+    FileStatus created = context.files().createLink(path, context.pathForUpdate(existing));
+    context.replyEntry(parent, link.name(), created, reply);
   }
 
   void unlink(Node parent, Operation.Unlink unlink) throws SkerryException, FuseException {
-    String path = surface.nodes().path(parent, unlink.name());
-    surface.files().delete(path);
-    surface.nodes().removed(parent, unlink.name());
+    String path = context.nodes().path(parent, unlink.name());
+    context.files().delete(path);
+    context.nodes().recordRemoval(parent, unlink.name());
   }
 
   void removeDirectory(Node parent, Operation.RemoveDirectory remove)
       throws SkerryException, FuseException {
-    String path = surface.nodes().path(parent, remove.name());
-    surface.files().removeDirectory(path);
-    surface.nodes().removed(parent, remove.name());
+    String path = context.nodes().path(parent, remove.name());
+    context.files().removeDirectory(path);
+    context.nodes().recordRemoval(parent, remove.name());
   }
 
   void rename(Node parent, Operation.Rename rename) throws SkerryException, FuseException {
-    Node newParent = surface.nodes().node(rename.newParent());
-    String source = surface.nodes().path(parent, rename.name());
-    String target = surface.nodes().path(newParent, rename.newName());
+    Node newParent = context.nodes().node(rename.newParent());
+    String source = context.nodes().path(parent, rename.name());
+    String target = context.nodes().path(newParent, rename.newName());
     switch (rename.flags()) {
-      case 0, NO_REPLACE -> {
-        surface.files().rename(source, target, /* replace= */ rename.flags() == 0);
-        surface.nodes().renamed(parent, rename.name(), newParent, rename.newName());
+      case 0, RENAME_NOREPLACE -> {
+        context.files().rename(source, target, /* replace= */ rename.flags() == 0);
+        context.nodes().recordRename(parent, rename.name(), newParent, rename.newName());
       }
-      case EXCHANGE -> {
-        surface.files().exchange(source, target);
-        surface.nodes().exchanged(parent, rename.name(), newParent, rename.newName());
+      case RENAME_EXCHANGE -> {
+        context.files().exchange(source, target);
+        context.nodes().recordExchange(parent, rename.name(), newParent, rename.newName());
       }
       default -> throw new FuseException(Errno.EINVAL, "renameat2 flags " + rename.flags());
     }

@@ -19,15 +19,15 @@ final class PosixAcl {
   private static final int VERSION = 2;
   private static final int HEADER_BYTES = 4;
   private static final int ENTRY_BYTES = 8;
-  private static final int NOBODY = -1;
+  private static final int UNDEFINED_ID = -1;
 
   private PosixAcl() {}
 
-  static boolean is(String name) {
+  static boolean isAclName(String name) {
     return name.equals(ACCESS) || name.equals(DEFAULT);
   }
 
-  static byte[] encoded(List<AclEntry> entries, Accounts accounts) throws SkerryException {
+  static byte[] encode(List<AclEntry> entries, AccountIdCache accounts) throws SkerryException {
     ByteBuffer out =
         ByteBuffer.allocate(HEADER_BYTES + ENTRY_BYTES * entries.size())
             .order(ByteOrder.LITTLE_ENDIAN)
@@ -37,15 +37,15 @@ final class PosixAcl {
           switch (entry.tag()) {
             case USER -> accounts.uid(entry.name());
             case GROUP -> accounts.gid(entry.name());
-            case OWNER, OWNING_GROUP, MASK, OTHER -> NOBODY;
+            case OWNER, OWNING_GROUP, MASK, OTHER -> UNDEFINED_ID;
           };
-      out.putShort((short) number(entry.tag())).putShort((short) entry.rights()).putInt(id);
+      out.putShort((short) tagCode(entry.tag())).putShort((short) entry.permissions()).putInt(id);
     }
     return out.array();
   }
 
   /// @throws FuseException EINVAL if the value is malformed
-  static List<AclEntry> decoded(byte[] value) throws FuseException {
+  static List<AclEntry> decode(byte[] value) throws FuseException {
     ByteBuffer in = ByteBuffer.wrap(value).order(ByteOrder.LITTLE_ENDIAN);
     if (value.length < HEADER_BYTES
         || (value.length - HEADER_BYTES) % ENTRY_BYTES != 0
@@ -55,17 +55,17 @@ final class PosixAcl {
     List<AclEntry> entries = new ArrayList<>();
     while (in.hasRemaining()) {
       Tag tag = tag(in.getShort());
-      int rights = in.getShort();
+      int permissions = in.getShort();
       String id = Integer.toUnsignedString(in.getInt());
-      if (rights < 0 || rights > 7) {
+      if (permissions < 0 || permissions > 7) {
         throw new FuseException(Errno.EINVAL);
       }
-      entries.add(new AclEntry(tag, tag.named() ? id : "", rights));
+      entries.add(new AclEntry(tag, tag.isNamed() ? id : "", permissions));
     }
     return entries;
   }
 
-  private static int number(Tag tag) {
+  private static int tagCode(Tag tag) {
     return switch (tag) {
       case OWNER -> 0x01;
       case USER -> 0x02;
@@ -76,9 +76,9 @@ final class PosixAcl {
     };
   }
 
-  private static Tag tag(int number) throws FuseException {
+  private static Tag tag(int code) throws FuseException {
     for (Tag tag : Tag.values()) {
-      if (number(tag) == number) {
+      if (tagCode(tag) == code) {
         return tag;
       }
     }

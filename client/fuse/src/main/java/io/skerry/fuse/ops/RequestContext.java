@@ -29,24 +29,28 @@ import java.util.concurrent.TimeUnit;
 /// @param mountIdentity whether the caller runs as the connection's own identity
 /// @param generation the invalidation generation when the request arrived
 record RequestContext(
-    FileSystem files, boolean own, NodeTable nodes, OpenedFiles opened, long moment) {
+    FileSystem files,
+    boolean mountIdentity,
+    NodeTable nodes,
+    OpenedFiles openFiles,
+    long generation) {
   /// Maximum kernel attribute timeout. Must be less than half a delegation lease, after which the
   /// client library reports entries it has evicted to the metadata service.
-  private static final long MAX_KEPT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+  private static final long MAX_ATTRIBUTE_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
   /// Returns the client library path of a node. If the caller has it open, this is an inode path
   /// that survives rename and unlink.
   String path(Node node) throws FuseException {
-    Optional<String> number = opened.of(node).flatMap(file -> file.byNumber(files));
-    return number.isPresent() ? number.get() : nodes.path(node);
+    Optional<String> inodePath = openFiles.find(node).flatMap(file -> file.inodePath(files));
+    return inodePath.isPresent() ? inodePath.get() : nodes.path(node);
   }
 
   /// Like {@link #path}, but pinned to the inode, so that a modification cannot affect another file
   /// that has taken the name since the lookup.
-  String pathToChange(Node node) throws SkerryException, FuseException {
-    Optional<String> number = opened.of(node).flatMap(file -> file.byNumber(files));
-    if (number.isPresent()) {
-      return number.get();
+  String pathForUpdate(Node node) throws SkerryException, FuseException {
+    Optional<String> inodePath = openFiles.find(node).flatMap(file -> file.inodePath(files));
+    if (inodePath.isPresent()) {
+      return inodePath.get();
     }
     String path = nodes.path(node);
     if (node.type() == FileType.DIRECTORY) {
@@ -59,56 +63,58 @@ record RequestContext(
   ///
   /// @throws FuseException ESTALE if its name now refers to another file
   FileStatus status(Node node) throws SkerryException, FuseException {
-    return kept(node).status();
+    return leasedStatus(node).status();
   }
 
   /// Returns the current status and how long it may be cached.
   ///
   /// @throws FuseException ESTALE if the node's name now refers to another file
-  LeasedStatus kept(Node node) throws SkerryException, FuseException {
-    Optional<OpenedFile> file = opened.of(node);
-    Optional<LeasedStatus> known =
-        file.isPresent() ? Optional.empty() : nodes.known(node, files, moment);
-    if (known.isEmpty()) {
-      known = remembered(node).map(CachedFiles.Remembered::kept);
+  LeasedStatus leasedStatus(Node node) throws SkerryException, FuseException {
+    Optional<OpenedFile> file = openFiles.find(node);
+    Optional<LeasedStatus> cached =
+        file.isPresent() ? Optional.empty() : nodes.cachedStatus(node, files, generation);
+    if (cached.isEmpty()) {
+      cached = cachedEntry(node).map(CachedFiles.CachedStatus::leased);
     }
-    if (known.isEmpty()) {
-      return asked(node, file);
+    if (cached.isEmpty()) {
+      return fetchStatus(node, file);
     }
-    LeasedStatus found = known.get();
-    file.ifPresent(open -> open.noticed(found.status()));
-    return found;
+    LeasedStatus leased = cached.get();
+    file.ifPresent(open -> open.updateStatus(leased.status()));
+    return leased;
   }
 
   /// Returns the metadata cache entry that a listing or lookup stored under the node's name. The
   /// inode paths used for directories and open files would miss it.
-  Optional<CachedFiles.Remembered> remembered(Node node) throws SkerryException {
-    Optional<String> path = nodes.byName(node);
+  Optional<CachedFiles.CachedStatus> cachedEntry(Node node) throws SkerryException {
+    Optional<String> path = nodes.pathByName(node);
     return path.isEmpty()
         ? Optional.empty()
         : CachedFiles.of(files)
-            .stat(path.get())
-            .filter(it -> it.kept().status().inode() == node.inode());
+            .cachedStatus(path.get())
+            .filter(it -> it.leased().status().inode() == node.inode());
   }
 
-  private LeasedStatus asked(Node node, Optional<OpenedFile> file)
+  private LeasedStatus fetchStatus(Node node, Optional<OpenedFile> file)
       throws SkerryException, FuseException {
-    Optional<String> his = file.flatMap(open -> open.byNumber(files));
+    Optional<String> callerPath = file.flatMap(open -> open.inodePath(files));
     // Descriptors can be inherited or passed, so the caller may not have opened the file itself.
-    Optional<FileAccess> way =
-        his.map(path -> new FileAccess(files, path)).or(() -> file.flatMap(OpenedFile::newest));
-    if (way.isPresent()) {
+    Optional<FileAccess> access =
+        callerPath
+            .map(path -> new FileAccess(files, path))
+            .or(() -> file.flatMap(OpenedFile::latestAccess));
+    if (access.isPresent()) {
       try {
-        FileAccess open = way.get();
-        LeasedStatus found =
-            his.isPresent()
-                ? CachedFiles.of(files).statKept(open.path())
+        FileAccess open = access.get();
+        LeasedStatus leased =
+            callerPath.isPresent()
+                ? CachedFiles.of(files).statWithLease(open.path())
                 : new LeasedStatus(open.files().stat(open.path()), System.nanoTime());
-        file.get().noticed(found.status());
-        return found;
+        file.get().updateStatus(leased.status());
+        return leased;
       } catch (SkerryException e) {
         if (e.errorCode() == ErrorCode.STALE) {
-          return new LeasedStatus(file.get().last(), System.nanoTime());
+          return new LeasedStatus(file.get().markDeleted(), System.nanoTime());
         }
         if (e.errorCode() != ErrorCode.PERMISSION_DENIED
             && e.errorCode() != ErrorCode.CAPABILITY_REFUSED) {
@@ -117,81 +123,81 @@ record RequestContext(
         // The handle has expired; fall back to the name.
       }
     }
-    LeasedStatus found = CachedFiles.of(files).statKept(nodes.path(node));
-    if (found.status().inode() != node.inode()) {
+    LeasedStatus leased = CachedFiles.of(files).statWithLease(nodes.path(node));
+    if (leased.status().inode() != node.inode()) {
       throw new FuseException(Errno.ESTALE);
     }
-    file.ifPresent(open -> open.noticed(found.status()));
-    return found;
+    file.ifPresent(open -> open.updateStatus(leased.status()));
+    return leased;
   }
 
   /// Lets the kernel cache the attributes encoded next while their delegation lasts. Excludes files
   /// open for writing, and replies to impersonated users: the kernel would serve those to any user
   /// that reaches the inode without a lookup.
-  void allow(Node node, LeasedStatus found, Reply reply) {
-    if (!own || opened.of(node).filter(OpenedFile::written).isPresent()) {
+  void allowAttributeCaching(Node node, LeasedStatus leased, Reply reply) {
+    if (!mountIdentity || openFiles.find(node).filter(OpenedFile::isOpenForWrite).isPresent()) {
       return;
     }
     long now = System.nanoTime();
-    long until = now + Math.min(found.untilNanos() - now, MAX_KEPT_NANOS);
+    long until = now + Math.min(leased.untilNanos() - now, MAX_ATTRIBUTE_TIMEOUT_NANOS);
     if (until - now > 0) {
-      node.keptUntil(until);
-      reply.keepAttributes(node.id(), until);
+      node.grantCaching(until);
+      reply.cacheAttributes(node.id(), until);
     }
   }
 
   /// Returns the attributes to report, including the effect of uncommitted writes.
   NodeAttributes attributes(Node node, FileStatus status) {
-    Optional<OpenedFile> file = opened.of(node);
-    Optional<Instant> written = file.flatMap(OpenedFile::changed);
-    NodeAttributes told =
+    Optional<OpenedFile> file = openFiles.find(node);
+    Optional<Instant> lastWrite = file.flatMap(OpenedFile::lastUncommittedWrite);
+    NodeAttributes reported =
         new NodeAttributes(
             status.inode(),
             file.map(open -> open.size(status.size())).orElse(status.size()),
             file.map(open -> open.storedBytes(status)).orElse(status.storedBytes()),
-            Modes.bits(status.type()) | status.mode(),
-            file.filter(OpenedFile::gone).isPresent() ? 0 : status.links(),
+            Modes.typeBits(status.type()) | status.mode(),
+            file.filter(OpenedFile::isDeleted).isPresent() ? 0 : status.links(),
             status.uid(),
             status.gid(),
-            Modes.toKernel(status.device()),
+            Modes.encodeDevice(status.device()),
             status.atime(),
-            written.filter(status.mtime()::isBefore).orElse(status.mtime()),
-            written.filter(status.ctime()::isBefore).orElse(status.ctime()));
-    node.told(told);
-    return told;
+            lastWrite.filter(status.mtime()::isBefore).orElse(status.mtime()),
+            lastWrite.filter(status.ctime()::isBefore).orElse(status.ctime()));
+    node.reportedAttributes(reported);
+    return reported;
   }
 
   /// Records a lookup result and increments the lookup count. The caller must send the node to the
   /// kernel.
-  Node found(Node parent, String name, LeasedStatus found) {
-    Node node = nodes.lookedUp(parent, name, found.status());
-    opened.of(node).ifPresent(file -> file.noticed(found.status()));
-    nodes.remember(node, new CachedLookup(parent.id(), name, files, moment, found));
+  Node registerLookup(Node parent, String name, LeasedStatus leased) {
+    Node node = nodes.recordLookup(parent, name, leased.status());
+    openFiles.find(node).ifPresent(file -> file.updateStatus(leased.status()));
+    nodes.cacheLookup(node, new CachedLookup(parent.id(), name, files, generation, leased));
     return node;
   }
 
   /// Writes the reply to a lookup.
-  Node entry(Node parent, String name, LeasedStatus found, Reply reply) {
-    Node node = found(parent, name, found);
-    allow(node, found, reply);
-    reply.entry(node.id(), attributes(node, found.status()));
-    sizeIsTold(node, reply);
+  Node replyEntry(Node parent, String name, LeasedStatus leased, Reply reply) {
+    Node node = registerLookup(parent, name, leased);
+    allowAttributeCaching(node, leased, reply);
+    reply.entry(node.id(), attributes(node, leased.status()));
+    invalidateStaleEof(node, reply);
     return node;
   }
 
   /// Schedules invalidation of a stale end-of-file page before a LOOKUP or GETATTR reply reports
   /// the size. Not for modifying requests, which hold kernel locks that the invalidation would wait
   /// for.
-  void sizeIsTold(Node node, Reply reply) {
-    if (opened.of(node).isPresent() && node.pages().endIsOld()) {
-      reply.dropFirst(node.id(), node.pages()::dropEnd);
+  void invalidateStaleEof(Node node, Reply reply) {
+    if (openFiles.find(node).isPresent() && node.pages().hasStaleEof()) {
+      reply.invalidatePagesFirst(node.id(), node.pages()::invalidateEof);
     }
   }
 
   /// Writes an entry reply from a status that no delegation covers.
-  Node entry(Node parent, String name, FileStatus status, Reply reply) {
-    Node node = nodes.lookedUp(parent, name, status);
-    opened.of(node).ifPresent(file -> file.noticed(status));
+  Node replyEntry(Node parent, String name, FileStatus status, Reply reply) {
+    Node node = nodes.recordLookup(parent, name, status);
+    openFiles.find(node).ifPresent(file -> file.updateStatus(status));
     reply.entry(node.id(), attributes(node, status));
     return node;
   }

@@ -29,18 +29,18 @@ import java.util.function.Consumer;
 public final class RequestDispatcher implements RequestHandler {
   /// Path walks through a directory before its dentry is leased. A lease delays modifications, so
   /// it is granted only after lookups have cost a few milliseconds.
-  private static final int WALKS_BEFORE_LOAN = 256;
+  private static final int WALKS_BEFORE_LEASE = 256;
 
   private final NodeTable nodes;
-  private final OpenedFiles opened;
+  private final OpenedFiles openFiles;
   private final CallerFileSystems callers;
-  private final Accounts accounts;
-  private final UserOperations own;
+  private final AccountIdCache accounts;
+  private final UserOperations mountOperations;
   private final FailureLog failures;
   private final ContentOperations contents;
-  private final EstaleRetryPins tries;
+  private final EstaleRetryPins retryPins;
   private final LocalChangeCounter changes = new LocalChangeCounter();
-  private final KernelDentryLeases lent;
+  private final KernelDentryLeases dentryLeases;
   private final DirectoryOperations directories;
 
   /// @param callers maps each caller to a file system view
@@ -53,31 +53,33 @@ public final class RequestDispatcher implements RequestHandler {
       Consumer<String> log) {
     this.callers = callers;
     nodes = new NodeTable(root);
-    PrefetchedFiles early = new PrefetchedFiles();
-    Prefetcher ahead = new Prefetcher(nodes, early, lookahead);
-    opened = new OpenedFiles(nodes, early, log);
-    lent = new KernelDentryLeases(new LinuxScheduler(), log);
-    accounts = new Accounts(skerry.cluster());
+    PrefetchedFiles prefetched = new PrefetchedFiles();
+    Prefetcher prefetcher = new Prefetcher(nodes, prefetched, lookahead);
+    openFiles = new OpenedFiles(nodes, prefetched, log);
+    dentryLeases = new KernelDentryLeases(new LinuxScheduler(), log);
+    accounts = new AccountIdCache(skerry.cluster());
     failures = new FailureLog(log, System::nanoTime);
-    directories = new DirectoryOperations(changes, ahead, lent, failures);
-    tries = new EstaleRetryPins(nodes, opened);
-    contents = new ContentOperations(opened, ahead, tries);
-    own = face(skerry.files(), /* moment= */ -1);
+    directories = new DirectoryOperations(changes, prefetcher, dentryLeases, failures);
+    retryPins = new EstaleRetryPins(nodes, openFiles);
+    contents = new ContentOperations(openFiles, prefetcher, retryPins);
+    mountOperations = operationsFor(skerry.files(), /* moment= */ -1);
   }
 
-  private UserOperations face(FileSystem files, long moment) {
+  private UserOperations operationsFor(FileSystem files, long generation) {
     return UserOperations.of(
-        new RequestContext(files, callers.own(files), nodes, opened, moment), accounts, contents);
+        new RequestContext(files, callers.isMountIdentity(files), nodes, openFiles, generation),
+        accounts,
+        contents);
   }
 
   @Override
-  public void begin(boolean mapsDirectHandles) {
-    contents.begin(mapsDirectHandles);
+  public void init(boolean directIoMmap) {
+    contents.init(directIoMmap);
   }
 
   @Override
-  public boolean lendsListings() {
-    return callers.alike();
+  public boolean leasesListings() {
+    return callers.isSingleUser();
   }
 
   @Override
@@ -88,8 +90,8 @@ public final class RequestDispatcher implements RequestHandler {
     try {
       switch (operation) {
         case Operation.OnNode onNode ->
-            reaching(
-                face(callers.files(header), reply.moment()),
+            onNodeWithStaleRetry(
+                operationsFor(callers.files(header), reply.generation()),
                 nodes.node(header.node()),
                 onNode,
                 header.pid(),
@@ -98,10 +100,10 @@ public final class RequestDispatcher implements RequestHandler {
         case Operation.OnMount onMount -> onMount(header.node(), onMount, reply);
       }
     } catch (SkerryException e) {
-      failures.failed(operation, e);
+      failures.logFailure(operation, e);
       throw ErrnoMapper.of(e);
     } catch (FuseException e) {
-      failures.refused(operation, e);
+      failures.logUnsupported(operation, e);
       throw e;
     } finally {
       changes.count(header.node(), operation, commits);
@@ -111,83 +113,95 @@ public final class RequestDispatcher implements RequestHandler {
   /// Runs a node operation. Non-directories are accessed by their last known name. If that name no
   /// longer exists, ESTALE makes the kernel repeat the lookup: the caller may have used another
   /// hard link or may want to create the file.
-  private void reaching(
-      UserOperations face, Node node, Operation.OnNode operation, int thread, Reply reply)
+  private void onNodeWithStaleRetry(
+      UserOperations operations, Node node, Operation.OnNode operation, int thread, Reply reply)
       throws SkerryException, FuseException {
-    lent.asks(thread);
+    dentryLeases.onRequest(thread);
     try {
-      onNode(face, node, operation, thread, reply);
-      tries.reached(thread, node);
+      onNode(operations, node, operation, thread, reply);
+      retryPins.onSuccess(thread, node);
     } catch (SkerryException e) {
-      boolean gone = e.errorCode() == ErrorCode.NOT_FOUND && node.type() != FileType.DIRECTORY;
-      if (gone || e.errorCode() == ErrorCode.STALE) {
-        tries.expect(thread);
+      boolean nameRemoved =
+          e.errorCode() == ErrorCode.NOT_FOUND && node.type() != FileType.DIRECTORY;
+      if (nameRemoved || e.errorCode() == ErrorCode.STALE) {
+        retryPins.expectRetry(thread);
         throw new FuseException(Errno.ESTALE);
       }
       throw e;
     } catch (FuseException e) {
       if (e.errno() == Errno.ESTALE) {
-        tries.expect(thread);
+        retryPins.expectRetry(thread);
       }
       throw e;
     }
   }
 
   private void lookUp(
-      UserOperations face, Node parent, Operation.Lookup lookup, int thread, Reply reply)
+      UserOperations operations, Node parent, Operation.Lookup lookup, int thread, Reply reply)
       throws SkerryException, FuseException {
-    parent.searched();
-    Optional<LeasedStatus> held = tries.hold(thread, face.surface().files(), parent, lookup.name());
-    if (held.isPresent()) {
-      face.surface().entry(parent, lookup.name(), held.get(), reply);
+    parent.recordChildLookup();
+    Optional<LeasedStatus> pinned =
+        retryPins.pinIfRetrying(thread, operations.context().files(), parent, lookup.name());
+    if (pinned.isPresent()) {
+      operations.context().replyEntry(parent, lookup.name(), pinned.get(), reply);
     } else {
-      lend(parent, lookup.name(), face.names().lookUp(parent, lookup, reply), thread, reply);
+      maybeLeaseDentry(
+          parent, lookup.name(), operations.names().lookUp(parent, lookup, reply), thread, reply);
     }
   }
 
   /// Leases the dentry of a frequently walked directory. Disabled in multi-user mode, where a
   /// cached dentry would bypass other users' permission checks.
-  private void lend(Node parent, String name, Node node, int thread, Reply reply)
+  private void maybeLeaseDentry(Node parent, String name, Node node, int thread, Reply reply)
       throws SkerryException {
     if (node.type() == FileType.DIRECTORY
-        && callers.alike()
+        && callers.isSingleUser()
         && !reply.mayBeStale()
-        && node.walked(WALKS_BEFORE_LOAN)) {
-      Optional<CachedFiles.Place> found =
-          CachedFiles.of(own.surface().files()).place(nodes.path(parent, name));
+        && node.recordWalk(WALKS_BEFORE_LEASE)) {
+      Optional<CachedFiles.DentryLease> found =
+          CachedFiles.of(mountOperations.context().files()).cachedDentry(nodes.path(parent, name));
       if (found.isPresent() && found.get().inode() == node.inode()) {
-        CachedFiles.Place place = found.get();
-        lent.lend(thread, new KernelDentryLeases.Name(parent.id(), name, node, place.marks()))
-            .ifPresent(sent -> reply.keepNames(KernelDentryLeases.TIME, place.untilNanos(), sent));
+        CachedFiles.DentryLease delegation = found.get();
+        dentryLeases
+            .grant(
+                thread,
+                new KernelDentryLeases.Dentry(
+                    parent.id(), name, node, delegation.invalidationKeys()))
+            .ifPresent(
+                sent ->
+                    reply.cacheDentries(
+                        KernelDentryLeases.LEASE_DURATION, delegation.untilNanos(), sent));
       }
     }
   }
 
   private void onNode(
-      UserOperations face, Node node, Operation.OnNode operation, int thread, Reply reply)
+      UserOperations operations, Node node, Operation.OnNode operation, int thread, Reply reply)
       throws SkerryException, FuseException {
-    RequestContext surface = face.surface();
+    RequestContext context = operations.context();
     switch (operation) {
-      case Operation.Lookup lookup -> lookUp(face, node, lookup, thread, reply);
-      case Operation.ReadLink _ -> face.names().readLink(node, reply);
-      case Operation.MakeDirectory make -> face.names().makeDirectory(node, make, reply);
-      case Operation.MakeSymbolicLink make -> face.names().makeSymbolicLink(node, make, reply);
-      case Operation.MakeNode make -> face.names().makeNode(node, make, reply);
-      case Operation.Link link -> face.names().link(node, link, reply);
-      case Operation.Unlink unlink -> face.names().unlink(node, unlink);
-      case Operation.RemoveDirectory remove -> face.names().removeDirectory(node, remove);
-      case Operation.Rename rename -> face.names().rename(node, rename);
-      case Operation.GetAttributes _ -> face.attributes().get(node, thread, reply);
-      case Operation.SetAttributes set -> face.attributes().set(node, set, reply);
-      case Operation.Access access -> face.attributes().access(node, access);
-      case Operation.GetExtendedAttribute get -> face.extended().get(node, get, reply);
-      case Operation.ListExtendedAttributes list -> face.extended().list(node, list, reply);
-      case Operation.SetExtendedAttribute set -> face.extended().set(node, set);
-      case Operation.RemoveExtendedAttribute remove -> face.extended().remove(node, remove);
-      case Operation.Open open -> contents.open(surface, node, open, thread, reply);
-      case Operation.Create create -> contents.create(surface, node, create, thread, reply);
-      case Operation.OpenDirectory _ -> directories.open(surface, node, reply);
-      case Operation.ReadDirectory read -> directories.read(surface, node, read, thread, reply);
+      case Operation.Lookup lookup -> lookUp(operations, node, lookup, thread, reply);
+      case Operation.ReadLink _ -> operations.names().readLink(node, reply);
+      case Operation.MakeDirectory request ->
+          operations.names().makeDirectory(node, request, reply);
+      case Operation.MakeSymbolicLink request ->
+          operations.names().makeSymbolicLink(node, request, reply);
+      case Operation.MakeNode request -> operations.names().makeNode(node, request, reply);
+      case Operation.Link link -> operations.names().link(node, link, reply);
+      case Operation.Unlink unlink -> operations.names().unlink(node, unlink);
+      case Operation.RemoveDirectory remove -> operations.names().removeDirectory(node, remove);
+      case Operation.Rename rename -> operations.names().rename(node, rename);
+      case Operation.GetAttributes _ -> operations.attributes().get(node, thread, reply);
+      case Operation.SetAttributes set -> operations.attributes().set(node, set, reply);
+      case Operation.Access access -> operations.attributes().access(node, access);
+      case Operation.GetExtendedAttribute get -> operations.xattrs().get(node, get, reply);
+      case Operation.ListExtendedAttributes list -> operations.xattrs().list(node, list, reply);
+      case Operation.SetExtendedAttribute set -> operations.xattrs().set(node, set);
+      case Operation.RemoveExtendedAttribute remove -> operations.xattrs().remove(node, remove);
+      case Operation.Open open -> contents.open(context, node, open, thread, reply);
+      case Operation.Create create -> contents.create(context, node, create, thread, reply);
+      case Operation.OpenDirectory _ -> directories.open(context, node, reply);
+      case Operation.ReadDirectory read -> directories.read(context, node, read, thread, reply);
     }
   }
 
@@ -211,8 +225,8 @@ public final class RequestDispatcher implements RequestHandler {
   private void onMount(long node, Operation.OnMount operation, Reply reply)
       throws SkerryException, FuseException {
     switch (operation) {
-      case Operation.StatFileSystem _ -> own.attributes().room(reply);
-      case Operation.Forget _ when node < 0 -> lent.received(node);
+      case Operation.StatFileSystem _ -> mountOperations.attributes().statfs(reply);
+      case Operation.Forget _ when node < 0 -> dentryLeases.onMarkerForgotten(node);
       case Operation.Forget forget -> nodes.forget(node, forget.lookups());
       case Operation.BatchForget forget ->
           forget.nodes().forEach(each -> nodes.forget(each.node(), each.lookups()));
@@ -223,7 +237,7 @@ public final class RequestDispatcher implements RequestHandler {
       case Operation.SyncDirectory _ -> {
         // Directory changes are durable before they are acknowledged.
       }
-      case Operation.Destroy _ -> opened.commitAll();
+      case Operation.Destroy _ -> openFiles.commitAll();
     }
   }
 
@@ -231,21 +245,21 @@ public final class RequestDispatcher implements RequestHandler {
     return nodes;
   }
 
-  public KernelDentryLeases lent() {
-    return lent;
+  public KernelDentryLeases dentryLeases() {
+    return dentryLeases;
   }
 
-  public OpenedFiles opened() {
-    return opened;
+  public OpenedFiles openFiles() {
+    return openFiles;
   }
 
   /// Commits the pending writes of all open files.
   public void commitAll() {
-    opened.commitAll();
+    openFiles.commitAll();
   }
 
   /// Closes all files that are still open.
   public void close() {
-    opened.closeAll();
+    openFiles.closeAll();
   }
 }

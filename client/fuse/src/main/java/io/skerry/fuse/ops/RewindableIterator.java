@@ -10,47 +10,47 @@ import org.jspecify.annotations.Nullable;
 /// @param <T> the element type
 final class RewindableIterator<T> {
   private final Iterator<? extends T> source;
-  private final int maxKept;
+  private final int capacity;
 
   /// Ring buffer of the most recent elements, indexed by position modulo capacity.
-  private final List<T> kept = new ArrayList<>();
+  private final List<T> buffer = new ArrayList<>();
 
-  private long taken;
+  private long fetched;
   private long position;
 
-  RewindableIterator(Iterator<? extends T> source, int maxKept) {
+  RewindableIterator(Iterator<? extends T> source, int capacity) {
     this.source = source;
-    this.maxKept = maxKept;
+    this.capacity = capacity;
   }
 
   /// Returns the current element without advancing, or null at the end.
-  @Nullable T present() {
-    if (position == taken) {
+  @Nullable T peek() {
+    if (position == fetched) {
       if (!source.hasNext()) {
         return null;
       }
       T next = source.next();
-      if (kept.size() < maxKept) {
-        kept.add(next);
+      if (buffer.size() < capacity) {
+        buffer.add(next);
       } else {
-        kept.set((int) (taken % maxKept), next);
+        buffer.set((int) (fetched % capacity), next);
       }
-      taken++;
+      fetched++;
     }
-    return kept.get((int) (position % maxKept));
+    return buffer.get((int) (position % capacity));
   }
 
   /// Advances past the element returned by {@link #peek}.
   void next() {
-    position = Math.min(position + 1, taken);
+    position = Math.min(position + 1, fetched);
   }
 
   /// @return false, leaving the position unchanged, if the target is no longer buffered
-  boolean backTo(long wanted) {
-    if (wanted > position || wanted < taken - kept.size()) {
+  boolean rewindTo(long target) {
+    if (target > position || target < fetched - buffer.size()) {
       return false;
     }
-    position = wanted;
+    position = target;
     return true;
   }
 }

@@ -11,28 +11,28 @@ import java.util.OptionalInt;
 ///
 /// @param now whether both are `UTIME_NOW`, which requires only write permission
 record TimestampUpdate(Optional<Instant> atime, Optional<Instant> mtime, boolean now) {
-  static TimestampUpdate of(SetAttributes wanted) {
+  static TimestampUpdate of(SetAttributes requested) {
     boolean now =
-        wanted.atime().filter(TimestampUpdate::present).isPresent()
-            && wanted.mtime().filter(TimestampUpdate::present).isPresent();
-    return new TimestampUpdate(instant(wanted.atime()), instant(wanted.mtime()), now);
+        requested.atime().filter(TimestampUpdate::isNow).isPresent()
+            && requested.mtime().filter(TimestampUpdate::isNow).isPresent();
+    return new TimestampUpdate(instant(requested.atime()), instant(requested.mtime()), now);
   }
 
-  private static boolean present(TimeChange change) {
+  private static boolean isNow(TimeChange change) {
     return change.instant().isEmpty();
   }
 
   private static Optional<Instant> instant(Optional<TimeChange> change) {
-    return change.map(wanted -> wanted.instant().orElseGet(Instant::now));
+    return change.map(requested -> requested.instant().orElseGet(Instant::now));
   }
 
-  boolean none() {
+  boolean isEmpty() {
     return atime.isEmpty() && mtime.isEmpty();
   }
 
   /// Returns the attributes that can be set as part of a commit. Omits the timestamps if both must
   /// come from the cluster's clock.
-  CommitAttributes given(OptionalInt mode) {
+  CommitAttributes toCommitAttributes(OptionalInt mode) {
     return now
         ? new CommitAttributes(mode, Optional.empty(), Optional.empty())
         : new CommitAttributes(mode, atime, mtime);

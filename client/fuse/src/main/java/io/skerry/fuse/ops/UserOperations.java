@@ -2,15 +2,16 @@ package io.skerry.fuse.ops;
 
 /// The node operation handlers bound to one caller's {@link RequestContext}.
 record UserOperations(
-    RequestContext surface,
+    RequestContext context,
     NameOperations names,
     AttributeOperations attributes,
-    ExtendedAttributes extended) {
-  static UserOperations of(RequestContext surface, Accounts accounts, ContentOperations contents) {
+    ExtendedAttributes xattrs) {
+  static UserOperations of(
+      RequestContext context, AccountIdCache accounts, ContentOperations contents) {
     return new UserOperations(
-        surface,
-        new NameOperations(surface),
-        new AttributeOperations(surface, contents),
-        new ExtendedAttributes(surface, accounts));
+        context,
+        new NameOperations(context),
+        new AttributeOperations(context, contents),
+        new ExtendedAttributes(context, accounts));
   }
 }

@@ -13,21 +13,21 @@ final class AccessPredictor<D> {
   static final int MAX_ENTRIES = 100_000;
 
   /// Fixed overhead of a listing, measured in entries.
-  private static final int LISTING_ENTRIES = 4;
+  private static final int LISTING_OVERHEAD = 4;
 
   /// Entry budget for prefetched directories, whose sizes are estimated from the last listing. More
   /// would thrash the metadata cache.
-  private static final int ENTRIES_AHEAD = 8_000;
+  private static final int MAX_PREFETCH_ENTRIES = 8_000;
 
-  private final SequencedMap<D, Listed> listings = new LinkedHashMap<>(16, 0.75f, true);
+  private final SequencedMap<D, Listing> listings = new LinkedHashMap<>(16, 0.75f, true);
   private final AccessRateTracker files = new AccessRateTracker();
   private final AccessRateTracker directories = new AccessRateTracker();
   private int entries;
   private int lastSize = 1;
 
-  private record Listed(ListingScan files, ListingScan directories) {
+  private record Listing(ListingScan files, ListingScan directories) {
     int size() {
-      return LISTING_ENTRIES + files.size() + directories.size();
+      return LISTING_OVERHEAD + files.size() + directories.size();
     }
 
     ListingScan of(FileType type) {
@@ -36,43 +36,43 @@ final class AccessPredictor<D> {
   }
 
   /// Records the start of a directory listing.
-  synchronized void listing(D directory) {
-    Listed begun = new Listed(new ListingScan(), new ListingScan());
-    Listed former = listings.put(directory, begun);
-    grown(begun.size() - (former == null ? 0 : former.size()));
+  synchronized void onListingStart(D directory) {
+    Listing fresh = new Listing(new ListingScan(), new ListingScan());
+    Listing previous = listings.put(directory, fresh);
+    growAndEvict(fresh.size() - (previous == null ? 0 : previous.size()));
   }
 
   /// Records an entry returned to the application. Ignored without a preceding {@link
   /// #onListingStart}.
-  synchronized void listed(D directory, String name, long inode, FileType type) {
-    Listed listed = listings.get(directory);
-    boolean opened = type == FileType.REGULAR || type == FileType.DIRECTORY;
-    if (listed != null && opened && listed.size() < MAX_ENTRIES) {
-      int before = listed.size();
-      listed.of(type).add(name, inode);
-      lastSize = listed.size();
-      grown(lastSize - before);
+  synchronized void onEntryListed(D directory, String name, long inode, FileType type) {
+    Listing listing = listings.get(directory);
+    boolean prefetchable = type == FileType.REGULAR || type == FileType.DIRECTORY;
+    if (listing != null && prefetchable && listing.size() < MAX_ENTRIES) {
+      int before = listing.size();
+      listing.of(type).add(name, inode);
+      lastSize = listing.size();
+      growAndEvict(lastSize - before);
     }
   }
 
-  private void grown(int by) {
-    entries += by;
+  private void growAndEvict(int delta) {
+    entries += delta;
     while (entries > MAX_ENTRIES) {
       entries -= listings.pollFirstEntry().getValue().size();
     }
   }
 
   /// Records an open and returns the entries of the same type to prefetch.
-  synchronized List<ListingScan.Entry> opens(
+  synchronized List<ListingScan.Entry> onOpen(
       D directory, long inode, FileType type, long nowNanos) {
-    Listed listed = listings.get(directory);
-    if (listed == null || !listed.of(type).reach(inode)) {
+    Listing listing = listings.get(directory);
+    if (listing == null || !listing.of(type).recordOpen(inode)) {
       return List.of();
     }
-    int width =
+    int depth =
         type == FileType.DIRECTORY
-            ? Math.min(directories.step(nowNanos), ENTRIES_AHEAD / lastSize)
-            : files.step(nowNanos);
-    return listed.of(type).next(width);
+            ? Math.min(directories.recordAccess(nowNanos), MAX_PREFETCH_ENTRIES / lastSize)
+            : files.recordAccess(nowNanos);
+    return listing.of(type).predict(depth);
   }
 }

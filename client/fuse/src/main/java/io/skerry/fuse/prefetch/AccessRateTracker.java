@@ -7,21 +7,21 @@ import java.util.concurrent.TimeUnit;
 /// entries are used before they expire, and the depth doubles with each round trip while
 /// prefetching helps. Not thread-safe.
 final class AccessRateTracker {
-  static final int MAX_WIDTH = 32;
+  static final int MAX_DEPTH = 32;
 
   /// Fewer sequential accesses may be coincidental.
-  private static final int MIN_STEPS = 3;
+  private static final int MIN_ACCESSES = 3;
 
-  private static final long LATELY_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private final ArrayDeque<Long> steps = new ArrayDeque<>();
+  private final ArrayDeque<Long> accessTimes = new ArrayDeque<>();
 
   /// Records a sequential access and returns the prefetch depth.
-  int step(long nowNanos) {
-    steps.addLast(nowNanos);
-    while (steps.size() > MAX_WIDTH || nowNanos - steps.getFirst() > LATELY_NANOS) {
-      steps.removeFirst();
+  int recordAccess(long nowNanos) {
+    accessTimes.addLast(nowNanos);
+    while (accessTimes.size() > MAX_DEPTH || nowNanos - accessTimes.getFirst() > WINDOW_NANOS) {
+      accessTimes.removeFirst();
     }
-    return steps.size() < MIN_STEPS ? 0 : steps.size();
+    return accessTimes.size() < MIN_ACCESSES ? 0 : accessTimes.size();
   }
 }

@@ -15,13 +15,13 @@ final class ListingScan {
 
   private final List<Entry> listed = new ArrayList<>();
   private final NavigableMap<Long, Entry> byInode = new TreeMap<>();
-  private final BitSet reached = new BitSet();
-  private final BitSet foreseen = new BitSet();
+  private final BitSet opened = new BitSet();
+  private final BitSet predicted = new BitSet();
   private Entry last = new Entry("", 0, -1);
-  private boolean byNumbers;
+  private boolean inodeOrder;
 
   /// @param index position among the listed entries of the same type
-  record Entry(String name, long inode, int place) {}
+  record Entry(String name, long inode, int index) {}
 
   /// Adds an entry unless its inode is already present.
   void add(String name, long inode) {
@@ -36,46 +36,46 @@ final class ListingScan {
   }
 
   /// Records an open and returns whether it continues the scan.
-  boolean reach(long inode) {
+  boolean recordOpen(long inode) {
     Entry entry = byInode.get(inode);
-    if (entry == null || reached.get(entry.place())) {
+    if (entry == null || opened.get(entry.index())) {
       return false;
     }
-    int skipped = skipped(entry, byNumbers);
-    int otherwise = skipped(entry, !byNumbers);
-    if (otherwise < skipped) {
-      byNumbers = !byNumbers;
+    int skipped = skipped(entry, inodeOrder);
+    int skippedInOtherOrder = skipped(entry, !inodeOrder);
+    if (skippedInOtherOrder < skipped) {
+      inodeOrder = !inodeOrder;
     }
-    reached.set(entry.place());
+    opened.set(entry.index());
     last = entry;
-    return Math.min(skipped, otherwise) <= MAX_SKIPPED || foreseen.get(entry.place());
+    return Math.min(skipped, skippedInOtherOrder) <= MAX_SKIPPED || predicted.get(entry.index());
   }
 
   /// Returns those of the next `depth` entries that have not yet been opened or predicted.
-  List<Entry> next(int width) {
+  List<Entry> predict(int depth) {
     List<Entry> next =
-        following(byNumbers, width).stream()
-            .filter(entry -> !reached.get(entry.place()) && !foreseen.get(entry.place()))
+        following(inodeOrder, depth).stream()
+            .filter(entry -> !opened.get(entry.index()) && !predicted.get(entry.index()))
             .toList();
-    next.forEach(entry -> foreseen.set(entry.place()));
+    next.forEach(entry -> predicted.set(entry.index()));
     return next;
   }
 
-  private int skipped(Entry entry, boolean numbers) {
-    int skipped = following(numbers, MAX_SKIPPED + 1).indexOf(entry);
+  private int skipped(Entry entry, boolean useInodeOrder) {
+    int skipped = following(useInodeOrder, MAX_SKIPPED + 1).indexOf(entry);
     return skipped < 0 ? Integer.MAX_VALUE : skipped;
   }
 
-  private List<Entry> following(boolean numbers, int count) {
+  private List<Entry> following(boolean useInodeOrder, int count) {
     // Avoid a stream here: it would first count the whole tail map.
-    Iterator<Entry> all =
-        numbers
+    Iterator<Entry> iterator =
+        useInodeOrder
             ? byInode.tailMap(last.inode(), false).values().iterator()
-            : listed.listIterator(last.place() + 1);
-    List<Entry> some = new ArrayList<>();
-    while (some.size() < count && all.hasNext()) {
-      some.add(all.next());
+            : listed.listIterator(last.index() + 1);
+    List<Entry> result = new ArrayList<>();
+    while (result.size() < count && iterator.hasNext()) {
+      result.add(iterator.next());
     }
-    return some;
+    return result;
   }
 }

@@ -4,7 +4,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileSystem;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.spi.CachedFiles;
-import io.skerry.client.spi.CachedFiles.OpenedAhead;
+import io.skerry.client.spi.CachedFiles.PrefetchedFile;
 import io.skerry.client.spi.LeasedStatus;
 import java.util.Map;
 import java.util.Objects;
@@ -26,85 +26,87 @@ public final class PrefetchedFiles {
   private static final int MAX_FILES = 256;
 
   /// Bounds both the wait for a prefetch and the time its result is retained.
-  private static final long LIFE_SECONDS = 4;
+  private static final long TIMEOUT_SECONDS = 4;
 
-  private final Map<FileAt, Early> waiting = new ConcurrentHashMap<>();
-  private final Map<FileReader, Early> opened = new ConcurrentHashMap<>();
-  private final Semaphore files = new Semaphore(MAX_FILES);
-  private final Semaphore bytes = new Semaphore(MAX_BYTES);
+  private final Map<Key, Prefetch> unclaimed = new ConcurrentHashMap<>();
+  private final Map<FileReader, Prefetch> byReader = new ConcurrentHashMap<>();
+  private final Semaphore filePermits = new Semaphore(MAX_FILES);
+  private final Semaphore bytePermits = new Semaphore(MAX_BYTES);
 
   /// Evicts the latest finished prefetch from the metadata cache. One entry always stays cached;
   /// otherwise the client would return the delegations that all these opens share, invalidating
   /// those in flight.
-  private final AtomicReference<Runnable> forgetLast = new AtomicReference<>(() -> {});
+  private final AtomicReference<Runnable> deferredEviction = new AtomicReference<>(() -> {});
 
   /// A path in one user's view.
-  private record FileAt(FileSystem as, String path) {}
+  private record Key(FileSystem userFiles, String path) {}
 
   /// One prefetch, which has its own thread until it is done. The thread that removes it from
   /// `unclaimed` must close its reader.
-  private record Early(
-      CompletableFuture<Optional<OpenedAhead>> open,
+  private record Prefetch(
+      CompletableFuture<Optional<PrefetchedFile>> open,
       CompletableFuture<Optional<byte[]>> content,
       CompletableFuture<Boolean> done) {}
 
   /// Starts a prefetch unless too many are active.
   ///
   /// @param cachedVersion version already in the page cache, which need not be read
-  void begin(FileSystem as, String path, long known) {
-    if (files.tryAcquire()) {
-      FileAt file = new FileAt(as, path);
-      Early early = new Early(promise(), promise(), new CompletableFuture<>());
-      if (waiting.putIfAbsent(file, early) == null) {
-        Thread.ofVirtual().name("prefetch-file").start(() -> live(file, known, early));
+  void start(FileSystem userFiles, String path, long cachedVersion) {
+    if (filePermits.tryAcquire()) {
+      Key file = new Key(userFiles, path);
+      Prefetch prefetch =
+          new Prefetch(futureWithTimeout(), futureWithTimeout(), new CompletableFuture<>());
+      if (unclaimed.putIfAbsent(file, prefetch) == null) {
+        Thread.ofVirtual().name("prefetch-file").start(() -> run(file, cachedVersion, prefetch));
       } else {
-        files.release();
+        filePermits.release();
       }
     }
   }
 
-  private void live(FileAt file, long known, Early early) {
-    Optional<OpenedAhead> ahead = Optional.empty();
+  private void run(Key file, long cachedVersion, Prefetch prefetch) {
+    Optional<PrefetchedFile> result = Optional.empty();
     boolean offered = false;
     try {
-      ahead = open(file);
-      ahead.ifPresent(it -> opened.put(it.reader(), early));
-      offered = early.open().complete(ahead);
-      if (offered && ahead.filter(it -> it.current().getAsBoolean()).isPresent()) {
-        keep(ahead.get().reader(), known, early);
+      result = open(file);
+      result.ifPresent(it -> byReader.put(it.reader(), prefetch));
+      offered = prefetch.open().complete(result);
+      if (offered && result.filter(it -> it.current().getAsBoolean()).isPresent()) {
+        readAndRetain(result.get().reader(), cachedVersion, prefetch);
       }
     } finally {
-      early.content().complete(Optional.empty());
-      if (waiting.remove(file, early) || !offered) {
-        ahead.ifPresent(it -> it.reader().close());
+      prefetch.content().complete(Optional.empty());
+      if (unclaimed.remove(file, prefetch) || !offered) {
+        result.ifPresent(it -> it.reader().close());
       }
-      ahead.ifPresent(it -> opened.remove(it.reader()));
-      ahead.ifPresent(it -> Objects.requireNonNull(forgetLast.getAndSet(it.forget())).run());
-      files.release();
+      result.ifPresent(it -> byReader.remove(it.reader()));
+      result.ifPresent(it -> Objects.requireNonNull(deferredEviction.getAndSet(it.evict())).run());
+      filePermits.release();
     }
   }
 
   /// Skips files that are being modified or are empty: an aborted writer cannot remove its new file
   /// once another client has opened it.
-  private static Optional<OpenedAhead> open(FileAt file) {
+  private static Optional<PrefetchedFile> open(Key file) {
     try {
-      LeasedStatus found = CachedFiles.of(file.as()).find(file.path());
+      LeasedStatus found = CachedFiles.of(file.userFiles()).lookup(file.path());
       return found.untilNanos() - System.nanoTime() > 0 && found.status().size() > 0
-          ? CachedFiles.of(file.as()).openAhead(file.path())
+          ? CachedFiles.of(file.userFiles()).prefetchFile(file.path())
           : Optional.empty();
     } catch (SkerryException | IllegalStateException e) {
       return Optional.empty(); // IllegalStateException: the mount is shutting down
     }
   }
 
-  private void keep(FileReader reader, long known, Early early) {
-    boolean wanted = reader.status().version() != known && reader.size() <= MAX_FILE_BYTES;
-    int size = wanted && bytes.tryAcquire((int) reader.size()) ? (int) reader.size() : 0;
+  private void readAndRetain(FileReader reader, long cachedVersion, Prefetch prefetch) {
+    boolean shouldRead =
+        reader.status().version() != cachedVersion && reader.size() <= MAX_FILE_BYTES;
+    int size = shouldRead && bytePermits.tryAcquire((int) reader.size()) ? (int) reader.size() : 0;
     try {
-      early.content().complete(size == 0 ? Optional.empty() : read(reader, size));
-      early.done().completeOnTimeout(true, LIFE_SECONDS, TimeUnit.SECONDS).join();
+      prefetch.content().complete(size == 0 ? Optional.empty() : read(reader, size));
+      prefetch.done().completeOnTimeout(true, TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     } finally {
-      bytes.release(size);
+      bytePermits.release(size);
     }
   }
 
@@ -119,32 +121,32 @@ public final class PrefetchedFiles {
   }
 
   /// Returns a future that completes with an empty result on timeout.
-  static <T> CompletableFuture<Optional<T>> promise() {
+  static <T> CompletableFuture<Optional<T>> futureWithTimeout() {
     return new CompletableFuture<Optional<T>>()
-        .completeOnTimeout(Optional.empty(), LIFE_SECONDS, TimeUnit.SECONDS);
+        .completeOnTimeout(Optional.empty(), TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   /// Like {@link FileSystem#openWithLease}, but uses a prefetched reader if one is still valid.
-  public FileReader openHeld(FileSystem as, String path) throws SkerryException {
-    Early early = waiting.remove(new FileAt(as, path));
-    if (early != null) {
-      Optional<OpenedAhead> ahead = early.open().join();
-      if (ahead.isPresent() && ahead.get().current().getAsBoolean()) {
-        return ahead.get().reader();
+  public FileReader openWithLease(FileSystem userFiles, String path) throws SkerryException {
+    Prefetch prefetch = unclaimed.remove(new Key(userFiles, path));
+    if (prefetch != null) {
+      Optional<PrefetchedFile> result = prefetch.open().join();
+      if (result.isPresent() && result.get().current().getAsBoolean()) {
+        return result.get().reader();
       }
-      ahead.ifPresent(it -> it.reader().close());
-      early.done().complete(true);
+      result.ifPresent(it -> it.reader().close());
+      prefetch.done().complete(true);
     }
-    return as.openHeld(path);
+    return userFiles.openWithLease(path);
   }
 
   /// Returns the file's complete data if it is being prefetched, waiting for it if necessary.
   public Optional<byte[]> content(FileReader reader) {
-    return Optional.ofNullable(opened.get(reader)).flatMap(early -> early.content().join());
+    return Optional.ofNullable(byReader.get(reader)).flatMap(prefetch -> prefetch.content().join());
   }
 
   /// Frees the data prefetched for a reader.
-  public void forget(FileReader reader) {
-    Optional.ofNullable(opened.get(reader)).ifPresent(early -> early.done().complete(true));
+  public void release(FileReader reader) {
+    Optional.ofNullable(byReader.get(reader)).ifPresent(prefetch -> prefetch.done().complete(true));
   }
 }

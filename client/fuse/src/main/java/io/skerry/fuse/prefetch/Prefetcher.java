@@ -17,74 +17,77 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Observes listings and opens, and prefetches the files and directories predicted to be opened
 /// next. Thread-safe.
 public final class Prefetcher {
-  private static final int MAX_LISTINGS = 2 * AccessRateTracker.MAX_WIDTH;
+  private static final int MAX_LISTINGS = 2 * AccessRateTracker.MAX_DEPTH;
 
   private final NodeTable nodes;
-  private final PrefetchedFiles early;
-  private final boolean wanted;
-  private final AccessPredictor<Directory> forecast = new AccessPredictor<>();
+  private final PrefetchedFiles prefetched;
+  private final boolean enabled;
+  private final AccessPredictor<Directory> predictor = new AccessPredictor<>();
 
   /// Listings currently being loaded into the metadata cache.
   private final Map<Directory, CompletableFuture<?>> listings = new ConcurrentHashMap<>();
 
   /// Keyed per user, so that one user's listing never triggers requests on behalf of another.
-  private record Directory(FileSystem as, long inode) {}
+  private record Directory(FileSystem userFiles, long inode) {}
 
-  public Prefetcher(NodeTable nodes, PrefetchedFiles early, boolean wanted) {
+  public Prefetcher(NodeTable nodes, PrefetchedFiles prefetched, boolean enabled) {
     this.nodes = nodes;
-    this.early = early;
-    this.wanted = wanted;
+    this.prefetched = prefetched;
+    this.enabled = enabled;
   }
 
   /// Called when a directory is read from offset 0. Tracks it only if metadata latency is high.
-  public void listing(FileSystem as, Node directory) throws SkerryException, FuseException {
-    if (wanted && CachedFiles.of(as).far(nodes.path(directory))) {
-      forecast.listing(new Directory(as, directory.inode()));
+  public void onListingStart(FileSystem userFiles, Node directory)
+      throws SkerryException, FuseException {
+    if (enabled && CachedFiles.of(userFiles).isHighLatency(nodes.path(directory))) {
+      predictor.onListingStart(new Directory(userFiles, directory.inode()));
     }
   }
 
   /// Called for each entry returned to the application.
-  public void listed(FileSystem as, Node directory, FileStatus entry) {
-    if (wanted) {
-      forecast.listed(
-          new Directory(as, directory.inode()), entry.name(), entry.inode(), entry.type());
+  public void onEntryListed(FileSystem userFiles, Node directory, FileStatus entry) {
+    if (enabled) {
+      predictor.onEntryListed(
+          new Directory(userFiles, directory.inode()), entry.name(), entry.inode(), entry.type());
     }
   }
 
   /// Called before a file or directory is opened for reading. Waits if the directory's listing is
   /// being prefetched.
-  public void opens(FileSystem as, Node node) throws SkerryException {
-    Optional<Node> parent = wanted ? nodes.parent(node) : Optional.empty();
+  public void beforeOpen(FileSystem userFiles, Node node) throws SkerryException {
+    Optional<Node> parent = enabled ? nodes.parent(node) : Optional.empty();
     if (parent.isEmpty()) {
       return;
     }
     boolean directory = node.type() == FileType.DIRECTORY;
-    Directory above = new Directory(as, parent.get().inode());
+    Directory parentKey = new Directory(userFiles, parent.get().inode());
     for (ListingScan.Entry next :
-        forecast.opens(above, node.inode(), node.type(), System.nanoTime())) {
+        predictor.onOpen(parentKey, node.inode(), node.type(), System.nanoTime())) {
       String path = nodes.path(parent.get(), next.name());
       if (directory) {
-        list(new Directory(as, next.inode()), InodePath.of(path, next.inode()));
+        prefetchListing(new Directory(userFiles, next.inode()), InodePath.of(path, next.inode()));
       } else {
-        early.begin(
-            as, path, nodes.ofInode(next.inode()).map(it -> it.pages().version()).orElse(0L));
+        prefetched.start(
+            userFiles,
+            path,
+            nodes.findByInode(next.inode()).map(it -> it.pages().version()).orElse(0L));
       }
     }
     if (directory) {
-      Optional.ofNullable(listings.get(new Directory(as, node.inode())))
+      Optional.ofNullable(listings.get(new Directory(userFiles, node.inode())))
           .ifPresent(CompletableFuture::join);
     }
   }
 
-  private void list(Directory directory, String path) {
-    CompletableFuture<Optional<Void>> done = PrefetchedFiles.promise();
+  private void prefetchListing(Directory directory, String path) {
+    CompletableFuture<Optional<Void>> done = PrefetchedFiles.futureWithTimeout();
     if (listings.size() >= MAX_LISTINGS || listings.putIfAbsent(directory, done) != null) {
       return;
     }
-    Runnable list =
+    Runnable task =
         () -> {
           try {
-            var _ = directory.as().list(path);
+            var _ = directory.userFiles().list(path);
           } catch (SkerryException | IllegalStateException e) {
             // The application gets the error if it lists the directory itself.
           } finally {
@@ -92,6 +95,6 @@ public final class Prefetcher {
             done.complete(Optional.empty());
           }
         };
-    Thread.ofVirtual().name("prefetch-listing").start(list);
+    Thread.ofVirtual().name("prefetch-listing").start(task);
   }
 }

@@ -12,21 +12,21 @@ final class DeferredReplies {
   static final int MAX_RUNNING = 10_000;
 
   /// Limit on remembered interrupts whose request has not started yet or is not deferred.
-  private static final int MAX_EARLY = 1_024;
+  private static final int MAX_UNMATCHED_INTERRUPTS = 1_024;
 
   private final Map<Long, RequestInterrupts> running = new ConcurrentHashMap<>();
-  private final Set<Long> early = new LinkedHashSet<>();
+  private final Set<Long> unmatchedInterrupts = new LinkedHashSet<>();
 
   /// Starts the task, or returns false if too many are running.
   boolean start(long unique, Consumer<RequestInterrupts> task) {
     if (running.size() >= MAX_RUNNING) {
       return false;
     }
-    RequestInterrupts signals = new RequestInterrupts();
-    running.put(unique, signals);
-    synchronized (early) {
-      if (early.remove(unique)) {
-        signals.come();
+    RequestInterrupts interrupts = new RequestInterrupts();
+    running.put(unique, interrupts);
+    synchronized (unmatchedInterrupts) {
+      if (unmatchedInterrupts.remove(unique)) {
+        interrupts.interrupt();
       }
     }
     Thread.ofVirtual()
@@ -34,7 +34,7 @@ final class DeferredReplies {
         .start(
             () -> {
               try {
-                task.accept(signals);
+                task.accept(interrupts);
               } finally {
                 running.remove(unique);
               }
@@ -44,23 +44,23 @@ final class DeferredReplies {
 
   /// Handles an INTERRUPT for the given request.
   void interrupt(long unique) {
-    RequestInterrupts signals = running.get(unique);
-    if (signals == null) {
-      synchronized (early) {
-        early.add(unique);
-        if (early.size() > MAX_EARLY) {
-          early.remove(early.iterator().next());
+    RequestInterrupts interrupts = running.get(unique);
+    if (interrupts == null) {
+      synchronized (unmatchedInterrupts) {
+        unmatchedInterrupts.add(unique);
+        if (unmatchedInterrupts.size() > MAX_UNMATCHED_INTERRUPTS) {
+          unmatchedInterrupts.remove(unmatchedInterrupts.iterator().next());
         }
       }
-      signals = running.get(unique);
+      interrupts = running.get(unique);
     }
-    if (signals != null) {
-      signals.come();
+    if (interrupts != null) {
+      interrupts.interrupt();
     }
   }
 
   /// Interrupts all requests at unmount.
   void interruptAll() {
-    running.values().forEach(RequestInterrupts::come);
+    running.values().forEach(RequestInterrupts::interrupt);
   }
 }

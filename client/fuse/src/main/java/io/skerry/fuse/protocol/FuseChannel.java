@@ -17,10 +17,10 @@ public interface FuseChannel extends AutoCloseable {
   boolean write(MemorySegment response) throws IOException;
 
   /// Opens an additional channel to the same mount.
-  FuseChannel another() throws IOException;
+  FuseChannel openClone() throws IOException;
 
   /// Returns a view of this channel for writing from another thread. The view must not be closed.
-  FuseChannel shared();
+  FuseChannel sharedView();
 
   @Override
   void close();

@@ -22,29 +22,32 @@ public final class FuseServer {
 
   private static final int PAGE_BYTES = 4096;
 
-  private final FuseChannel wire;
+  private final FuseChannel primaryChannel;
   private final Duration staleness;
   private final RequestHandler handler;
   private final Consumer<String> log;
   private final Statistics statistics = new Statistics();
-  private final KernelCache memory;
-  private final DeferredReplies later = new DeferredReplies();
-  private final List<FuseChannel> wires = new ArrayList<>();
+  private final KernelCache kernelCache;
+  private final DeferredReplies deferred = new DeferredReplies();
+  private final List<FuseChannel> channels = new ArrayList<>();
   private Optional<CountDownLatch> running = Optional.empty();
 
   /// @param staleness how long the kernel may cache dentries and attributes without revalidation
   /// @param log receives warnings and errors
   public FuseServer(
-      FuseChannel wire, Duration staleness, RequestHandler handler, Consumer<String> log) {
-    this.wire = wire;
+      FuseChannel primaryChannel,
+      Duration staleness,
+      RequestHandler handler,
+      Consumer<String> log) {
+    this.primaryChannel = primaryChannel;
     this.staleness = staleness;
     this.handler = handler;
     this.log = log;
-    this.memory = new KernelCache(wire, System::nanoTime);
+    this.kernelCache = new KernelCache(primaryChannel, System::nanoTime);
   }
 
-  public KernelCache memory() {
-    return memory;
+  public KernelCache kernelCache() {
+    return kernelCache;
   }
 
   public Statistics statistics() {
@@ -57,15 +60,15 @@ public final class FuseServer {
     CountDownLatch latch = new CountDownLatch(threads);
     running = Optional.of(latch);
     for (int i = 0; i < threads; i++) {
-      FuseChannel own = i == 0 ? wire : wire.another();
-      wires.add(own);
+      FuseChannel channel = i == 0 ? primaryChannel : primaryChannel.openClone();
+      channels.add(channel);
       Thread.ofPlatform()
           .name("fuse-" + i)
           .daemon()
           .start(
               () -> {
                 try {
-                  serve(own);
+                  serve(channel);
                 } finally {
                   latch.countDown();
                 }
@@ -78,35 +81,35 @@ public final class FuseServer {
       MemorySegment request = arena.allocate(BUFFER_BYTES, PAGE_BYTES);
       Reply reply = new Reply(arena.allocate(BUFFER_BYTES, PAGE_BYTES), staleness);
       while (true) {
-        long length = wire.read(request);
+        long length = primaryChannel.read(request);
         if (length < 0) {
           throw new IOException("unmounted before the FUSE handshake completed");
         }
-        if (agreed(request.asSlice(0, length), reply)) {
+        if (handleInit(request.asSlice(0, length), reply)) {
           return;
         }
       }
     }
   }
 
-  private boolean agreed(MemorySegment request, Reply reply) throws IOException {
+  private boolean handleInit(MemorySegment request, Reply reply) throws IOException {
     if (request.byteSize() < RequestHeader.BYTES) {
       throw new IOException("FUSE INIT request is too short");
     }
     RequestHeader header = RequestHeader.of(request);
-    reply.clear(memory.moment());
+    reply.clear(kernelCache.generation());
     try {
       if (header.opcode() != Opcode.INIT.number()) {
-        wire.write(reply.finished(header.unique(), Errno.EIO.number()));
+        primaryChannel.write(reply.finish(header.unique(), Errno.EIO.number()));
         return false;
       }
       Optional<Negotiation> offer = Negotiation.of(request.asSlice(RequestHeader.BYTES));
       if (offer.isEmpty()) {
-        Negotiation.answerMajor(reply);
-        wire.write(reply.finished(header.unique(), 0));
+        Negotiation.writeVersionReply(reply);
+        primaryChannel.write(reply.finish(header.unique(), 0));
         return false;
       }
-      if (!offer.get().supported()) {
+      if (!offer.get().isSupported()) {
         throw new IOException(
             "the kernel supports FUSE "
                 + offer.get().major()
@@ -116,23 +119,23 @@ public final class FuseServer {
                 + Negotiation.MIN_MINOR
                 + " or later is required (Linux 5.4)");
       }
-      handler.begin(offer.get().mapsDirectHandles());
-      offer.get().answer(reply, !staleness.isZero(), handler.lendsListings());
-      wire.write(reply.finished(header.unique(), 0));
+      handler.init(offer.get().supportsDirectIoMmap());
+      offer.get().writeReply(reply, !staleness.isZero(), handler.leasesListings());
+      primaryChannel.write(reply.finish(header.unique(), 0));
       return true;
     } catch (FuseException e) {
       throw new IOException("malformed FUSE INIT request", e);
     }
   }
 
-  private void serve(FuseChannel own) {
+  private void serve(FuseChannel channel) {
     try (Arena arena = Arena.ofConfined()) {
       MemorySegment request = arena.allocate(BUFFER_BYTES, PAGE_BYTES);
       Reply reply = new Reply(arena.allocate(BUFFER_BYTES, PAGE_BYTES), staleness);
-      for (long length = own.read(request); length >= 0; length = own.read(request)) {
-        OptionalInt error = answer(request.asSlice(0, length), reply, own);
+      for (long length = channel.read(request); length >= 0; length = channel.read(request)) {
+        OptionalInt error = process(request.asSlice(0, length), reply, channel);
         if (error.isPresent()) {
-          send(own, reply, RequestHeader.of(request).unique(), error.getAsInt());
+          send(channel, reply, RequestHeader.of(request).unique(), error.getAsInt());
         }
       }
     } catch (IOException e) {
@@ -142,13 +145,13 @@ public final class FuseServer {
 
   /// Sends a reply. If the kernel rejects it, fails that request with EIO and continues serving
   /// others.
-  private void send(FuseChannel own, Reply reply, long unique, int error) {
+  private void send(FuseChannel channel, Reply reply, long unique, int error) {
     try {
-      memory.send(own, reply, unique, error);
+      kernelCache.send(channel, reply, unique, error);
     } catch (IOException e) {
       log.accept("the kernel rejected a reply: " + e.getMessage());
       if (error == 0) {
-        send(own, reply, unique, Errno.EIO.number());
+        send(channel, reply, unique, Errno.EIO.number());
       }
     }
   }
@@ -156,13 +159,13 @@ public final class FuseServer {
   /// Decodes and handles one request, encoding the result into `reply`.
   ///
   /// @return the errno to send (0 on success), or empty if no reply is to be sent now
-  private OptionalInt answer(MemorySegment request, Reply reply, FuseChannel own) {
+  private OptionalInt process(MemorySegment request, Reply reply, FuseChannel channel) {
     if (request.byteSize() < RequestHeader.BYTES) {
       statistics.countMalformed();
       return OptionalInt.empty();
     }
     RequestHeader header = RequestHeader.of(request);
-    reply.clear(memory.moment());
+    reply.clear(kernelCache.generation());
     int error = 0;
     try {
       if (header.length() != request.byteSize()) {
@@ -175,62 +178,71 @@ public final class FuseServer {
       if (operation.isEmpty()) {
         error = unsupported(header.opcode()).number();
       } else if (operation.get() instanceof Operation.SetLock lock) {
-        if (later.start(header.unique(), signals -> answerLater(header, lock, own, signals))) {
+        if (deferred.start(
+            header.unique(), interrupts -> handleLock(header, lock, channel, interrupts))) {
           return OptionalInt.empty();
         }
         error = Errno.ENOLCK.number();
       } else {
-        error = handled(header, operation.get(), reply);
+        error = dispatch(header, operation.get(), reply);
       }
     } catch (FuseException e) {
       statistics.countMalformed();
       error = e.errno().number();
     } catch (RuntimeException | Error e) {
-      error = broken(header, e);
+      error = internalError(header, e);
     }
-    statistics.countAnswer(header.opcode());
-    boolean none = silent(header.opcode()) || (error == 0 && putOff(header, reply, own));
-    return none ? OptionalInt.empty() : OptionalInt.of(error);
+    statistics.countRequest(header.opcode());
+    boolean skipReply =
+        isOneWay(header.opcode()) || (error == 0 && deferForInvalidation(header, reply, channel));
+    return skipReply ? OptionalInt.empty() : OptionalInt.of(error);
   }
 
   /// Defers the reply if pages must be invalidated first, and returns whether it did.
-  private boolean putOff(RequestHeader header, Reply reply, FuseChannel own) {
-    Optional<Reply.Drop> drop = reply.drop();
-    if (drop.isEmpty()) {
+  private boolean deferForInvalidation(RequestHeader header, Reply reply, FuseChannel channel) {
+    Optional<Reply.PageInvalidation> invalidation = reply.pageInvalidation();
+    if (invalidation.isEmpty()) {
       return false;
     }
-    byte[] response = reply.forLater();
-    return later.start(
+    byte[] response = reply.copyForDeferral();
+    return deferred.start(
         header.unique(),
         _ -> {
           try (Arena arena = Arena.ofConfined()) {
-            Reply same = new Reply(arena.allocate(PAGE_BYTES), staleness).bytes(response);
-            send(own.shared(), same, header.unique(), dropped(header, drop.get()));
+            Reply deferredReply = new Reply(arena.allocate(PAGE_BYTES), staleness).bytes(response);
+            send(
+                channel.sharedView(),
+                deferredReply,
+                header.unique(),
+                invalidatePages(header, invalidation.get()));
           }
         });
   }
 
   /// Handles a lock request on its own thread, where it may block.
-  private void answerLater(
-      RequestHeader header, Operation.SetLock lock, FuseChannel own, RequestInterrupts signals) {
+  private void handleLock(
+      RequestHeader header,
+      Operation.SetLock lock,
+      FuseChannel channel,
+      RequestInterrupts interrupts) {
     try (Arena arena = Arena.ofConfined()) {
-      Reply reply = new Reply(arena.allocate(PAGE_BYTES), staleness, signals);
-      int error = handled(header, lock, reply);
-      statistics.countAnswer(header.opcode());
-      if (error == 0 && reply.drop().isPresent()) {
-        error = dropped(header, reply.drop().get());
+      Reply reply = new Reply(arena.allocate(PAGE_BYTES), staleness, interrupts);
+      int error = dispatch(header, lock, reply);
+      statistics.countRequest(header.opcode());
+      if (error == 0 && reply.pageInvalidation().isPresent()) {
+        error = invalidatePages(header, reply.pageInvalidation().get());
       }
-      send(own.shared(), reply, header.unique(), error);
+      send(channel.sharedView(), reply, header.unique(), error);
     }
   }
 
   /// @return the errno for the reply, or 0
-  private int dropped(RequestHeader header, Reply.Drop drop) {
+  private int invalidatePages(RequestHeader header, Reply.PageInvalidation invalidation) {
     try {
-      memory.drop(drop.node(), drop.pages());
+      kernelCache.invalidatePages(invalidation.node(), invalidation.pages());
       return 0;
     } catch (RuntimeException | Error e) {
-      return broken(header, e);
+      return internalError(header, e);
     }
   }
 
@@ -242,14 +254,14 @@ public final class FuseServer {
     return opcode == Opcode.IOCTL.number() ? Errno.ENOTTY : Errno.ENOSYS;
   }
 
-  private int handled(RequestHeader header, Operation operation, Reply reply) {
+  private int dispatch(RequestHeader header, Operation operation, Reply reply) {
     if (operation instanceof Operation.Interrupt interrupt) {
-      later.interrupt(interrupt.unique());
+      deferred.interrupt(interrupt.unique());
     }
     try {
       if (operation instanceof Operation.GetExtendedAttribute get
           && get.name().equals(Statistics.ATTRIBUTE)) {
-        reply.value(statistics.toString().getBytes(StandardCharsets.UTF_8), get.size());
+        reply.xattr(statistics.toString().getBytes(StandardCharsets.UTF_8), get.size());
         return 0;
       }
       handler.handle(header, operation, reply);
@@ -257,12 +269,12 @@ public final class FuseServer {
     } catch (FuseException e) {
       return e.errno().number();
     } catch (RuntimeException | Error e) {
-      return broken(header, e);
+      return internalError(header, e);
     }
   }
 
   /// Maps an unexpected error to EIO. Every request needs a reply, or its caller hangs forever.
-  private int broken(RequestHeader header, Throwable reason) {
+  private int internalError(RequestHeader header, Throwable reason) {
     statistics.countInternal();
     try {
       log.accept("internal error in " + Statistics.name(header.opcode()) + ": " + reason);
@@ -273,7 +285,7 @@ public final class FuseServer {
   }
 
   /// Returns whether the opcode has no reply.
-  private static boolean silent(int opcode) {
+  private static boolean isOneWay(int opcode) {
     return opcode == Opcode.FORGET.number()
         || opcode == Opcode.BATCH_FORGET.number()
         || opcode == Opcode.INTERRUPT.number();
@@ -282,18 +294,18 @@ public final class FuseServer {
   /// Waits until the file system is unmounted and all threads have exited.
   ///
   /// @return false on timeout
-  public boolean awaitEnd(Duration timeout) throws InterruptedException {
+  public boolean awaitTermination(Duration timeout) throws InterruptedException {
     return running.orElseThrow().await(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
   /// Closes the channels, failing all pending requests.
   public void close() {
-    later.interruptAll();
+    deferred.interruptAll();
     try {
-      memory.endDrops();
+      kernelCache.drainNotifications();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    wires.forEach(FuseChannel::close);
+    channels.forEach(FuseChannel::close);
   }
 }

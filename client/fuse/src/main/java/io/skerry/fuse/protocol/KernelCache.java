@@ -18,70 +18,71 @@ import java.util.function.LongSupplier;
 /// Each recall advances an invalidation generation. A reply computed in an earlier generation is
 /// sent with zero timeouts, so it cannot repopulate the cache with stale data.
 public final class KernelCache {
-  private static final int NOTICE_BYTES = 40;
+  private static final int NOTIFICATION_BYTES = 40;
   private static final int INVALIDATE_INODE = 2;
   private static final int INVALIDATE_ENTRY = 3;
-  private static final int NAME_AT = 32;
+  private static final int NAME_OFFSET = 32;
 
   /// Longer than a failing read normally takes.
-  private static final long DROP_SECONDS = 60;
+  private static final long DRAIN_TIMEOUT_SECONDS = 60;
 
   /// Attributes in a reply delayed by more than this are invalidated. Less than the margin that the
   /// metadata service waits beyond the attribute timeout.
-  private static final long LATE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long MAX_SEND_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-  private final FuseChannel wire;
+  private final FuseChannel channel;
   private final LongSupplier nanoClock;
-  private final ReentrantReadWriteLock sending = new ReentrantReadWriteLock();
-  private final AtomicLong takenBack = new AtomicLong();
-  private final ReentrantReadWriteLock dropping = new ReentrantReadWriteLock();
-  private volatile boolean ended;
+  private final ReentrantReadWriteLock sendLock = new ReentrantReadWriteLock();
+  private final AtomicLong generation = new AtomicLong();
+  private final ReentrantReadWriteLock notifyLock = new ReentrantReadWriteLock();
+  private volatile boolean closed;
 
-  KernelCache(FuseChannel wire, LongSupplier nanoClock) {
+  KernelCache(FuseChannel channel, LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
-    this.wire = wire;
+    this.channel = channel;
   }
 
   /// Returns the invalidation generation. Read it before computing a reply.
-  long moment() {
-    return takenBack.get();
+  long generation() {
+    return generation.get();
   }
 
   /// Sends a reply, allowing caching only if the generation has not changed since the request
   /// arrived.
-  void send(FuseChannel own, Reply reply, long unique, int error) throws IOException {
-    if (error == 0 && reply.outdated() != 0) {
-      forgetAttributes(reply.outdated());
+  void send(FuseChannel replyChannel, Reply reply, long unique, int error) throws IOException {
+    if (error == 0 && reply.nodeToInvalidate() != 0) {
+      invalidateAttributes(reply.nodeToInvalidate());
     }
-    if (error != 0 || !reply.keeps()) {
-      own.write(reply.finished(unique, error));
+    if (error != 0 || !reply.isCacheable()) {
+      replyChannel.write(reply.finish(unique, error));
       return;
     }
-    sending.readLock().lock();
+    sendLock.readLock().lock();
     try {
       long now = nanoClock.getAsLong();
-      if (reply.moment() == takenBack.get()) {
-        reply.keepFrom(now);
+      if (reply.generation() == generation.get()) {
+        reply.adjustTimeouts(now);
       } else {
-        reply.keepNothing();
+        reply.disableCaching();
       }
-      own.write(reply.finished(unique, error));
-      if (reply.keptNode() != 0 && nanoClock.getAsLong() - now > LATE_NANOS) {
-        forgetAttributes(reply.keptNode()); // this thread stalled, possibly before the write
+      replyChannel.write(reply.finish(unique, error));
+      if (reply.cacheableNode() != 0 && nanoClock.getAsLong() - now > MAX_SEND_DELAY_NANOS) {
+        invalidateAttributes(
+            reply.cacheableNode()); // this thread stalled, possibly before the write
       }
     } finally {
-      reply.sent();
-      sending.readLock().unlock();
+      reply.onSent();
+      sendLock.readLock().unlock();
     }
   }
 
   /// Makes all replies that have not been sent yet uncacheable.
-  public void takeBack() {
-    sending.writeLock().lock();
+  public void advanceGeneration() {
+    sendLock.writeLock().lock();
     try {
-      takenBack.incrementAndGet();
+      generation.incrementAndGet();
     } finally {
-      sending.writeLock().unlock();
+      sendLock.writeLock().unlock();
     }
   }
 
@@ -89,78 +90,79 @@ public final class KernelCache {
   /// alone: the kernel would wait for page I/O whose requests may be waiting for this call.
   ///
   /// @return false if the kernel does not know the node, or does not know it yet
-  public boolean forgetAttributes(long node) throws IOException {
+  public boolean invalidateAttributes(long node) throws IOException {
     return invalidate(node, Range.NONE);
   }
 
   /// Invalidates pages. The kernel blocks on pages under I/O, so the notification gets its own
   /// platform thread; handler threads and virtual thread carriers must stay free to complete that
   /// I/O.
-  void drop(long node, StalePages old) {
-    old.drop(pages -> aside(() -> invalidate(node, pages)).join());
+  void invalidatePages(long node, StalePages stale) {
+    stale.invalidate(pages -> notifyAsync(() -> invalidate(node, pages)).join());
   }
 
   /// Invalidates a dentry as if it were deleted, which detaches any mounts below it. The
   /// notification waits for the directory's inode lock.
-  public CompletableFuture<Void> dropName(long directory, String name) {
+  public CompletableFuture<Void> invalidateDentry(long directory, String name) {
     byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
-    return aside(
+    return notifyAsync(
         () -> {
           try (Arena arena = Arena.ofConfined()) {
-            MemorySegment notice = arena.allocate(NAME_AT + bytes.length + 1L);
-            notice.set(Layouts.INT, 0, (int) notice.byteSize());
-            notice.set(Layouts.INT, 4, INVALIDATE_ENTRY);
-            notice.set(Layouts.LONG, 16, directory);
-            notice.set(Layouts.INT, 24, bytes.length);
-            MemorySegment.copy(bytes, 0, notice, Layouts.BYTE, NAME_AT, bytes.length);
-            return wire.shared().write(notice);
+            MemorySegment notification = arena.allocate(NAME_OFFSET + bytes.length + 1L);
+            notification.set(Layouts.INT, 0, (int) notification.byteSize());
+            notification.set(Layouts.INT, 4, INVALIDATE_ENTRY);
+            notification.set(Layouts.LONG, 16, directory);
+            notification.set(Layouts.INT, 24, bytes.length);
+            MemorySegment.copy(bytes, 0, notification, Layouts.BYTE, NAME_OFFSET, bytes.length);
+            return channel.sharedView().write(notification);
           }
         });
   }
 
   /// A notification that may block in the kernel.
-  private interface Notice {
+  private interface Notification {
     /// @return whether the kernel knew the target
     boolean write() throws IOException;
   }
 
-  private CompletableFuture<Void> aside(Notice notice) {
+  private CompletableFuture<Void> notifyAsync(Notification notification) {
     return CompletableFuture.runAsync(
-        () -> write(notice), task -> Thread.ofPlatform().name("fuse-notify").daemon().start(task));
+        () -> write(notification),
+        task -> Thread.ofPlatform().name("fuse-notify").daemon().start(task));
   }
 
-  private void write(Notice notice) {
-    dropping.readLock().lock();
+  private void write(Notification notification) {
+    notifyLock.readLock().lock();
     try {
-      if (ended) {
+      if (closed) {
         throw new IOException("the mount is shutting down");
       }
-      var _ = notice.write();
+      var _ = notification.write();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } finally {
-      dropping.readLock().unlock();
+      notifyLock.readLock().unlock();
     }
   }
 
   /// Rejects new blocking notifications and waits for those in progress. Call while requests are
   /// still served: the process cannot exit while a notification is blocked on one.
-  void endDrops() throws InterruptedException {
-    ended = true;
-    if (dropping.writeLock().tryLock(DROP_SECONDS, TimeUnit.SECONDS)) {
-      dropping.writeLock().unlock();
+  void drainNotifications() throws InterruptedException {
+    closed = true;
+    if (notifyLock.writeLock().tryLock(DRAIN_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      notifyLock.writeLock().unlock();
     }
   }
 
   private boolean invalidate(long node, Range pages) throws IOException {
     try (Arena arena = Arena.ofConfined()) {
-      MemorySegment notice = arena.allocate(NOTICE_BYTES);
-      notice.set(Layouts.INT, 0, NOTICE_BYTES);
-      notice.set(Layouts.INT, 4, INVALIDATE_INODE);
-      notice.set(Layouts.LONG, 16, node);
-      notice.set(Layouts.LONG, 24, pages.isEmpty() ? -1 : pages.from());
-      notice.set(Layouts.LONG, 32, pages.isEmpty() ? 0 : pages.to() - pages.from());
-      return wire.shared().write(notice);
+      MemorySegment notification = arena.allocate(NOTIFICATION_BYTES);
+      notification.set(Layouts.INT, 0, NOTIFICATION_BYTES);
+      notification.set(Layouts.INT, 4, INVALIDATE_INODE);
+      notification.set(Layouts.LONG, 16, node);
+      notification.set(Layouts.LONG, 24, pages.isEmpty() ? -1 : pages.from());
+      notification.set(Layouts.LONG, 32, pages.isEmpty() ? 0 : pages.to() - pages.from());
+      return channel.sharedView().write(notification);
     }
   }
 }

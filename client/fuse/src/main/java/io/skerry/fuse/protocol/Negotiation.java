@@ -21,32 +21,32 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
   private static final int BIG_WRITES = 1 << 5;
 
   /// The metadata service applies the umask, because a default ACL takes precedence over it.
-  private static final int UNMASKED = 1 << 6;
+  private static final int DONT_MASK = 1 << 6;
 
   private static final int FLOCK_LOCKS = 1 << 10;
   private static final int READDIRPLUS = 1 << 13;
   private static final int READDIRPLUS_AUTO = 1 << 14;
   private static final int ASYNC_DIRECT_IO = 1 << 15;
-  private static final int PARALLEL_DIRECTORY_CALLS = 1 << 18;
+  private static final int PARALLEL_DIROPS = 1 << 18;
 
   /// The metadata service clears setuid and setgid bits on write. A SETATTR from the kernel would
   /// fail for a writer that does not own the file.
-  private static final int CLEARS_SET_ID = 1 << 19;
+  private static final int HANDLE_KILLPRIV = 1 << 19;
 
   private static final int MAX_PAGES = 1 << 22;
 
   /// Like HANDLE_KILLPRIV, and also avoids a query for file capabilities before every write (Linux
   /// 5.11).
-  private static final int CLEARS_PRIVILEGES = 1 << 28;
+  private static final int HANDLE_KILLPRIV_V2 = 1 << 28;
 
   /// Indicates that the upper 32 flag bits are present (Linux 5.17).
-  private static final int MORE_FLAGS = 1 << 30;
+  private static final int INIT_EXT = 1 << 30;
 
   /// Allows mmap on direct I/O handles (Linux 6.6).
-  private static final long MAPS_DIRECT_HANDLES = 1L << 36;
+  private static final long DIRECT_IO_ALLOW_MMAP = 1L << 36;
 
   private static final int MAX_BACKGROUND = 64;
-  private static final int CONGESTION = 48;
+  private static final int CONGESTION_THRESHOLD = 48;
   private static final int PAGE_BYTES = 4096;
 
   /// Maximum payload of a read or write, excluding headers.
@@ -62,54 +62,54 @@ record Negotiation(int major, int minor, int readAheadBytes, long flags) {
     }
     int readAhead = in.int32();
     long flags = Integer.toUnsignedLong(in.int32());
-    if ((flags & MORE_FLAGS) != 0) {
+    if ((flags & INIT_EXT) != 0) {
       flags |= (long) in.int32() << Integer.SIZE;
     }
     return Optional.of(new Negotiation(major, minor, readAhead, flags));
   }
 
-  boolean supported() {
+  boolean isSupported() {
     return major == MAJOR && minor >= MIN_MINOR;
   }
 
-  boolean mapsDirectHandles() {
-    return (flags & MAPS_DIRECT_HANDLES) != 0;
+  boolean supportsDirectIoMmap() {
+    return (flags & DIRECT_IO_ALLOW_MMAP) != 0;
   }
 
   /// Encodes the INIT reply.
   ///
   /// @param allowsStaleness whether the kernel may always cache listed entries
   /// @param leasesListings whether the handler may lease selected listings to the kernel
-  void answer(Reply reply, boolean namesMayBeKept, boolean lendsListings) {
-    long wanted =
+  void writeReply(Reply reply, boolean allowsStaleness, boolean leasesListings) {
+    long requested =
         ASYNC_READ
             | POSIX_LOCKS
             | FLOCK_LOCKS
             | BIG_WRITES
-            | UNMASKED
+            | DONT_MASK
             | ASYNC_DIRECT_IO
-            | PARALLEL_DIRECTORY_CALLS
-            | CLEARS_SET_ID
-            | CLEARS_PRIVILEGES
+            | PARALLEL_DIROPS
+            | HANDLE_KILLPRIV
+            | HANDLE_KILLPRIV_V2
             | MAX_PAGES
-            | MORE_FLAGS
-            | MAPS_DIRECT_HANDLES;
-    if (namesMayBeKept) {
-      wanted |= READDIRPLUS | READDIRPLUS_AUTO;
-    } else if (lendsListings) {
-      wanted |= READDIRPLUS;
+            | INIT_EXT
+            | DIRECT_IO_ALLOW_MMAP;
+    if (allowsStaleness) {
+      requested |= READDIRPLUS | READDIRPLUS_AUTO;
+    } else if (leasesListings) {
+      requested |= READDIRPLUS;
     }
     reply.int32(MAJOR).int32(Math.min(minor, MINOR));
-    reply.int32(readAheadBytes).int32((int) (flags & wanted));
-    reply.int16(MAX_BACKGROUND).int16(CONGESTION);
+    reply.int32(readAheadBytes).int32((int) (flags & requested));
+    reply.int16(MAX_BACKGROUND).int16(CONGESTION_THRESHOLD);
     // max_write, time_gran (1 ns), max_pages, map_alignment.
     reply.int32(MAX_DATA_BYTES).int32(1).int16(MAX_DATA_BYTES / PAGE_BYTES).int16(0);
-    reply.int32((int) ((flags & wanted) >>> Integer.SIZE)).zeros(28);
+    reply.int32((int) ((flags & requested) >>> Integer.SIZE)).zeros(28);
   }
 
   /// Encodes a reply with only the version, which makes the kernel resend INIT for that major
   /// version.
-  static void answerMajor(Reply reply) {
+  static void writeVersionReply(Reply reply) {
     reply.int32(MAJOR).int32(MINOR).zeros(56);
   }
 }

@@ -2,7 +2,7 @@ package io.skerry.fuse.protocol;
 
 /// Linux open(2) flags, and the `FOPEN_*` flags of an OPEN reply.
 public final class OpenFlags {
-  public static final int ACCESS = 3;
+  public static final int ACCESS_MODE = 3;
   public static final int READ_ONLY = 0;
   public static final int WRITE_ONLY = 1;
   public static final int EXCLUSIVE = 0200;
@@ -17,13 +17,13 @@ public final class OpenFlags {
 
   /// O_DIRECT on x86 and on ARM. On each, the other bit is O_DIRECTORY, which is never set on a
   /// write.
-  static final int UNCACHED = 040000 | 0200000;
+  static final int O_DIRECT = 040000 | 0200000;
 
   /// Reply flag: reads and writes bypass the page cache.
-  public static final int DIRECT = 1;
+  public static final int FOPEN_DIRECT_IO = 1;
 
   /// Reply flag: cached pages are still valid.
-  public static final int KEEP_PAGES = 2;
+  public static final int FOPEN_KEEP_CACHE = 2;
 
   private OpenFlags() {}
 }

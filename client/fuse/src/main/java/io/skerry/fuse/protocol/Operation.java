@@ -22,10 +22,10 @@ public sealed interface Operation {
 
   record Forget(long lookups) implements OnMount {}
 
-  record BatchForget(List<Forgotten> nodes) implements OnMount {}
+  record BatchForget(List<ForgetEntry> nodes) implements OnMount {}
 
   /// The amount to subtract from a node's lookup count.
-  record Forgotten(long node, long lookups) {}
+  record ForgetEntry(long node, long lookups) {}
 
   record GetAttributes() implements OnNode {}
 
@@ -100,12 +100,12 @@ public sealed interface Operation {
   ///
   /// @param wholeFile whether it is a flock(2) lock
   /// @param blocking whether to wait for conflicting locks
-  record SetLock(long handle, long owner, LockRange lock, boolean wholeFile, boolean waits)
+  record SetLock(long handle, long owner, LockRange lock, boolean wholeFile, boolean blocking)
       implements OnHandle {}
 
   /// @param end offset of the last byte, inclusive
   /// @param pid process that requests or holds the lock
-  record LockRange(long start, long end, LockType type, int process) {}
+  record LockRange(long start, long end, LockType type, int pid) {}
 
   /// `F_RDLCK`, `F_WRLCK` and `F_UNLCK`.
   enum LockType {
@@ -149,7 +149,7 @@ public sealed interface Operation {
   record StatFileSystem() implements OnMount {}
 
   /// @param mask combination of read (4), write (2) and execute (1)
-  record Access(int rights) implements OnNode {}
+  record Access(int mask) implements OnNode {}
 
   /// @param size the caller's buffer size; 0 queries the value's length
   record GetExtendedAttribute(String name, int size) implements OnNode {}

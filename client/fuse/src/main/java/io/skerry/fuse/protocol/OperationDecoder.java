@@ -1,6 +1,6 @@
 package io.skerry.fuse.protocol;
 
-import io.skerry.fuse.protocol.Operation.Forgotten;
+import io.skerry.fuse.protocol.Operation.ForgetEntry;
 import io.skerry.fuse.protocol.Operation.LockRange;
 import io.skerry.fuse.protocol.Operation.LockType;
 import io.skerry.fuse.protocol.Operation.TimeChange;
@@ -24,17 +24,17 @@ final class OperationDecoder {
   private static final int HAS_HANDLE = 1 << 6;
   private static final int ATIME_NOW = 1 << 7;
   private static final int MTIME_NOW = 1 << 8;
-  private static final int WRITTEN_BACK = 1;
-  private static final int NANOS = 1_000_000_000;
-  private static final int LOCKS_FILE = 1;
+  private static final int FUSE_WRITE_CACHE = 1;
+  private static final int NANOS_PER_SECOND = 1_000_000_000;
+  private static final int FUSE_LK_FLOCK = 1;
   private static final int SEEK_DATA = 3;
   private static final int SEEK_HOLE = 4;
 
   /// More entries than fit in the largest request.
-  private static final int MAX_FORGOTTEN = 1 << 17;
+  private static final int MAX_FORGET_ENTRIES = 1 << 17;
 
   /// The kernel sets the lock owner only on reads that bypass the page cache.
-  private static final int READ_HAS_OWNER = 2;
+  private static final int FUSE_READ_LOCKOWNER = 2;
 
   private OperationDecoder() {}
 
@@ -52,7 +52,7 @@ final class OperationDecoder {
           case SETATTR -> setAttributes(in);
           case READLINK -> new Operation.ReadLink();
           case SYMLINK -> new Operation.MakeSymbolicLink(in.text(), in.text());
-          case MKNOD, MKDIR, CREATE -> make(opcode, in);
+          case MKNOD, MKDIR, CREATE -> create(opcode, in);
           case UNLINK -> new Operation.Unlink(in.text());
           case RMDIR -> new Operation.RemoveDirectory(in.text());
           case RENAME, RENAME2 -> rename(opcode, in);
@@ -93,12 +93,12 @@ final class OperationDecoder {
   private static Operation batchForget(RequestBody in) throws FuseException {
     int count = in.int32();
     in.skip(4);
-    if (count < 0 || count > MAX_FORGOTTEN) {
+    if (count < 0 || count > MAX_FORGET_ENTRIES) {
       throw new FuseException(Errno.EINVAL);
     }
-    List<Forgotten> nodes = new ArrayList<>();
+    List<ForgetEntry> nodes = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      nodes.add(new Forgotten(in.int64(), in.int64()));
+      nodes.add(new ForgetEntry(in.int64(), in.int64()));
     }
     return new Operation.BatchForget(nodes);
   }
@@ -125,36 +125,36 @@ final class OperationDecoder {
         (valid & SET_UID) != 0 ? OptionalInt.of(uid) : OptionalInt.empty(),
         (valid & SET_GID) != 0 ? OptionalInt.of(gid) : OptionalInt.empty(),
         (valid & SET_SIZE) != 0 ? OptionalLong.of(size) : OptionalLong.empty(),
-        time(valid, SET_ATIME, ATIME_NOW, Moment.of(atime, atimeNanos)),
-        time(valid, SET_MTIME, MTIME_NOW, Moment.of(mtime, mtimeNanos)));
+        time(valid, SET_ATIME, ATIME_NOW, Timespec.of(atime, atimeNanos)),
+        time(valid, SET_MTIME, MTIME_NOW, Timespec.of(mtime, mtimeNanos)));
   }
 
   /// An unvalidated timestamp from a request.
-  private record Moment(long seconds, int nanos) {
-    static Moment of(long seconds, int nanos) {
-      return new Moment(seconds, nanos);
+  private record Timespec(long seconds, int nanos) {
+    static Timespec of(long seconds, int nanos) {
+      return new Timespec(seconds, nanos);
     }
   }
 
-  private static Optional<TimeChange> time(int valid, int wanted, int now, Moment moment)
+  private static Optional<TimeChange> time(int valid, int setFlag, int nowFlag, Timespec timespec)
       throws FuseException {
-    if ((valid & wanted) == 0) {
+    if ((valid & setFlag) == 0) {
       return Optional.empty();
     }
-    if ((valid & now) != 0) {
+    if ((valid & nowFlag) != 0) {
       return Optional.of(new TimeChange(Optional.empty()));
     }
-    if (moment.nanos < 0
-        || moment.nanos >= NANOS
-        || moment.seconds < Instant.MIN.getEpochSecond()
-        || moment.seconds > Instant.MAX.getEpochSecond()) {
+    if (timespec.nanos < 0
+        || timespec.nanos >= NANOS_PER_SECOND
+        || timespec.seconds < Instant.MIN.getEpochSecond()
+        || timespec.seconds > Instant.MAX.getEpochSecond()) {
       throw new FuseException(Errno.EINVAL);
     }
     return Optional.of(
-        new TimeChange(Optional.of(Instant.ofEpochSecond(moment.seconds, moment.nanos))));
+        new TimeChange(Optional.of(Instant.ofEpochSecond(timespec.seconds, timespec.nanos))));
   }
 
-  private static Operation make(Opcode opcode, RequestBody in) throws FuseException {
+  private static Operation create(Opcode opcode, RequestBody in) throws FuseException {
     if (opcode == Opcode.CREATE) {
       int flags = in.int32();
       int mode = in.int32();
@@ -191,7 +191,7 @@ final class OperationDecoder {
       throw new FuseException(Errno.EINVAL);
     }
     return opcode == Opcode.READ
-        ? new Operation.Read(handle, offset, size, (in.int32() & READ_HAS_OWNER) != 0)
+        ? new Operation.Read(handle, offset, size, (in.int32() & FUSE_READ_LOCKOWNER) != 0)
         : new Operation.ReadDirectory(handle, offset, size, opcode == Opcode.READDIRPLUS);
   }
 
@@ -199,7 +199,7 @@ final class OperationDecoder {
     long handle = in.int64();
     long offset = in.int64();
     int size = in.int32();
-    int how = in.int32();
+    int writeFlags = in.int32();
     in.skip(8);
     int flags = in.int32();
     in.skip(4);
@@ -207,10 +207,10 @@ final class OperationDecoder {
       throw new FuseException(Errno.EINVAL);
     }
     // Write-back of mapped pages is positional, even through an O_APPEND handle.
-    boolean mapped = (how & WRITTEN_BACK) != 0;
+    boolean mapped = (writeFlags & FUSE_WRITE_CACHE) != 0;
     boolean append = (flags & OpenFlags.APPEND) != 0 && !mapped;
     boolean sync = (flags & OpenFlags.SYNC) != 0;
-    boolean uncached = (flags & OpenFlags.UNCACHED) != 0;
+    boolean uncached = (flags & OpenFlags.O_DIRECT) != 0;
     return new Operation.Write(handle, offset, append, sync, uncached, mapped, in.bytes(size));
   }
 
@@ -226,16 +226,16 @@ final class OperationDecoder {
     long start = in.int64();
     long end = in.int64();
     int type = in.int32();
-    int process = in.int32();
-    int how = in.int32();
+    int pid = in.int32();
+    int lockFlags = in.int32();
     if (start < 0 || end < start) {
       throw new FuseException(Errno.EINVAL);
     }
-    LockRange lock = new LockRange(start, end, lockType(type), process);
+    LockRange lock = new LockRange(start, end, lockType(type), pid);
     return opcode == Opcode.GETLK
         ? new Operation.GetLock(handle, owner, lock)
         : new Operation.SetLock(
-            handle, owner, lock, (how & LOCKS_FILE) != 0, opcode == Opcode.SETLKW);
+            handle, owner, lock, (lockFlags & FUSE_LK_FLOCK) != 0, opcode == Opcode.SETLKW);
   }
 
   private static LockType lockType(int number) throws FuseException {

@@ -11,42 +11,42 @@ import java.util.Optional;
 /// Encodes a FUSE reply sequentially into a buffer. Each handler thread reuses one instance. Not
 /// thread-safe.
 public final class Reply {
-  private static final int HEADER = 16;
-  private static final int MAX_KEPT_NANOS = 999_999_999;
+  private static final int HEADER_BYTES = 16;
+  private static final int MAX_TIMEOUT_NANOS = 999_999_999;
   private static final int BLOCK_BYTES = 512;
 
   /// Preferred I/O size, reported as `st_blksize`.
   private static final int PREFERRED_BYTES = 128 * 1024;
 
   private static final int ENTRY_BYTES = 128;
-  private static final int NAME_NANOS_AT = 32;
+  private static final int ENTRY_TIMEOUT_OFFSET = 32;
   private static final int DIRENT_BYTES = 24;
-  private static final int NAME_BYTES_MAX = 255;
+  private static final int MAX_NAME_BYTES = 255;
 
   private final MemorySegment out;
   private final Duration staleness;
-  private final RequestInterrupts signals;
-  private long end = HEADER;
-  private Optional<Drop> drop = Optional.empty();
-  private long outdated;
-  private long moment;
+  private final RequestInterrupts interrupts;
+  private long end = HEADER_BYTES;
+  private Optional<PageInvalidation> pageInvalidation = Optional.empty();
+  private long nodeToInvalidate;
+  private long generation;
 
   /// Time until which the kernel may cache the attributes encoded next.
   private long attributesUntilNanos;
 
   /// ID of the node whose attributes may be cached, or 0.
-  private long keptNode;
+  private long cacheableNode;
 
   /// Buffer offset of the attribute timeout field, or 0.
-  private long keptAt;
+  private long attributeTimeoutOffset;
 
   /// Present if the reply carries a dentry lease.
-  private Optional<Runnable> nameSent = Optional.empty();
+  private Optional<Runnable> onLeaseSent = Optional.empty();
 
-  private long nameUntilNanos;
+  private long leaseDeadlineNanos;
 
   /// Buffer offsets of the leased entries in a READDIRPLUS reply.
-  private final List<Long> listedAt = new ArrayList<>();
+  private final List<Long> leasedEntryOffsets = new ArrayList<>();
 
   /// @param out a buffer large enough for any reply
   /// @param staleness how long the kernel may cache dentries and attributes without revalidation
@@ -55,40 +55,40 @@ public final class Reply {
   }
 
   /// @param interrupts delivers interrupts for the request
-  Reply(MemorySegment out, Duration staleness, RequestInterrupts signals) {
+  Reply(MemorySegment out, Duration staleness, RequestInterrupts interrupts) {
     this.out = out;
     this.staleness = staleness;
-    this.signals = signals;
+    this.interrupts = interrupts;
   }
 
   /// Returns the request's interrupts. Only deferred requests receive any.
-  public RequestInterrupts signals() {
-    return signals;
+  public RequestInterrupts interrupts() {
+    return interrupts;
   }
 
   /// @param currentGeneration {@link KernelCache#generation}, read before the request is handled
-  void clear(long now) {
-    end = HEADER;
-    drop = Optional.empty();
-    outdated = 0;
-    moment = now;
-    keptNode = 0;
-    keptAt = 0;
-    nameSent = Optional.empty();
-    listedAt.clear();
+  void clear(long currentGeneration) {
+    end = HEADER_BYTES;
+    pageInvalidation = Optional.empty();
+    nodeToInvalidate = 0;
+    generation = currentGeneration;
+    cacheableNode = 0;
+    attributeTimeoutOffset = 0;
+    onLeaseSent = Optional.empty();
+    leasedEntryOffsets.clear();
   }
 
   /// Returns the invalidation generation when the request arrived; see {@link KernelCache}.
-  public long moment() {
-    return moment;
+  public long generation() {
+    return generation;
   }
 
   /// Lets the kernel cache the attributes encoded next.
   ///
   /// @param untilNanos expiry, in {@link System#nanoTime} time
-  public void keepAttributes(long node, long untilNanos) {
+  public void cacheAttributes(long node, long untilNanos) {
     attributesUntilNanos = untilNanos;
-    keptNode = node;
+    cacheableNode = node;
   }
 
   /// Lets the kernel cache the dentry encoded by {@link #entry}, or all those encoded by {@link
@@ -98,19 +98,20 @@ public final class Reply {
   /// @param untilNanos deadline in {@link System#nanoTime} time; a reply sent later is not
   ///   cacheable
   /// @param sent run after the reply has been written to the kernel
-  public void keepNames(Duration time, long untilNanos, Runnable sent) {
-    nameUntilNanos = untilNanos;
-    keepNamesFor(time.toNanosPart());
-    nameSent = Optional.of(sent);
+  public void cacheDentries(Duration timeout, long untilNanos, Runnable sent) {
+    leaseDeadlineNanos = untilNanos;
+    setEntryTimeouts(timeout.toNanosPart());
+    onLeaseSent = Optional.of(sent);
   }
 
-  private void keepNamesFor(int nanos) {
-    if (listedAt.isEmpty()) {
-      out.set(Layouts.INT, HEADER + NAME_NANOS_AT, nanos);
+  private void setEntryTimeouts(int nanos) {
+    if (leasedEntryOffsets.isEmpty()) {
+      out.set(Layouts.INT, HEADER_BYTES + ENTRY_TIMEOUT_OFFSET, nanos);
     }
-    for (long at : listedAt) {
-      out.set(Layouts.INT, at + NAME_NANOS_AT, nanos);
-      out.set(Layouts.INT, at + NAME_NANOS_AT + Integer.BYTES, nanos); // attribute timeout
+    for (long offset : leasedEntryOffsets) {
+      out.set(Layouts.INT, offset + ENTRY_TIMEOUT_OFFSET, nanos);
+      out.set(
+          Layouts.INT, offset + ENTRY_TIMEOUT_OFFSET + Integer.BYTES, nanos); // attribute timeout
     }
   }
 
@@ -120,85 +121,85 @@ public final class Reply {
     return !staleness.isZero();
   }
 
-  void sent() {
-    nameSent.ifPresent(Runnable::run);
+  void onSent() {
+    onLeaseSent.ifPresent(Runnable::run);
   }
 
   /// Returns whether the reply allows caching under a delegation.
-  boolean keeps() {
-    return keptAt != 0 || nameSent.isPresent();
+  boolean isCacheable() {
+    return attributeTimeoutOffset != 0 || onLeaseSent.isPresent();
   }
 
   /// Returns the node whose attributes may be cached, or 0.
-  long keptNode() {
-    return keptAt == 0 ? 0 : keptNode;
+  long cacheableNode() {
+    return attributeTimeoutOffset == 0 ? 0 : cacheableNode;
   }
 
   /// Reduces the timeouts to the time remaining, because the kernel counts from receipt of the
   /// reply.
-  void keepFrom(long nowNanos) {
-    if (keptAt != 0) {
-      out.set(Layouts.INT, keptAt, left(nowNanos));
+  void adjustTimeouts(long nowNanos) {
+    if (attributeTimeoutOffset != 0) {
+      out.set(Layouts.INT, attributeTimeoutOffset, remainingNanos(nowNanos));
     }
-    if (nameSent.isPresent() && nameUntilNanos - nowNanos <= 0) {
-      keepNamesFor(0);
+    if (onLeaseSent.isPresent() && leaseDeadlineNanos - nowNanos <= 0) {
+      setEntryTimeouts(0);
     }
   }
 
-  private int left(long nowNanos) {
-    return Math.clamp(attributesUntilNanos - nowNanos, 0, MAX_KEPT_NANOS);
+  private int remainingNanos(long nowNanos) {
+    return Math.clamp(attributesUntilNanos - nowNanos, 0, MAX_TIMEOUT_NANOS);
   }
 
-  void keepNothing() {
-    if (keptAt != 0) {
-      out.set(Layouts.INT, keptAt, 0);
+  void disableCaching() {
+    if (attributeTimeoutOffset != 0) {
+      out.set(Layouts.INT, attributeTimeoutOffset, 0);
     }
-    if (nameSent.isPresent()) {
-      keepNamesFor(0);
+    if (onLeaseSent.isPresent()) {
+      setEntryTimeouts(0);
     }
   }
 
   /// Returns the nanosecond part of the attribute timeout, which the caller must encode at the
   /// current position.
   private int attributesNanos() {
-    int left = keptNode == 0 ? 0 : left(System.nanoTime());
-    if (left == 0) {
+    int remaining = cacheableNode == 0 ? 0 : remainingNanos(System.nanoTime());
+    if (remaining == 0) {
       return staleness.toNanosPart();
     }
-    keptAt = end;
-    return left;
+    attributeTimeoutOffset = end;
+    return remaining;
   }
 
   /// Requests a page invalidation before the reply is sent. The reply must fit in one page.
-  public void dropFirst(long node, StalePages pages) {
-    drop = Optional.of(new Drop(node, pages));
+  public void invalidatePagesFirst(long node, StalePages pages) {
+    pageInvalidation = Optional.of(new PageInvalidation(node, pages));
   }
 
-  record Drop(long node, StalePages pages) {}
+  record PageInvalidation(long node, StalePages pages) {}
 
-  Optional<Drop> drop() {
-    return drop;
+  Optional<PageInvalidation> pageInvalidation() {
+    return pageInvalidation;
   }
 
   /// Requests an attribute invalidation, which never blocks, before the reply is sent.
-  public void outdateAttributes(long node) {
-    outdated = node;
+  public void invalidateAttributesFirst(long node) {
+    nodeToInvalidate = node;
   }
 
   /// Returns the node passed to {@link #invalidateAttributesFirst}, or 0.
-  long outdated() {
-    return outdated;
+  long nodeToInvalidate() {
+    return nodeToInvalidate;
   }
 
   /// Returns a copy of the body for a deferred reply, with delegation-based caching disabled.
-  byte[] forLater() {
-    keepNothing();
-    return out.asSlice(HEADER, end - HEADER).toArray(Layouts.BYTE);
+  byte[] copyForDeferral() {
+    disableCaching();
+    return out.asSlice(HEADER_BYTES, end - HEADER_BYTES).toArray(Layouts.BYTE);
   }
 
   /// Writes the header and returns the complete message.
-  MemorySegment finished(long unique, int error) {
-    long length = error == 0 ? end : HEADER;
+  MemorySegment finish(long unique, int error) {
+    long length = error == 0 ? end : HEADER_BYTES;
     out.set(Layouts.INT, 0, (int) length);
     out.set(Layouts.INT, 4, -error);
     out.set(Layouts.LONG, 8, unique);
@@ -207,12 +208,12 @@ public final class Reply {
 
   /// Returns the next `bytes` bytes of the buffer for this thread to fill. They contain data from
   /// earlier replies.
-  public MemorySegment unfilled(int bytes) {
+  public MemorySegment reserve(int bytes) {
     return out.asSlice(end, bytes);
   }
 
   /// Advances past bytes written into the segment returned by {@link #reserve}.
-  public void filled(int bytes) {
+  public void advance(int bytes) {
     end += bytes;
   }
 
@@ -256,32 +257,32 @@ public final class Reply {
   }
 
   /// Encodes `fuse_attr_out`.
-  public Reply known(NodeAttributes attributes) {
+  public Reply attributesWithTimeout(NodeAttributes attributes) {
     int64(staleness.toSeconds());
     int32(attributesNanos()).int32(0);
     return attributes(attributes);
   }
 
-  private Reply attributes(NodeAttributes of) {
-    Instant atime = of.atime();
-    Instant mtime = of.mtime();
-    Instant ctime = of.ctime();
-    int64(of.inode()).int64(of.size()).int64(Math.ceilDiv(of.storedBytes(), BLOCK_BYTES));
+  private Reply attributes(NodeAttributes attrs) {
+    Instant atime = attrs.atime();
+    Instant mtime = attrs.mtime();
+    Instant ctime = attrs.ctime();
+    int64(attrs.inode()).int64(attrs.size()).int64(Math.ceilDiv(attrs.storedBytes(), BLOCK_BYTES));
     int64(atime.getEpochSecond()).int64(mtime.getEpochSecond()).int64(ctime.getEpochSecond());
     int32(atime.getNano()).int32(mtime.getNano()).int32(ctime.getNano());
-    int32(of.mode()).int32(of.links()).int32(of.uid()).int32(of.gid());
-    return int32(of.device()).int32(PREFERRED_BYTES).int32(0);
+    int32(attrs.mode()).int32(attrs.links()).int32(attrs.uid()).int32(attrs.gid());
+    return int32(attrs.device()).int32(PREFERRED_BYTES).int32(0);
   }
 
   /// Encodes an xattr value or name list, or only its length if `maxBytes` is 0.
   ///
   /// @throws FuseException ERANGE if the value exceeds `maxBytes`
-  public void value(byte[] value, int room) throws FuseException {
-    if (room == 0) {
+  public void xattr(byte[] value, int maxBytes) throws FuseException {
+    if (maxBytes == 0) {
       int32(value.length).int32(0);
       return;
     }
-    if (value.length > room) {
+    if (value.length > maxBytes) {
       throw new FuseException(Errno.ERANGE);
     }
     bytes(value);
@@ -289,7 +290,7 @@ public final class Reply {
 
   /// Encodes `fuse_lk_out`.
   public Reply lock(Operation.LockRange lock) {
-    return int64(lock.start()).int64(lock.end()).int32(lock.type().number()).int32(lock.process());
+    return int64(lock.start()).int64(lock.end()).int32(lock.type().number()).int32(lock.pid());
   }
 
   /// Encodes the result of COPY_FILE_RANGE, which the kernel reads as either 32 bits plus padding
@@ -309,36 +310,36 @@ public final class Reply {
   ///
   /// @param nextOffset directory offset of the following entry
   /// @return false if the entry does not fit, in which case nothing is written
-  public boolean directoryEntry(DirectoryEntry entry, long next, int room) {
+  public boolean directoryEntry(DirectoryEntry entry, long nextOffset, int maxBytes) {
     byte[] name = entry.name().getBytes(StandardCharsets.UTF_8);
-    int padded = padded(name);
-    if (end - HEADER + padded > room) {
+    int padded = direntSize(name);
+    if (end - HEADER_BYTES + padded > maxBytes) {
       return false;
     }
-    int64(entry.inode()).int64(next).int32(name.length).int32(entry.type());
+    int64(entry.inode()).int64(nextOffset).int32(name.length).int32(entry.type());
     bytes(name).zeros(padded - DIRENT_BYTES - name.length);
     return true;
   }
 
-  private static int padded(byte[] name) {
+  private static int direntSize(byte[] name) {
     return (DIRENT_BYTES + name.length + 7) & ~7;
   }
 
   /// Returns whether a READDIRPLUS entry with a name of maximum length fits.
-  public boolean hasRoomForNode(int room) {
-    return end - HEADER + ENTRY_BYTES + DIRENT_BYTES + NAME_BYTES_MAX + 1 <= room;
+  public boolean canFitPlusEntry(int maxBytes) {
+    return end - HEADER_BYTES + ENTRY_BYTES + DIRENT_BYTES + MAX_NAME_BYTES + 1 <= maxBytes;
   }
 
   /// Encodes the node part of a READDIRPLUS entry that the kernel may use without a lookup.
-  public void listed(long node, NodeAttributes attributes) {
-    listedAt.add(end);
+  public void leasedEntry(long node, NodeAttributes attributes) {
+    leasedEntryOffsets.add(end);
     entry(node, attributes);
   }
 
   /// Encodes the node part of a READDIRPLUS entry with no file type. The kernel lists the entry,
   /// rejects the node, and immediately sends a FORGET for `markerId`.
-  public void receipt(long number) {
-    int64(number).zeros(ENTRY_BYTES - Long.BYTES);
+  public void ackMarker(long markerId) {
+    int64(markerId).zeros(ENTRY_BYTES - Long.BYTES);
   }
 
   /// Encodes an empty node part, so that the kernel lists the entry without caching it.
@@ -352,13 +353,13 @@ public final class Reply {
   public record DirectoryEntry(long inode, String name, int type) {
     /// Returns the encoded size in a READDIRPLUS reply.
     public int bytesWithNode() {
-      return ENTRY_BYTES + padded(name.getBytes(StandardCharsets.UTF_8));
+      return ENTRY_BYTES + direntSize(name.getBytes(StandardCharsets.UTF_8));
     }
   }
 
   /// Encodes `fuse_statfs_out`.
-  public Reply room(long blocks, long free, long files, int blockBytes) {
+  public Reply statfs(long blocks, long free, long files, int blockBytes) {
     int64(blocks).int64(free).int64(free).int64(files).int64(Integer.MAX_VALUE);
-    return int32(blockBytes).int32(NAME_BYTES_MAX).int32(blockBytes).zeros(28);
+    return int32(blockBytes).int32(MAX_NAME_BYTES).int32(blockBytes).zeros(28);
   }
 }

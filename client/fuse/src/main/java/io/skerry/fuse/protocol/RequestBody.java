@@ -8,41 +8,41 @@ import java.nio.charset.StandardCharsets;
 /// Reads a request body sequentially. Reading past the end fails with EINVAL.
 final class RequestBody {
   private final MemorySegment body;
-  private long at;
+  private long position;
 
   RequestBody(MemorySegment body) {
     this.body = body;
   }
 
-  private long take(long bytes) throws FuseException {
-    if (bytes < 0 || bytes > body.byteSize() - at) {
+  private long advance(long bytes) throws FuseException {
+    if (bytes < 0 || bytes > body.byteSize() - position) {
       throw new FuseException(Errno.EINVAL);
     }
-    long from = at;
-    at += bytes;
+    long from = position;
+    position += bytes;
     return from;
   }
 
   int int32() throws FuseException {
-    return body.get(Layouts.INT, take(Integer.BYTES));
+    return body.get(Layouts.INT, advance(Integer.BYTES));
   }
 
   long int64() throws FuseException {
-    return body.get(Layouts.LONG, take(Long.BYTES));
+    return body.get(Layouts.LONG, advance(Long.BYTES));
   }
 
   void skip(int bytes) throws FuseException {
-    take(bytes);
+    advance(bytes);
   }
 
   /// Returns a slice of the request buffer, valid only until the next request.
   MemorySegment bytes(int count) throws FuseException {
-    return body.asSlice(take(count), count);
+    return body.asSlice(advance(count), count);
   }
 
   /// Reads a NUL-terminated string. Skerry names are UTF-8; anything else fails with EILSEQ.
   String text() throws FuseException {
-    long end = at;
+    long end = position;
     while (true) {
       if (end >= body.byteSize()) {
         throw new FuseException(Errno.EINVAL);
@@ -52,8 +52,8 @@ final class RequestBody {
       }
       end++;
     }
-    byte[] bytes = body.asSlice(at, end - at).toArray(Layouts.BYTE);
-    at = end + 1;
+    byte[] bytes = body.asSlice(position, end - position).toArray(Layouts.BYTE);
+    position = end + 1;
     try {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
     } catch (CharacterCodingException e) {

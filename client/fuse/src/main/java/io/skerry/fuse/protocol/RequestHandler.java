@@ -6,11 +6,11 @@ public interface RequestHandler {
   ///
   /// @param directIoMmap whether the kernel can mmap handles opened with {@link
   ///   OpenFlags#FOPEN_DIRECT_IO}
-  default void begin(boolean mapsDirectHandles) {}
+  default void init(boolean directIoMmap) {}
 
   /// Returns whether the handler may lease directory entries to the kernel, and so needs
   /// READDIRPLUS even with zero staleness.
-  default boolean lendsListings() {
+  default boolean leasesListings() {
     return false;
   }
 

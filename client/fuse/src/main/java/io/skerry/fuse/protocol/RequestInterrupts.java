@@ -5,22 +5,22 @@ import org.jspecify.annotations.Nullable;
 /// Delivers FUSE interrupts to one request. Only code run through {@link #runInterruptibly} is
 /// interrupted, because interrupting a commit would lose writes.
 public final class RequestInterrupts {
-  private @Nullable Thread hearing;
-  private boolean came;
+  private @Nullable Thread waiter;
+  private boolean interrupted;
 
   /// A blocking call that is safe to interrupt.
   ///
   /// @param <T> the result type
   /// @param <E> the checked exception type
-  public interface Wait<T, E extends Exception> {
+  public interface InterruptibleCall<T, E extends Exception> {
     T run() throws E, InterruptedException;
   }
 
   /// Records that the calling process received a signal.
-  synchronized void come() {
-    came = true;
-    if (hearing != null) {
-      hearing.interrupt();
+  synchronized void interrupt() {
+    interrupted = true;
+    if (waiter != null) {
+      waiter.interrupt();
     }
   }
 
@@ -28,18 +28,19 @@ public final class RequestInterrupts {
   /// has no effect.
   ///
   /// @throws InterruptedException if the request was interrupted
-  public <T, E extends Exception> T heardBy(Wait<T, E> wait) throws E, InterruptedException {
+  public <T, E extends Exception> T runInterruptibly(InterruptibleCall<T, E> call)
+      throws E, InterruptedException {
     synchronized (this) {
-      if (came) {
+      if (interrupted) {
         throw new InterruptedException();
       }
-      hearing = Thread.currentThread();
+      waiter = Thread.currentThread();
     }
     try {
-      return wait.run();
+      return call.run();
     } finally {
       synchronized (this) {
-        hearing = null;
+        waiter = null;
         Thread.interrupted(); // the call has finished; clear a late interrupt
       }
     }

@@ -24,7 +24,7 @@ public interface StalePages {
     }
 
     /// Returns the smallest range that covers both.
-    public Range and(Range other) {
+    public Range span(Range other) {
       return new Range(Math.min(from, other.from), Math.max(to, other.to));
     }
   }
@@ -32,5 +32,5 @@ public interface StalePages {
   /// Invalidates the pages that are stale. May block.
   ///
   /// @param invalidator invalidates a range in the kernel and returns when that is complete
-  void drop(Consumer<Range> kernel);
+  void invalidate(Consumer<Range> invalidator);
 }

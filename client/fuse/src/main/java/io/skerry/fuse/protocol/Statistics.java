@@ -15,13 +15,13 @@ public final class Statistics {
   /// listed.
   static final String ATTRIBUTE = "user.skerry.requests";
 
-  private final Map<String, LongAdder> answered = new ConcurrentHashMap<>();
+  private final Map<String, LongAdder> requests = new ConcurrentHashMap<>();
   private final LongAdder malformed = new LongAdder();
   private final LongAdder internal = new LongAdder();
   private final Map<String, AtomicLong> unsupported = new ConcurrentHashMap<>();
 
-  void countAnswer(int opcode) {
-    answered.computeIfAbsent(name(opcode), name -> new LongAdder()).increment();
+  void countRequest(int opcode) {
+    requests.computeIfAbsent(name(opcode), name -> new LongAdder()).increment();
   }
 
   void countMalformed() {
@@ -47,10 +47,10 @@ public final class Statistics {
   /// Returns a one-line summary.
   @Override
   public String toString() {
-    long sum = answered.values().stream().mapToLong(LongAdder::sum).sum();
+    long sum = requests.values().stream().mapToLong(LongAdder::sum).sum();
     return sum
         + " requests "
-        + new TreeMap<>(answered)
+        + new TreeMap<>(requests)
         + ", "
         + malformed
         + " malformed, "

@@ -10,8 +10,10 @@ import io.skerry.client.spi.LeasedStatus;
 /// @param userFiles the caller's file system view
 /// @param generation the invalidation generation when the lookup arrived
 public record CachedLookup(
-    long parent, String name, FileSystem asked, long moment, LeasedStatus found) {
-  boolean answers(FileSystem asking, long now) {
-    return asked == asking && moment == now && found.untilNanos() - System.nanoTime() > 0;
+    long parent, String name, FileSystem userFiles, long generation, LeasedStatus result) {
+  boolean isValidFor(FileSystem caller, long currentGeneration) {
+    return userFiles == caller
+        && generation == currentGeneration
+        && result.untilNanos() - System.nanoTime() > 0;
   }
 }

@@ -19,24 +19,24 @@ public final class Node {
   final SequencedSet<Link> links = new LinkedHashSet<>();
 
   /// Expiry of the attributes last cached by the kernel, in `System.nanoTime` time.
-  private volatile long keptUntilNanos = System.nanoTime();
+  private volatile long cachedUntilNanos = System.nanoTime();
 
-  private long allowed;
-  private long takenBack;
+  private long grants;
+  private long revokedGrants;
 
-  volatile Optional<CachedLookup> known = Optional.empty();
+  volatile Optional<CachedLookup> cachedLookup = Optional.empty();
 
   /// Lazily computed inode path of a directory: the prefix of its children's paths.
-  volatile Optional<String> byNumber = Optional.empty();
+  volatile Optional<String> inodePath = Optional.empty();
 
   /// Created lazily, since most nodes are never opened.
   private @Nullable PageCacheState pages;
 
-  private volatile Optional<NodeAttributes> told = Optional.empty();
+  private volatile Optional<NodeAttributes> reportedAttributes = Optional.empty();
 
-  private int mappers;
+  private int mappableHandles;
   private int walks;
-  private int searches;
+  private int childLookups;
 
   long lookups;
   int children;
@@ -70,60 +70,60 @@ public final class Node {
     }
   }
 
-  public long keptUntilNanos() {
-    return keptUntilNanos;
+  public long cachedUntilNanos() {
+    return cachedUntilNanos;
   }
 
   /// Records that the kernel may cache the attributes until `nanos`.
-  public synchronized void keptUntil(long nanos) {
-    keptUntilNanos = nanos;
-    allowed++;
+  public synchronized void grantCaching(long nanos) {
+    cachedUntilNanos = nanos;
+    grants++;
   }
 
   /// Returns the sequence number of the latest caching grant, or empty if all grants have been
   /// revoked.
-  public synchronized OptionalLong allowed() {
-    return allowed == takenBack ? OptionalLong.empty() : OptionalLong.of(allowed);
+  public synchronized OptionalLong latestGrant() {
+    return grants == revokedGrants ? OptionalLong.empty() : OptionalLong.of(grants);
   }
 
   /// Marks the grants up to a value returned by {@link #latestGrant} as revoked.
-  public synchronized void takenBack(long times) {
-    takenBack = Math.max(takenBack, times);
+  public synchronized void revokeGrants(long upTo) {
+    revokedGrants = Math.max(revokedGrants, upTo);
   }
 
   /// Counts a path walk through this node.
   ///
   /// @return whether the count has reached `threshold`
-  public synchronized boolean walked(int times) {
-    walks = Math.min(times, walks + 1);
-    return walks == times;
+  public synchronized boolean recordWalk(int threshold) {
+    walks = Math.min(threshold, walks + 1);
+    return walks == threshold;
   }
 
   /// Counts a lookup in this directory.
-  public synchronized void searched() {
-    searches++;
+  public synchronized void recordChildLookup() {
+    childLookups++;
   }
 
   /// Returns the number of lookups in this directory, which may wrap around.
-  public synchronized int searches() {
-    return searches;
+  public synchronized int childLookups() {
+    return childLookups;
   }
 
-  public synchronized void forgetWalks() {
+  public synchronized void resetWalks() {
     walks = 0;
   }
 
   /// Saves the attributes reported for a directory or FIFO. These can be open without an open-file
   /// lease, so the metadata service does not retain them after deletion.
-  public void told(NodeAttributes attributes) {
+  public void reportedAttributes(NodeAttributes attributes) {
     if (type == FileType.DIRECTORY || type == FileType.FIFO) {
-      told = Optional.of(attributes);
+      reportedAttributes = Optional.of(attributes);
     }
   }
 
   /// Returns the last reported attributes; empty unless this is a directory or FIFO.
-  public Optional<NodeAttributes> told() {
-    return told;
+  public Optional<NodeAttributes> reportedAttributes() {
+    return reportedAttributes;
   }
 
   /// Returns the state of the kernel's page cache for this file.
@@ -136,13 +136,13 @@ public final class Node {
 
   /// Returns the number of handles that permit a writable mapping. The kernel does not report
   /// mappings, and may write their dirty pages back at any time until the handle is released.
-  public synchronized int mappers() {
-    return mappers;
+  public synchronized int mappableHandles() {
+    return mappableHandles;
   }
 
   /// Adjusts {@link #mappableHandles} when a handle is opened or released.
-  public synchronized void addMappers(int number) {
-    mappers += number;
+  public synchronized void addMappableHandles(int delta) {
+    mappableHandles += delta;
   }
 
   /// Returns the FUSE node ID.

@@ -25,13 +25,13 @@ public final class NodeTable {
 
   /// Limit on cached lookup results. They are short-lived and larger than the nodes, of which there
   /// may be millions.
-  static final int MAX_REMEMBERED = 16_384;
+  static final int MAX_CACHED_LOOKUPS = 16_384;
 
   private final String rootPath;
   private final Map<Long, Node> byId = new HashMap<>();
   private final Map<Long, Node> byInode = new HashMap<>();
   private final Map<Link, Node> byLink = new HashMap<>();
-  private final SequencedSet<Node> remembering = new LinkedHashSet<>();
+  private final SequencedSet<Node> nodesWithCachedLookup = new LinkedHashSet<>();
   private long lastId = ROOT;
 
   /// @param root the mounted directory
@@ -57,13 +57,13 @@ public final class NodeTable {
   /// @throws FuseException ESTALE if the node has no known name left
   public synchronized String path(Node node) throws FuseException {
     if (node.type() == FileType.DIRECTORY) {
-      return byNumber(node);
+      return inodePath(node);
     }
-    return byName(node).orElseThrow(() -> new FuseException(Errno.ESTALE));
+    return pathByName(node).orElseThrow(() -> new FuseException(Errno.ESTALE));
   }
 
   /// Returns the path through the node's most recent name.
-  public synchronized Optional<String> byName(Node node) {
+  public synchronized Optional<String> pathByName(Node node) {
     return parent(node).map(parent -> path(parent, node.links.getLast().name()));
   }
 
@@ -74,12 +74,12 @@ public final class NodeTable {
         : Optional.ofNullable(byId.get(node.links.getLast().parent()));
   }
 
-  private String byNumber(Node directory) {
+  private String inodePath(Node directory) {
     try {
-      if (directory.byNumber.isEmpty()) {
-        directory.byNumber = Optional.of(InodePath.of(rootPath, directory.inode()));
+      if (directory.inodePath.isEmpty()) {
+        directory.inodePath = Optional.of(InodePath.of(rootPath, directory.inode()));
       }
-      return directory.byNumber.orElseThrow();
+      return directory.inodePath.orElseThrow();
     } catch (SkerryException e) {
       throw new IllegalStateException("invalid mount root path", e);
     }
@@ -87,12 +87,12 @@ public final class NodeTable {
 
   /// Returns the path of an entry in a directory.
   public String path(Node parent, String name) {
-    return byNumber(parent) + '/' + name;
+    return inodePath(parent) + '/' + name;
   }
 
   /// Binds a name to the inode's node, creating the node if needed, and increments its lookup
   /// count.
-  public synchronized Node lookedUp(Node parent, String name, FileStatus status) {
+  public synchronized Node recordLookup(Node parent, String name, FileStatus status) {
     Node node = byInode.get(status.inode());
     if (node == null || node.type() != status.type()) {
       node = new Node(++lastId, status.inode(), status.type());
@@ -110,8 +110,8 @@ public final class NodeTable {
     if (!node.links.isEmpty() && node.links.getLast().equals(link)) {
       return; // fast path for almost every lookup
     }
-    Node before = byLink.get(link);
-    if (before != node) {
+    Node previous = byLink.get(link);
+    if (previous != node) {
       remove(link);
     }
     if (node.type() == FileType.DIRECTORY) {
@@ -148,12 +148,12 @@ public final class NodeTable {
   }
 
   /// Records that an entry was removed.
-  public synchronized void removed(Node parent, String name) {
+  public synchronized void recordRemoval(Node parent, String name) {
     remove(new Link(parent.id(), name));
   }
 
   /// Records a rename, which replaces any existing target.
-  public synchronized void renamed(Node parent, String name, Node newParent, String newName) {
+  public synchronized void recordRename(Node parent, String name, Node newParent, String newName) {
     Link source = new Link(parent.id(), name);
     Node node = byLink.get(source);
     if (node == null) {
@@ -169,31 +169,32 @@ public final class NodeTable {
   }
 
   /// Records a `RENAME_EXCHANGE`.
-  public synchronized void exchanged(Node parent, String name, Node otherParent, String otherName) {
-    Link one = new Link(parent.id(), name);
+  public synchronized void recordExchange(
+      Node parent, String name, Node otherParent, String otherName) {
+    Link link = new Link(parent.id(), name);
     Link other = new Link(otherParent.id(), otherName);
-    Node first = byLink.get(one);
+    Node first = byLink.get(link);
     Node second = byLink.get(other);
-    remove(one);
+    remove(link);
     remove(other);
     if (first != null) {
       put(other, first);
     }
     if (second != null) {
-      put(one, second);
+      put(link, second);
     }
   }
 
-  private void forgetNames(Node node) {
+  private void removeLinks(Node node) {
     List.copyOf(node.links).forEach(this::remove);
   }
 
   /// Pins a node in the table until the matching {@link #unpin}.
-  public synchronized void opened(Node node) {
+  public synchronized void pin(Node node) {
     node.opens++;
   }
 
-  public synchronized void closed(Node node) {
+  public synchronized void unpin(Node node) {
     node.opens--;
     dropIfUnused(node);
   }
@@ -214,43 +215,46 @@ public final class NodeTable {
     }
     if (byId.remove(node.id(), node)) {
       byInode.remove(node.inode(), node);
-      remembering.remove(node);
-      forgetNames(node);
+      nodesWithCachedLookup.remove(node);
+      removeLinks(node);
     }
   }
 
   /// Caches a lookup result, evicting the oldest one if the cache is full.
-  public synchronized void remember(Node node, CachedLookup response) {
-    node.known = Optional.of(response);
-    remembering.addLast(node);
-    if (remembering.size() > MAX_REMEMBERED) {
-      remembering.removeFirst().known = Optional.empty();
+  public synchronized void cacheLookup(Node node, CachedLookup lookup) {
+    node.cachedLookup = Optional.of(lookup);
+    nodesWithCachedLookup.addLast(node);
+    if (nodesWithCachedLookup.size() > MAX_CACHED_LOOKUPS) {
+      nodesWithCachedLookup.removeFirst().cachedLookup = Optional.empty();
     }
   }
 
   /// Returns the cached lookup result for a name if it is still valid for this caller.
   ///
   /// @param generation the current invalidation generation
-  public Optional<LeasedStatus> known(Node parent, String name, FileSystem asking, long moment) {
+  public Optional<LeasedStatus> cachedStatus(
+      Node parent, String name, FileSystem caller, long generation) {
     Node node;
     synchronized (this) {
       node = byLink.get(new Link(parent.id(), name));
     }
     return node == null
         ? Optional.empty()
-        : node.known
-            .filter(response -> response.parent() == parent.id() && response.name().equals(name))
-            .filter(response -> response.answers(asking, moment))
-            .map(CachedLookup::found);
+        : node.cachedLookup
+            .filter(lookup -> lookup.parent() == parent.id() && lookup.name().equals(name))
+            .filter(lookup -> lookup.isValidFor(caller, generation))
+            .map(CachedLookup::result);
   }
 
   /// Returns the node's latest lookup result if it is still valid for this caller.
-  public Optional<LeasedStatus> known(Node node, FileSystem asking, long moment) {
-    return node.known.filter(response -> response.answers(asking, moment)).map(CachedLookup::found);
+  public Optional<LeasedStatus> cachedStatus(Node node, FileSystem caller, long generation) {
+    return node.cachedLookup
+        .filter(lookup -> lookup.isValidFor(caller, generation))
+        .map(CachedLookup::result);
   }
 
   /// Returns the node of an inode if the kernel references it.
-  public synchronized Optional<Node> ofInode(long inode) {
+  public synchronized Optional<Node> findByInode(long inode) {
     return Optional.ofNullable(byInode.get(inode)).filter(node -> node.lookups > 0);
   }
 

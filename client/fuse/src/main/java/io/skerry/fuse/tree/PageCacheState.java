@@ -10,49 +10,49 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// Tracks whether the kernel's cached pages of a file match the version that reads are served from
-/// (ADR 0139). Pages count as stale until their invalidation is known to have completed, because
+/// (ADR 0029). Pages count as stale until their invalidation is known to have completed, because
 /// the kernel continues to serve them to other processes until then. Thread-safe.
 public final class PageCacheState {
   /// The ID that the kernel reports for threads outside this PID namespace. Also stands for
   /// multiple threads.
-  private static final int SOME_THREAD = 0;
+  private static final int UNKNOWN_THREAD = 0;
 
   /// Bounds the wait for fills, since a reader of a large file always has some in flight.
-  private static final int MAX_WAITS = 4;
+  private static final int MAX_WAIT_ROUNDS = 4;
 
   /// Serializes invalidation notifications, so that a redundant one cannot arrive after a lock
   /// reply.
-  private final ReentrantLock turn = new ReentrantLock();
+  private final ReentrantLock invalidationLock = new ReentrantLock();
 
   // zero capacity: there is one list per file ever opened
-  private final List<Fill> fills = new ArrayList<>(0); 
+  private final List<Fill> fills = new ArrayList<>(0);
 
   /// Committed version that reads are served from, excluding local writes; 0 if none yet.
   private long version;
 
   /// Whether a size being reported to the kernel may belong to an earlier version.
-  private boolean sizeOld;
+  private boolean sizeStale;
 
   /// Whether pages have been cached since they were last marked stale.
-  private boolean filled;
+  private boolean populated;
 
   // How often the pages were marked stale, the count covered by the last full invalidation, and the
   // invalidations in progress.
-  private long outdated;
-  private long dropped;
-  private int dropping;
+  private long staleGeneration;
+  private long invalidatedGeneration;
+  private int activeInvalidations;
 
   // Ranges past end of file that the kernel zero-filled, after and before the last change. The
   // kernel exposes these zeros as data once it learns of a larger size.
-  private Range zeros = Range.NONE;
-  private Range oldZeros = Range.NONE;
-  private int endThread;
+  private Range padding = Range.NONE;
+  private Range stalePadding = Range.NONE;
+  private int eofThread;
 
   // Whether the next write's pages may have been invalidated, the range read since then, and the
   // thread that read it.
-  private boolean droppedSinceWrite;
-  private Range readSinceDrop = Range.NONE;
-  private int reader;
+  private boolean invalidatedSinceWrite;
+  private Range readSinceInvalidation = Range.NONE;
+  private int readerThread;
 
   PageCacheState() {}
 
@@ -60,7 +60,7 @@ public final class PageCacheState {
   public final class Fill implements AutoCloseable {
     private final Range range;
     private final int thread;
-    private final CompletableFuture<Boolean> over = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> completion = new CompletableFuture<>();
 
     private Fill(Range range, int thread) {
       this.range = range;
@@ -68,8 +68,8 @@ public final class PageCacheState {
     }
 
     /// Records that the read is served from the current version, which has the given size.
-    public void answered(long size) {
-      filled(range, size, thread);
+    public void markServed(long size) {
+      recordFill(range, size, thread);
     }
 
     @Override
@@ -77,172 +77,173 @@ public final class PageCacheState {
       synchronized (PageCacheState.this) {
         fills.remove(this);
       }
-      over.complete(true);
+      completion.complete(true);
     }
   }
 
-  private static boolean same(int thread, int other) {
-    return thread == other && thread != SOME_THREAD;
+  private static boolean isSameThread(int thread, int other) {
+    return thread == other && thread != UNKNOWN_THREAD;
   }
 
   /// Returns the version of the valid pages that the kernel may have cached, or 0 if there are
   /// none.
   public synchronized long version() {
-    return filled && dropped == outdated ? version : 0;
+    return populated && invalidatedGeneration == staleGeneration ? version : 0;
   }
 
   /// Switches reads to a version, marking the cached pages stale if it differs.
-  public synchronized void show(long shown) {
-    if (shown != version) {
-      sizeOld = version != 0;
-      version = shown;
-      outdate();
+  public synchronized void switchVersion(long newVersion) {
+    if (newVersion != version) {
+      sizeStale = version != 0;
+      version = newVersion;
+      markStale();
     }
   }
 
   /// Records a local commit. If it directly follows the current version it includes no remote
   /// changes, so the pages stay valid.
-  public synchronized void committed(long made) {
-    if (made == version + 1) {
-      version = made;
+  public synchronized void recordCommit(long newVersion) {
+    if (newVersion == version + 1) {
+      version = newVersion;
     }
   }
 
   /// Marks the cached pages stale after a change that bypassed the page cache.
-  public synchronized void outdate() {
-    if (filled) {
-      filled = false;
-      outdated++;
-      oldZeros = oldZeros.and(zeros);
-      zeros = Range.NONE;
+  public synchronized void markStale() {
+    if (populated) {
+      populated = false;
+      staleGeneration++;
+      stalePadding = stalePadding.span(padding);
+      padding = Range.NONE;
     }
   }
 
   /// Registers a read into the page cache on behalf of a thread.
-  public synchronized Fill fill(Range range, int thread) {
+  public synchronized Fill beginFill(Range range, int thread) {
     Fill fill = new Fill(range, thread);
     fills.add(fill);
     return fill;
   }
 
-  private synchronized void filled(Range range, long size, int thread) {
-    filled = true;
-    if (range.covers(oldZeros)) {
-      oldZeros = Range.NONE; // the kernel reads only pages that are not cached
+  private synchronized void recordFill(Range range, long size, int thread) {
+    populated = true;
+    if (range.covers(stalePadding)) {
+      stalePadding = Range.NONE; // the kernel reads only pages that are not cached
     }
-    if (range.covers(zeros)) {
-      zeros = Range.NONE;
+    if (range.covers(padding)) {
+      padding = Range.NONE;
     }
     if (size < range.to()) {
-      zeros = zeros.and(new Range(Math.max(size, range.from()), range.to()));
-      endThread = thread;
+      padding = padding.span(new Range(Math.max(size, range.from()), range.to()));
+      eofThread = thread;
     }
-    if (droppedSinceWrite) {
-      reader = readSinceDrop.isEmpty() || reader == thread ? thread : SOME_THREAD;
-      readSinceDrop = readSinceDrop.and(range);
+    if (invalidatedSinceWrite) {
+      readerThread =
+          readSinceInvalidation.isEmpty() || readerThread == thread ? thread : UNKNOWN_THREAD;
+      readSinceInvalidation = readSinceInvalidation.span(range);
     }
   }
 
   /// Records a write. The kernel updates its pages first and sends WRITE afterwards, one at a time.
   /// If the pages were invalidated in between and another thread reread them, they lack this write
   /// and are stale.
-  public synchronized void written(Range range, int thread) {
-    filled = true;
-    if (range.overlaps(readSinceDrop) && !same(reader, thread)) {
-      outdate();
+  public synchronized void recordWrite(Range range, int thread) {
+    populated = true;
+    if (range.overlaps(readSinceInvalidation) && !isSameThread(readerThread, thread)) {
+      markStale();
     }
-    droppedSinceWrite = dropping > 0;
-    readSinceDrop = Range.NONE;
+    invalidatedSinceWrite = activeInvalidations > 0;
+    readSinceInvalidation = Range.NONE;
   }
 
   /// Decides whether an OPEN reply must make the kernel invalidate all pages.
   ///
   /// @return a callback to run once it has done so, or empty if the pages are valid
-  public synchronized Optional<Runnable> dropAtOpen(int thread) {
-    if (dropped == outdated) {
+  public synchronized Optional<Runnable> invalidateOnOpen(int thread) {
+    if (invalidatedGeneration == staleGeneration) {
       return Optional.empty();
     }
-    endThread = thread;
-    return Optional.of(begin(Range.ALL));
+    eofThread = thread;
+    return Optional.of(beginInvalidation(Range.ALL));
   }
 
   /// Returns whether reporting a larger size would expose stale zero padding.
-  public synchronized boolean endIsOld() {
-    return !oldZeros.isEmpty();
+  public synchronized boolean hasStaleEof() {
+    return !stalePadding.isEmpty();
   }
 
   /// Returns whether this thread was the last to read the end of the file or to invalidate it by an
   /// open.
-  public synchronized boolean endIsOf(int thread) {
-    return same(endThread, thread);
+  public synchronized boolean isEofThread(int thread) {
+    return isSameThread(eofThread, thread);
   }
 
   /// Invalidates the zero padding at a previous end of file.
-  public void dropEnd(Consumer<Range> kernel) {
-    inTurn(kernel, () -> endIsOld() ? Optional.of(oldZeros) : Optional.empty());
+  public void invalidateEof(Consumer<Range> invalidator) {
+    invalidate(invalidator, () -> hasStaleEof() ? Optional.of(stalePadding) : Optional.empty());
   }
 
   /// Invalidates everything that is stale. Must send nothing otherwise, or the kernel would ignore
   /// the size being reported to another lock holder.
-  public void dropAll(Consumer<Range> kernel) {
-    inTurn(kernel, this::anyOld);
+  public void invalidateStale(Consumer<Range> invalidator) {
+    invalidate(invalidator, this::staleRange);
   }
 
-  private Optional<Range> anyOld() {
-    if (dropped < outdated) {
+  private Optional<Range> staleRange() {
+    if (invalidatedGeneration < staleGeneration) {
       return Optional.of(Range.ALL);
     }
-    return sizeOld ? Optional.of(Range.NONE) : Optional.empty();
+    return sizeStale ? Optional.of(Range.NONE) : Optional.empty();
   }
 
-  private void inTurn(Consumer<Range> kernel, Supplier<Optional<Range>> old) {
-    turn.lock();
+  private void invalidate(Consumer<Range> invalidator, Supplier<Optional<Range>> stale) {
+    invalidationLock.lock();
     try {
-      awaitFills(old);
+      awaitFills(stale);
       Optional<Range> range;
       Runnable done;
       synchronized (this) {
-        range = old.get();
+        range = stale.get();
         if (range.isEmpty()) {
           return;
         }
-        sizeOld = false;
-        done = begin(range.get());
+        sizeStale = false;
+        done = beginInvalidation(range.get());
       }
-      kernel.accept(range.get());
+      invalidator.accept(range.get());
       done.run();
     } finally {
-      turn.unlock();
+      invalidationLock.unlock();
     }
   }
 
   /// Waits for overlapping fills in user space. The kernel would wait for them uninterruptibly, so
   /// that even SIGKILL could not end this process.
-  private void awaitFills(Supplier<Optional<Range>> old) {
-    for (int round = 0; round < MAX_WAITS; round++) {
-      fillsOf(old).forEach(fill -> fill.over.join());
+  private void awaitFills(Supplier<Optional<Range>> stale) {
+    for (int round = 0; round < MAX_WAIT_ROUNDS; round++) {
+      overlappingFills(stale).forEach(fill -> fill.completion.join());
     }
   }
 
-  private synchronized List<Fill> fillsOf(Supplier<Optional<Range>> old) {
-    Range range = old.get().orElse(Range.NONE);
+  private synchronized List<Fill> overlappingFills(Supplier<Optional<Range>> stale) {
+    Range range = stale.get().orElse(Range.NONE);
     return fills.stream().filter(fill -> fill.range.overlaps(range)).toList();
   }
 
-  private Runnable begin(Range range) {
-    long moment = outdated;
-    dropping++;
-    droppedSinceWrite = true;
-    return () -> ended(range, moment);
+  private Runnable beginInvalidation(Range range) {
+    long generation = staleGeneration;
+    activeInvalidations++;
+    invalidatedSinceWrite = true;
+    return () -> finishInvalidation(range, generation);
   }
 
-  private synchronized void ended(Range range, long moment) {
-    dropping--;
+  private synchronized void finishInvalidation(Range range, long generation) {
+    activeInvalidations--;
     if (range.equals(Range.ALL)) {
-      dropped = Math.max(dropped, moment);
+      invalidatedGeneration = Math.max(invalidatedGeneration, generation);
     }
-    if (moment == outdated && range.covers(oldZeros)) {
-      oldZeros = Range.NONE;
+    if (generation == staleGeneration && range.covers(stalePadding)) {
+      stalePadding = Range.NONE;
     }
   }
 }

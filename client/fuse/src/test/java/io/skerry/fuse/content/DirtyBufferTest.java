@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.skerry.fuse.content.DirtyBuffer.Stretch;
+import io.skerry.fuse.content.DirtyBuffer.DirtyRange;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
@@ -70,7 +70,7 @@ final class DirtyBufferTest {
     int to = Math.min(SPACE, from + 400);
     byte[] seen = new byte[SPACE];
     BitSet covered = new BitSet(SPACE);
-    for (Stretch stretch : waiting.between(from, to)) {
+    for (DirtyRange stretch : waiting.copyRange(from, to)) {
       int at = (int) stretch.position();
       System.arraycopy(stretch.content(), 0, seen, at, stretch.length());
       covered.set(at, at + stretch.length());
@@ -85,8 +85,8 @@ final class DirtyBufferTest {
   private static void assertTaken(DirtyBuffer waiting, byte[] model, BitSet written) {
     byte[] seen = new byte[SPACE];
     long end = 0;
-    List<Stretch> all = waiting.takeAll();
-    for (Stretch stretch : all) {
+    List<DirtyRange> all = waiting.drain();
+    for (DirtyRange stretch : all) {
       assertTrue(stretch.position() >= end);
       end = stretch.position() + stretch.length();
       System.arraycopy(stretch.content(), 0, seen, (int) stretch.position(), stretch.length());

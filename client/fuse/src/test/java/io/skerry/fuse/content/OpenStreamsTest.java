@@ -1,7 +1,7 @@
 package io.skerry.fuse.content;
 
+import static io.skerry.fuse.content.OpenStreams.IDLE_TIMEOUT_NANOS;
 import static io.skerry.fuse.content.OpenStreams.MAX_STREAMS;
-import static io.skerry.fuse.content.OpenStreams.REST_NANOS;
 import static io.skerry.fuse.content.StreamWindows.WINDOWS;
 import static io.skerry.fuse.content.StreamWindows.WINDOW_BYTES;
 import static java.util.Objects.requireNonNull;
@@ -65,7 +65,7 @@ final class OpenStreamsTest {
   }
 
   private StreamWindows begin(long position) {
-    return requireNonNull(streams.begin(this::from, position, FILE.length));
+    return requireNonNull(streams.tryOpen(this::from, position, FILE.length));
   }
 
   /// How many bytes came; they are the file's.
@@ -112,7 +112,7 @@ final class OpenStreamsTest {
         };
     assertEquals(4, copied(windows, WINDOW_BYTES - 4, 10));
     assertEquals(0, copied(windows, WINDOW_BYTES, 10));
-    assertTrue(windows.ended());
+    assertTrue(windows.isClosed());
     assertEquals(0, open.get());
   }
 
@@ -123,11 +123,11 @@ final class OpenStreamsTest {
     for (int i = 2; i < MAX_STREAMS; i++) {
       begin(0);
     }
-    now.set(REST_NANOS - 1);
-    assertNull(streams.begin(this::from, 0, FILE.length));
+    now.set(IDLE_TIMEOUT_NANOS - 1);
+    assertNull(streams.tryOpen(this::from, 0, FILE.length));
     assertEquals(10, copied(busy, 0, 10));
 
-    now.set(REST_NANOS);
+    now.set(IDLE_TIMEOUT_NANOS);
     begin(0);
     assertEquals(2, open.get());
     assertEquals(0, copied(resting, 0, 10));
@@ -149,10 +149,10 @@ final class OpenStreamsTest {
     waits.get();
     assertEquals(0, copied(windows, 10, 10), "others wait no longer than they want to");
 
-    now.set(REST_NANOS);
+    now.set(IDLE_TIMEOUT_NANOS);
     begin(0);
-    assertFalse(windows.ended());
-    windows.end();
+    assertFalse(windows.isClosed());
+    windows.close();
     assertEquals(1, open.get());
     answered.complete(true);
     assertEquals(0, read.get());

@@ -14,10 +14,10 @@ final class WriteFailuresTest {
   @Test
   void whoHadTheFileOpenHearsOfWhatWasLost() throws SkerryException {
     int before = failures.count();
-    failures.happened(SkerryException.of(ErrorCode.QUOTA_EXCEEDED, "/demo/f"));
+    failures.recordFailure(SkerryException.of(ErrorCode.QUOTA_EXCEEDED, "/demo/f"));
     assertThrows(SkerryException.class, failures::requireUsable);
 
-    failures.openedAgain();
+    failures.clearStickyError();
     failures.requireUsable();
     failures.requireNoneSince(failures.count());
     SkerryException told =
@@ -27,7 +27,7 @@ final class WriteFailuresTest {
 
   @Test
   void whatOnlyAFaultCanThrowCountsToo() {
-    failures.happened(new OutOfMemoryError("no room"));
+    failures.recordFailure(new OutOfMemoryError("no room"));
     SkerryException told = assertThrows(SkerryException.class, failures::requireUsable);
     assertEquals(ErrorCode.INTERNAL, told.errorCode());
   }

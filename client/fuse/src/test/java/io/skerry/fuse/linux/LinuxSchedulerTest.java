@@ -25,8 +25,8 @@ final class LinuxSchedulerTest {
     String name = Files.readString(self.resolve("comm")).strip();
     Files.writeString(self.resolve("comm"), "a) S (b");
     try {
-      assertTrue(scheduler.runnable(thread));
-      assertTrue(scheduler.ranNanos(thread) > 0);
+      assertTrue(scheduler.isRunnable(thread));
+      assertTrue(scheduler.cpuTimeNanos(thread) > 0);
     } finally {
       Files.writeString(self.resolve("comm"), name);
     }
@@ -34,30 +34,30 @@ final class LinuxSchedulerTest {
 
   @Test
   void javasFirstThreadSleepsAndOneThatIsGoneDoesNotRun() {
-    assertFalse(scheduler.runnable((int) ProcessHandle.current().pid()));
-    assertFalse(scheduler.runnable(Integer.MAX_VALUE));
-    assertEquals(0, scheduler.ranNanos(Integer.MAX_VALUE));
+    assertFalse(scheduler.isRunnable((int) ProcessHandle.current().pid()));
+    assertFalse(scheduler.isRunnable(Integer.MAX_VALUE));
+    assertEquals(0, scheduler.cpuTimeNanos(Integer.MAX_VALUE));
   }
 
   @Test
   void aThreadThatIsHiddenMayBeWaiting(@TempDir Path empty) {
-    assertTrue(new LinuxScheduler(empty).runnable((int) ProcessHandle.current().pid()));
+    assertTrue(new LinuxScheduler(empty).isRunnable((int) ProcessHandle.current().pid()));
   }
 
   @Test
   void threadsAreShownOnlyWithTheirTimesAndOurNumbers(@TempDir Path proc) throws IOException {
-    assertTrue(scheduler.showsThreads());
+    assertTrue(scheduler.hasThreadStats());
     LinuxScheduler other = new LinuxScheduler(proc);
-    assertFalse(other.showsThreads());
+    assertFalse(other.hasThreadStats());
     String own = Long.toString(ProcessHandle.current().pid());
     Path times = Files.createDirectories(proc.resolve(own, "task", own)).resolve("schedstat");
     Path self = Files.createSymbolicLink(proc.resolve("self"), Path.of(own));
-    assertFalse(other.showsThreads());
+    assertFalse(other.hasThreadStats());
     Files.writeString(times, "5 0 1");
-    assertTrue(other.showsThreads());
+    assertTrue(other.hasThreadStats());
     Files.delete(self);
     Files.createSymbolicLink(self, Files.createDirectory(proc.resolve('1' + own)));
-    assertFalse(other.showsThreads());
+    assertFalse(other.hasThreadStats());
   }
 
   @Test

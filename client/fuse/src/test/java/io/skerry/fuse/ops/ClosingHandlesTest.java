@@ -17,14 +17,14 @@ final class ClosingHandlesTest {
 
   @Test
   void aReleaseIsWaitedForThoughMoreDescriptorsAreClosedMeanwhile() throws Exception {
-    closing.closed(1, NODE);
+    closing.onClose(1, NODE);
     Thread next = Thread.ofPlatform().daemon().start(() -> closing.await(NODE, 2));
     while (next.isAlive() && next.getState() != Thread.State.TIMED_WAITING) {
       Thread.onSpinWait();
     }
     assertEquals(Thread.State.TIMED_WAITING, next.getState());
 
-    closing.closed(1, NODE);
+    closing.onClose(1, NODE);
     closing.released(1);
 
     next.join();
@@ -32,16 +32,16 @@ final class ClosingHandlesTest {
 
   @Test
   void nobodyWaitsForHimselfOrForOtherFiles() {
-    closing.closed(1, NODE);
-    assertTrue(closing.any(NODE, 2));
-    assertFalse(closing.any(NODE, 1));
-    assertFalse(closing.any(NODE + 1, 2));
+    closing.onClose(1, NODE);
+    assertTrue(closing.hasPending(NODE, 2));
+    assertFalse(closing.hasPending(NODE, 1));
+    assertFalse(closing.hasPending(NODE + 1, 2));
   }
 
   @Test
   void aHandleThatStaysOpenIsNotWaitedForForEver() {
     ClosingHandles brief = new ClosingHandles(Duration.ofMillis(1));
-    brief.closed(1, NODE);
+    brief.onClose(1, NODE);
     brief.await(NODE, 2);
   }
 }

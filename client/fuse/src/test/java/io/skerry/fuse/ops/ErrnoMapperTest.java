@@ -22,8 +22,8 @@ final class ErrnoMapperTest {
   @Test
   void numbersOfDevicesComeBack() {
     for (long device : new long[] {0, 8L << 32 | 1, 0xfffL << 32 | 0xfffff, 259L << 32 | 70_000}) {
-      assertEquals(device, Modes.fromKernel(Modes.toKernel(device)));
+      assertEquals(device, Modes.decodeDevice(Modes.encodeDevice(device)));
     }
-    assertEquals(0x0801, Modes.toKernel(8L << 32 | 1));
+    assertEquals(0x0801, Modes.encodeDevice(8L << 32 | 1));
   }
 }

@@ -22,12 +22,12 @@ final class FailureLogTest {
 
   @Test
   void eachReasonStandsOnceAndOnlySoManyOfThem() {
-    log.refused(SYNC, new FuseException(Errno.EBADF));
-    log.refused(SYNC, new FuseException(Errno.EINVAL, "why"));
-    log.refused(SYNC, new FuseException(Errno.EINVAL, "why"));
+    log.logUnsupported(SYNC, new FuseException(Errno.EBADF));
+    log.logUnsupported(SYNC, new FuseException(Errno.EINVAL, "why"));
+    log.logUnsupported(SYNC, new FuseException(Errno.EINVAL, "why"));
     assertEquals(List.of("not supported, answered by EINVAL: Sync: why"), lines);
     for (int i = 0; i < 2 * FailureLog.MAX_REASONS; i++) {
-      log.refused(SYNC, new FuseException(Errno.EINVAL, "flags " + i));
+      log.logUnsupported(SYNC, new FuseException(Errno.EINVAL, "flags " + i));
     }
     assertEquals(FailureLog.MAX_REASONS, lines.size());
   }
@@ -35,15 +35,15 @@ final class FailureLogTest {
   @Test
   void whatNoProgramIsToldStandsThereThoughItIsOrdinary() {
     for (int i = 0; i < 2; i++) {
-      log.passedOver("slower", SkerryException.of(ErrorCode.PERMISSION_DENIED, "/a\nb"));
+      log.logIgnored("slower", SkerryException.of(ErrorCode.PERMISSION_DENIED, "/a\nb"));
     }
     assertEquals(List.of("slower: /a?b: Permission denied"), lines);
   }
 
   @Test
   void whatNoProgramIsToldDoesNotHideTheReasonOfAnError() {
-    log.passedOver("slower", SkerryException.of(ErrorCode.SESSION_LOST, "/a"));
-    log.failed(SYNC, SkerryException.of(ErrorCode.SESSION_LOST, "/b"));
+    log.logIgnored("slower", SkerryException.of(ErrorCode.SESSION_LOST, "/a"));
+    log.logFailure(SYNC, SkerryException.of(ErrorCode.SESSION_LOST, "/b"));
     assertEquals(
         List.of("slower: /a: Session lost", "failed, answered by EIO: Sync: /b: Session lost"),
         lines);
@@ -51,13 +51,13 @@ final class FailureLogTest {
 
   @Test
   void anErrorThatGoesOnIsCountedBetweenItsLines() {
-    log.failed(SYNC, SkerryException.of(ErrorCode.NOT_FOUND, "/a"));
+    log.logFailure(SYNC, SkerryException.of(ErrorCode.NOT_FOUND, "/a"));
     for (int i = 0; i < 3; i++) {
-      log.failed(SYNC, SkerryException.of(ErrorCode.SESSION_LOST, "/a\nb"));
+      log.logFailure(SYNC, SkerryException.of(ErrorCode.SESSION_LOST, "/a\nb"));
     }
-    log.failed(SYNC, SkerryException.of(ErrorCode.LOCK_LOST, "/c"));
-    nanos.addAndGet(FailureLog.PAUSE.toNanos());
-    log.failed(SYNC, SkerryException.of(ErrorCode.SESSION_LOST, "/d"));
+    log.logFailure(SYNC, SkerryException.of(ErrorCode.LOCK_LOST, "/c"));
+    nanos.addAndGet(FailureLog.MIN_INTERVAL.toNanos());
+    log.logFailure(SYNC, SkerryException.of(ErrorCode.SESSION_LOST, "/d"));
     assertEquals(
         List.of(
             "failed, answered by EIO: Sync: /a?b: Session lost",

@@ -30,7 +30,7 @@ final class KernelCacheInvalidatorTest {
           nodes,
           new KernelDentryLeases(new LinuxScheduler(), line -> {}),
           new FuseServer(kernel, Duration.ZERO, (header, operation, reply) -> {}, line -> {})
-              .memory());
+              .kernelCache());
 
   /// Takes notices; of some it does not know what they are about.
   private static final class Kernel implements FuseChannel {
@@ -49,12 +49,12 @@ final class KernelCacheInvalidatorTest {
     }
 
     @Override
-    public FuseChannel another() {
+    public FuseChannel openClone() {
       return this;
     }
 
     @Override
-    public FuseChannel shared() {
+    public FuseChannel sharedView() {
       return this;
     }
 
@@ -87,7 +87,7 @@ final class KernelCacheInvalidatorTest {
   }
 
   private Node file(String name, long inode) throws Exception {
-    return nodes.lookedUp(nodes.node(NodeTable.ROOT), name, status(inode, FileType.REGULAR));
+    return nodes.recordLookup(nodes.node(NodeTable.ROOT), name, status(inode, FileType.REGULAR));
   }
 
   @Test
@@ -95,21 +95,21 @@ final class KernelCacheInvalidatorTest {
     Node file = file("f", 12);
     Node gone = file("g", 13);
     Node other = file("h", 15);
-    List.of(file, gone).forEach(node -> node.keptUntil(System.nanoTime()));
+    List.of(file, gone).forEach(node -> node.grantCaching(System.nanoTime()));
     nodes.forget(gone.id(), 1);
-    keeper.forget("demo", List.of(12L, 13L, 14L, 15L));
+    keeper.invalidate("demo", List.of(12L, 13L, 14L, 15L));
     assertEquals(List.of(file.id()), kernel.told);
-    other.keptUntil(System.nanoTime());
-    keeper.forget("demo", List.of());
+    other.grantCaching(System.nanoTime());
+    keeper.invalidate("demo", List.of());
     assertEquals(List.of(file.id(), other.id()), kernel.told);
   }
 
   @Test
   void aNodeThatTheKernelIsJustBeingToldOfIsAwaited() throws Exception {
     Node file = file("f", 12);
-    file.keptUntil(System.nanoTime() + Duration.ofSeconds(20).toNanos());
+    file.grantCaching(System.nanoTime() + Duration.ofSeconds(20).toNanos());
     kernel.unknown = 5;
-    keeper.forget("demo", List.of(12L));
+    keeper.invalidate("demo", List.of(12L));
     assertEquals(6, kernel.told.size());
   }
 
@@ -118,8 +118,8 @@ final class KernelCacheInvalidatorTest {
     Node file = file("f", 12);
     kernel.unknown = Integer.MAX_VALUE;
     long began = System.nanoTime();
-    file.keptUntil(began + Duration.ofMillis(50).toNanos());
-    keeper.forget("demo", List.of(12L));
+    file.grantCaching(began + Duration.ofMillis(50).toNanos());
+    keeper.invalidate("demo", List.of(12L));
     assertTrue(System.nanoTime() - began >= Duration.ofMillis(50).toNanos());
   }
 }

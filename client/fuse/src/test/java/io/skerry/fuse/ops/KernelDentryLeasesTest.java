@@ -24,9 +24,9 @@ final class KernelDentryLeasesTest {
   private final Played machine = new Played();
   private final List<String> log = new ArrayList<>();
   private final KernelDentryLeases names = new KernelDentryLeases(machine, log::add);
-  private final List<KernelDentryLeases.Name> dropped = new ArrayList<>();
+  private final List<KernelDentryLeases.Dentry> dropped = new ArrayList<>();
   private final CompletableFuture<Void> drop = new CompletableFuture<>();
-  private final KernelDentryLeases.Name name;
+  private final KernelDentryLeases.Dentry name;
 
   /// Each look at its clock takes a tick.
   private static final class Played extends LinuxScheduler {
@@ -37,7 +37,7 @@ final class KernelDentryLeasesTest {
     private long shownFromMillis;
 
     @Override
-    public boolean showsThreads() {
+    public boolean hasThreadStats() {
       return millis >= shownFromMillis;
     }
 
@@ -48,29 +48,29 @@ final class KernelDentryLeasesTest {
     }
 
     @Override
-    public boolean runnable(int thread) {
+    public boolean isRunnable(int thread) {
       return runnable;
     }
 
     @Override
-    public boolean ended(int thread) {
+    public boolean hasExited(int thread) {
       return ended;
     }
 
     @Override
-    public long ranNanos(int thread) {
+    public long cpuTimeNanos(int thread) {
       long ran = 500 + Math.max(0, millis - runsFromMillis);
-      return showsThreads() ? TimeUnit.MILLISECONDS.toNanos(ran) : 0;
+      return hasThreadStats() ? TimeUnit.MILLISECONDS.toNanos(ran) : 0;
     }
   }
 
   KernelDentryLeasesTest() throws FuseException {
     NodeTable nodes = new NodeTable(KernelCacheInvalidatorTest.status(10, FileType.DIRECTORY));
-    name = new KernelDentryLeases.Name(1, "a", nodes.node(NodeTable.ROOT), List.of(3L, MARK));
+    name = new KernelDentryLeases.Dentry(1, "a", nodes.node(NodeTable.ROOT), List.of(3L, MARK));
   }
 
   private void lend() {
-    names.lend(THREAD, name).orElseThrow().run();
+    names.grant(THREAD, name).orElseThrow().run();
   }
 
   private void assertLogged(String words) {
@@ -93,13 +93,13 @@ final class KernelDentryLeasesTest {
   @Test
   void onlyWhatItHangsOnWaitsAndCoolsItDown() {
     lend();
-    assertFalse(name.node().walked(2));
+    assertFalse(name.node().recordWalk(2));
     assertWaits(0, 4L);
-    assertTrue(name.node().walked(2));
+    assertTrue(name.node().recordWalk(2));
 
-    names.asks(THREAD);
+    names.onRequest(THREAD);
     assertWaits(30, 4L, MARK);
-    assertFalse(name.node().walked(2));
+    assertFalse(name.node().recordWalk(2));
     assertWaits(0, MARK);
   }
 
@@ -115,7 +115,7 @@ final class KernelDentryLeasesTest {
   @Test
   void orToRun() {
     lend();
-    names.asks(THREAD + 1);
+    names.onRequest(THREAD + 1);
     machine.runsFromMillis = machine.millis + 100;
 
     assertWaits(130, MARK);
@@ -160,21 +160,22 @@ final class KernelDentryLeasesTest {
   @Test
   void nothingIsLentWhereThreadsAreNotShown() {
     machine.shownFromMillis = Long.MAX_VALUE;
-    assertEquals(Optional.empty(), new KernelDentryLeases(machine, log::add).lend(THREAD, name));
+    assertEquals(Optional.empty(), new KernelDentryLeases(machine, log::add).grant(THREAD, name));
     assertLogged("/proc");
   }
 
   private long lendListed() {
-    KernelDentryLeases.Name other = new KernelDentryLeases.Name(1, "b", name.node(), List.of(3L));
-    KernelDentryLeases.Receipt receipt =
-        names.lendListed(THREAD, List.of(other, name)).orElseThrow();
+    KernelDentryLeases.Dentry other =
+        new KernelDentryLeases.Dentry(1, "b", name.node(), List.of(3L));
+    KernelDentryLeases.AckMarker receipt =
+        names.grantForListing(THREAD, List.of(other, name)).orElseThrow();
     receipt.sent().run();
-    return receipt.number();
+    return receipt.id();
   }
 
   @Test
   void aListingCountsFromItsReceiptOrTheEndOfItsThread() {
-    names.received(lendListed());
+    names.onMarkerForgotten(lendListed());
     assertWaits(30, MARK);
     var _ = lendListed();
     machine.ended = true;
@@ -184,9 +185,9 @@ final class KernelDentryLeasesTest {
   @Test
   void butNotFromAnOlderReceiptOrBecauseTheThreadSleeps() {
     long older = lendListed();
-    names.asks(THREAD);
+    names.onRequest(THREAD);
     var _ = lendListed();
-    names.received(older);
+    names.onMarkerForgotten(older);
     machine.runnable = false;
     drop.complete(null);
     assertWaits(230, MARK);
@@ -196,9 +197,9 @@ final class KernelDentryLeasesTest {
   @Test
   void whoStillSleepsForHisAnswerHasNotTakenIt() {
     machine.runnable = false;
-    Runnable sent = names.lend(THREAD, name).orElseThrow();
+    Runnable sent = names.grant(THREAD, name).orElseThrow();
     machine.millis += 2_000;
-    assertTrue(names.lend(THREAD + 1, name).isPresent());
+    assertTrue(names.grant(THREAD + 1, name).isPresent());
     machine.millis += 100;
     sent.run();
 
@@ -207,15 +208,15 @@ final class KernelDentryLeasesTest {
 
   @Test
   void loansAreBoundedAndThoseOfThreadsThatHaveEndedGo() {
-    assertEquals(Optional.empty(), names.lend(0, name));
-    for (int i = 0; i < KernelDentryLeases.MAX_LOANS; i++) {
-      names.lend(100 + i, name).orElseThrow().run();
+    assertEquals(Optional.empty(), names.grant(0, name));
+    for (int i = 0; i < KernelDentryLeases.MAX_LEASES; i++) {
+      names.grant(100 + i, name).orElseThrow().run();
     }
     machine.runnable = false;
     machine.millis += 2_000;
-    assertEquals(Optional.empty(), names.lend(THREAD, name));
+    assertEquals(Optional.empty(), names.grant(THREAD, name));
 
     machine.millis += 100;
-    assertTrue(names.lend(THREAD, name).isPresent());
+    assertTrue(names.grant(THREAD, name).isPresent());
   }
 }

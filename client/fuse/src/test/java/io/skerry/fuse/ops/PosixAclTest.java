@@ -35,7 +35,7 @@ final class PosixAclTest {
             new AclEntry(Tag.OWNING_GROUP, "", 4),
             new AclEntry(Tag.MASK, "", 6),
             new AclEntry(Tag.OTHER, "", 0)),
-        PosixAcl.decoded(bytes(WRITTEN)));
+        PosixAcl.decode(bytes(WRITTEN)));
   }
 
   @Test
@@ -49,7 +49,7 @@ final class PosixAclTest {
             "0200000003000600ffffffff",
             "0200000001000900ffffffff")) {
       FuseException refused =
-          assertThrows(FuseException.class, () -> PosixAcl.decoded(bytes(wrong)), wrong);
+          assertThrows(FuseException.class, () -> PosixAcl.decode(bytes(wrong)), wrong);
       assertEquals(Errno.EINVAL, refused.errno());
     }
   }

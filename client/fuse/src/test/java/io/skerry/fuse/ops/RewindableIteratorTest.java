@@ -16,7 +16,7 @@ final class RewindableIteratorTest {
 
   private void passes(int from, int to) {
     for (int i = from; i < to; i++) {
-      assertEquals(i, steps.present());
+      assertEquals(i, steps.peek());
       steps.next();
     }
   }
@@ -24,20 +24,20 @@ final class RewindableIteratorTest {
   @Test
   void whatWasPassedLastComesAgain() {
     passes(0, 21);
-    assertTrue(steps.backTo(13));
+    assertTrue(steps.rewindTo(13));
     passes(13, 17);
-    assertTrue(steps.backTo(15));
+    assertTrue(steps.rewindTo(15));
     passes(15, 30);
-    assertNull(steps.present());
-    assertTrue(steps.backTo(22));
+    assertNull(steps.peek());
+    assertTrue(steps.rewindTo(22));
     passes(22, 30);
   }
 
   @Test
   void whatLiesFurtherBackIsGone() {
     passes(0, 20);
-    assertFalse(steps.backTo(11));
-    assertFalse(steps.backTo(21));
+    assertFalse(steps.rewindTo(11));
+    assertFalse(steps.rewindTo(21));
     passes(20, 30);
   }
 }

@@ -35,8 +35,8 @@ class AccessPredictorTest {
 
   private void list(List<Long> inodes) {
     long directory = inodes.getFirst() / DIRECTORY;
-    forecast.listing(directory);
-    inodes.forEach(inode -> forecast.listed(directory, "n" + inode, inode, type));
+    forecast.onListingStart(directory);
+    inodes.forEach(inode -> forecast.onEntryListed(directory, "n" + inode, inode, type));
   }
 
   /// Answers how many had not been asked for ahead.
@@ -45,7 +45,7 @@ class AccessPredictorTest {
     for (long inode : inodes) {
       missed += asked.contains(inode) ? 0 : 1;
       now += Duration.ofMillis(millisEach).toNanos();
-      forecast.opens(inode / DIRECTORY, inode, type, now).forEach(next -> asked.add(next.inode()));
+      forecast.onOpen(inode / DIRECTORY, inode, type, now).forEach(next -> asked.add(next.inode()));
     }
     return missed;
   }

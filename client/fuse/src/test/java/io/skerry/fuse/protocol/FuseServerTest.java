@@ -53,12 +53,12 @@ final class FuseServerTest {
     }
 
     @Override
-    public FuseChannel another() {
+    public FuseChannel openClone() {
       return this;
     }
 
     @Override
-    public FuseChannel shared() {
+    public FuseChannel sharedView() {
       return this;
     }
 
@@ -78,7 +78,7 @@ final class FuseServerTest {
       case Operation.RemoveDirectory _ -> throw new OutOfMemoryError("no room");
       case Operation.Access _ -> throw new IllegalStateException("a bug");
       case Operation.GetAttributes _ ->
-          reply.int64(7).dropFirst(header.node(), told -> told.accept(old.join()));
+          reply.int64(7).invalidatePagesFirst(header.node(), told -> told.accept(old.join()));
       case Operation.Forget _ -> reply.int64(header.node());
       default -> throw new FuseException(Errno.ENOENT);
     }
@@ -145,7 +145,7 @@ final class FuseServerTest {
     assertEquals(Errno.ENOENT.number(), error(response));
     assertEquals(16, response.byteSize());
     kernel.end(2);
-    assertTrue(server.awaitEnd(TIMEOUT));
+    assertTrue(server.awaitTermination(TIMEOUT));
   }
 
   @Test
@@ -176,7 +176,7 @@ final class FuseServerTest {
         error(asked(new Bytes().int64(4).request(Opcode.ACCESS.number(), 9, 1))));
     assertTrue(log.stream().anyMatch(line -> line.contains("a bug")), log.toString());
     kernel.end(2);
-    assertTrue(server.awaitEnd(TIMEOUT));
+    assertTrue(server.awaitTermination(TIMEOUT));
     String line = server.statistics().toString();
     assertTrue(line.contains("3 malformed, 1 internal"), line);
   }
@@ -195,7 +195,7 @@ final class FuseServerTest {
     }
     assertEquals(0, error(asked(new Bytes().request(Opcode.READLINK.number(), 14, 5))));
     kernel.end(2);
-    assertTrue(server.awaitEnd(TIMEOUT));
+    assertTrue(server.awaitTermination(TIMEOUT));
   }
 
   @Test
@@ -204,7 +204,7 @@ final class FuseServerTest {
     kernel.requests.add(new Bytes().int64(1).request(Opcode.FORGET.number(), 10, 5));
     kernel.requests.add(new Bytes().int64(1).request(Opcode.INTERRUPT.number(), 11, 0));
     kernel.end(2);
-    assertTrue(server.awaitEnd(TIMEOUT));
+    assertTrue(server.awaitTermination(TIMEOUT));
     assertTrue(kernel.responses.isEmpty());
   }
 
@@ -224,8 +224,8 @@ final class FuseServerTest {
     minors.add(kernel.responses.take().get(Layouts.INT, 20));
     minors.add(kernel.responses.take().get(Layouts.INT, 20));
     assertEquals(List.of(36, 31), minors);
-    assertFalse(server.awaitEnd(Duration.ZERO));
+    assertFalse(server.awaitTermination(Duration.ZERO));
     kernel.end(1);
-    assertTrue(server.awaitEnd(TIMEOUT));
+    assertTrue(server.awaitTermination(TIMEOUT));
   }
 }

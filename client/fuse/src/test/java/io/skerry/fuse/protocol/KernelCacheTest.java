@@ -45,12 +45,12 @@ final class KernelCacheTest {
     }
 
     @Override
-    public FuseChannel another() {
+    public FuseChannel openClone() {
       return this;
     }
 
     @Override
-    public FuseChannel shared() {
+    public FuseChannel sharedView() {
       return this;
     }
 
@@ -68,52 +68,52 @@ final class KernelCacheTest {
 
   @Test
   void attributesAreKeptForWhatIsLeftOfTheirTime() throws IOException {
-    reply.clear(memory.moment());
+    reply.clear(memory.generation());
     long until = later();
-    reply.keepAttributes(9, until);
+    reply.cacheAttributes(9, until);
     reply.entry(9, FILE);
     sink.now = until - 200;
     memory.send(sink, reply, 5, 0);
     assertEquals(0, sink.nanos(ENTRY_NANOS));
     assertEquals(200, sink.nanos(ATTRIBUTE_NANOS));
 
-    reply.clear(memory.moment());
-    reply.keepAttributes(9, later());
-    reply.known(FILE);
+    reply.clear(memory.generation());
+    reply.cacheAttributes(9, later());
+    reply.attributesWithTimeout(FILE);
     memory.send(sink, reply, 6, 0);
     assertTrue(sink.nanos(KNOWN_NANOS) > 0);
 
-    reply.clear(memory.moment());
-    reply.known(FILE);
+    reply.clear(memory.generation());
+    reply.attributesWithTimeout(FILE);
     memory.send(sink, reply, 7, 0);
     assertEquals(0, sink.nanos(KNOWN_NANOS), "the next answer says nothing of it");
   }
 
   @Test
   void anAnswerThatATakingBackHasOvertakenAllowsNothing() throws IOException {
-    reply.clear(memory.moment());
-    reply.keepAttributes(9, later());
+    reply.clear(memory.generation());
+    reply.cacheAttributes(9, later());
     reply.entry(9, FILE);
-    memory.takeBack();
+    memory.advanceGeneration();
     memory.send(sink, reply, 5, 0);
     assertEquals(0, sink.nanos(ATTRIBUTE_NANOS));
 
-    reply.clear(memory.moment());
-    reply.keepAttributes(9, System.nanoTime() - 1);
-    reply.known(FILE);
-    assertFalse(reply.keeps());
+    reply.clear(memory.generation());
+    reply.cacheAttributes(9, System.nanoTime() - 1);
+    reply.attributesWithTimeout(FILE);
+    assertFalse(reply.isCacheable());
   }
 
   @Test
   void aNameIsKeptUnlessItsAnswerWasOvertaken() throws IOException {
     List<Integer> told = new ArrayList<>();
     for (boolean overtaken : List.of(false, true)) {
-      reply.clear(memory.moment());
+      reply.clear(memory.generation());
       reply
           .entry(9, FILE)
-          .keepNames(Duration.ofNanos(77), later(), () -> told.add(sink.nanos(ENTRY_NANOS)));
+          .cacheDentries(Duration.ofNanos(77), later(), () -> told.add(sink.nanos(ENTRY_NANOS)));
       if (overtaken) {
-        memory.takeBack();
+        memory.advanceGeneration();
       }
       memory.send(sink, reply, 5, 0);
     }
@@ -123,8 +123,8 @@ final class KernelCacheTest {
 
   @Test
   void anAnswerThatHasOutlivedItsLeaseAllowsNothing() throws IOException {
-    reply.keepAttributes(9, later());
-    reply.entry(9, FILE).keepNames(Duration.ofNanos(77), later(), () -> {});
+    reply.cacheAttributes(9, later());
+    reply.entry(9, FILE).cacheDentries(Duration.ofNanos(77), later(), () -> {});
     sink.now = later();
     memory.send(sink, reply, 5, 0);
     assertEquals(1, sink.written.size());
@@ -134,8 +134,8 @@ final class KernelCacheTest {
 
   @Test
   void attributesThatWereLongOnTheirWayAreTakenBack() throws IOException {
-    reply.keepAttributes(9, later());
-    reply.known(FILE);
+    reply.cacheAttributes(9, later());
+    reply.attributesWithTimeout(FILE);
     sink.writeNanos = TimeUnit.MILLISECONDS.toNanos(150);
     memory.send(sink, reply, 5, 0);
     assertEquals(2, sink.written.size());
@@ -148,22 +148,22 @@ final class KernelCacheTest {
     for (int nanos : List.of(77, 0)) {
       reply.clear(0);
       for (int i = 0; i < 2; i++) {
-        reply.listed(9, FILE);
+        reply.leasedEntry(9, FILE);
         reply.directoryEntry(entry, i, 4096);
       }
-      reply.keepNames(Duration.ofNanos(77), later(), () -> {});
+      reply.cacheDentries(Duration.ofNanos(77), later(), () -> {});
       memory.send(sink, reply, 5, 0);
       for (int at : List.of(0, entry.bytesWithNode())) {
         assertEquals(nanos, sink.nanos(at + ENTRY_NANOS));
         assertEquals(nanos, sink.nanos(at + ATTRIBUTE_NANOS));
       }
-      memory.takeBack();
+      memory.advanceGeneration();
     }
   }
 
   @Test
   void aNameIsDroppedByItsBytes() {
-    memory.dropName(9, "ö").join();
+    memory.invalidateDentry(9, "ö").join();
 
     MemorySegment notice = sink.written.getFirst();
     assertEquals(35, notice.get(Layouts.INT, 0));
@@ -175,7 +175,7 @@ final class KernelCacheTest {
 
   @Test
   void theKernelIsToldOfANodeWithoutItsPages() throws IOException {
-    assertTrue(memory.forgetAttributes(9));
+    assertTrue(memory.invalidateAttributes(9));
     MemorySegment notice = sink.written.get(0);
     assertEquals(40, notice.byteSize());
     assertEquals(2, notice.get(Layouts.INT, 4));

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.skerry.fuse.protocol.Operation.Forgotten;
+import io.skerry.fuse.protocol.Operation.ForgetEntry;
 import io.skerry.fuse.protocol.Operation.TimeChange;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -116,7 +116,7 @@ final class OperationDecoderTest {
   @Test
   void manyNodesAreForgottenAtOnce() throws Exception {
     assertEquals(
-        new Operation.BatchForget(List.of(new Forgotten(2, 1), new Forgotten(9, 4))),
+        new Operation.BatchForget(List.of(new ForgetEntry(2, 1), new ForgetEntry(9, 4))),
         decoded(
             Opcode.BATCH_FORGET,
             new Bytes().int32(2).int32(0).int64(2).int64(1).int64(9).int64(4)));

@@ -32,12 +32,12 @@ final class RealKernelTest {
 
   private void handle(RequestHeader header, Operation operation, Reply reply) throws FuseException {
     switch (operation) {
-      case Operation.GetAttributes _ -> reply.known(directory(header.node()));
+      case Operation.GetAttributes _ -> reply.attributesWithTimeout(directory(header.node()));
       case Operation.OpenDirectory _ -> reply.opened(1, 0);
       case Operation.ReadDirectory read when read.offset() == 0 -> {
-        reply.listed(2, directory(2));
+        reply.leasedEntry(2, directory(2));
         reply.directoryEntry(new Reply.DirectoryEntry(2, "a", 4), 1, read.size());
-        reply.receipt(RECEIPT);
+        reply.ackMarker(RECEIPT);
         reply.directoryEntry(new Reply.DirectoryEntry(3, "b", 4), 2, read.size());
       }
       case Operation.ReadDirectory _, Operation.ReleaseDirectory _ -> {}
@@ -71,12 +71,12 @@ final class RealKernelTest {
       run("test \"$(ls -m \"$0\")\" = 'a, b' && test -d \"$0/a\"", dir);
       assertEquals(RECEIPT, forgotten.get(SECONDS, TimeUnit.SECONDS));
       assertEquals(0, lookups.get());
-      server.memory().dropName(1, "a").get(SECONDS, TimeUnit.SECONDS);
+      server.kernelCache().invalidateDentry(1, "a").get(SECONDS, TimeUnit.SECONDS);
       run("test -d \"$0/a\"", dir);
       assertEquals(1, lookups.get());
     } finally {
       point.unmount(/* lazily= */ true);
-      server.awaitEnd(Duration.ofSeconds(SECONDS));
+      server.awaitTermination(Duration.ofSeconds(SECONDS));
       server.close();
     }
   }

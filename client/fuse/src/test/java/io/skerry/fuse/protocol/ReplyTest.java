@@ -33,7 +33,7 @@ final class ReplyTest {
   void anEntryHasItsNodeItsTimeAndItsAttributes() {
     reply.clear(0);
     reply.entry(9, FILE);
-    MemorySegment out = reply.finished(5, 0);
+    MemorySegment out = reply.finish(5, 0);
     assertEquals(16 + 128, out.byteSize());
     assertEquals(144, out.get(Layouts.INT, 0));
     assertEquals(9, out.get(Layouts.LONG, 16));
@@ -50,18 +50,18 @@ final class ReplyTest {
   @Test
   void attributesAloneAndRoomHaveTheirLengths() {
     reply.clear(0);
-    reply.known(FILE);
-    assertEquals(16 + 104, reply.finished(5, 0).byteSize());
+    reply.attributesWithTimeout(FILE);
+    assertEquals(16 + 104, reply.finish(5, 0).byteSize());
     reply.clear(0);
-    reply.room(1, 2, 3, 4096);
-    assertEquals(16 + 80, reply.finished(5, 0).byteSize());
+    reply.statfs(1, 2, 3, 4096);
+    assertEquals(16 + 80, reply.finish(5, 0).byteSize());
   }
 
   @Test
   void anErrorDropsWhatWasWritten() {
     reply.clear(0);
     reply.int64(1).int64(2);
-    MemorySegment out = reply.finished(6, Errno.EIO.number());
+    MemorySegment out = reply.finish(6, Errno.EIO.number());
     assertEquals(16, out.byteSize());
     assertEquals(-5, out.get(Layouts.INT, 4));
   }
@@ -72,7 +72,7 @@ final class ReplyTest {
     assertTrue(reply.directoryEntry(new DirectoryEntry(3, "abc", 8), 1, 80));
     assertTrue(reply.directoryEntry(new DirectoryEntry(4, "12345678", 4), 2, 80));
     assertFalse(reply.directoryEntry(new DirectoryEntry(5, "x", 8), 3, 80));
-    MemorySegment out = reply.finished(5, 0);
+    MemorySegment out = reply.finish(5, 0);
     assertEquals(16 + 32 + 32, out.byteSize());
     assertEquals(3, out.get(Layouts.INT, 16 + 16));
     assertEquals(4, out.get(Layouts.LONG, 16 + 32));

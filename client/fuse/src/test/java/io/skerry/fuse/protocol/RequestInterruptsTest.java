@@ -12,9 +12,9 @@ final class RequestInterruptsTest {
 
   @Test
   void onlyWhatHearsThemIsBrokenOff() {
-    signals.come();
+    signals.interrupt();
     assertFalse(Thread.currentThread().isInterrupted(), "a commit would be");
-    assertThrows(InterruptedException.class, () -> signals.heardBy(() -> 1));
+    assertThrows(InterruptedException.class, () -> signals.runInterruptibly(() -> 1));
   }
 
   @Test
@@ -23,9 +23,9 @@ final class RequestInterruptsTest {
     assertThrows(
         InterruptedException.class,
         () ->
-            signals.heardBy(
+            signals.runInterruptibly(
                 () -> {
-                  signals.come();
+                  signals.interrupt();
                   never.await();
                   return 1;
                 }));
@@ -35,9 +35,9 @@ final class RequestInterruptsTest {
   @Test
   void oneThatComesTooLateLeavesNoTrace() throws InterruptedException {
     int got =
-        signals.heardBy(
+        signals.runInterruptibly(
             () -> {
-              signals.come();
+              signals.interrupt();
               return 1;
             });
     assertEquals(1, got);

@@ -26,9 +26,9 @@ final class NodeTableTest {
 
   NodeTableTest() throws FuseException {
     root = nodes.node(NodeTable.ROOT);
-    a = nodes.lookedUp(root, "a", status("a", 11, FileType.DIRECTORY));
-    f = nodes.lookedUp(a, "f", status("f", 12, FileType.REGULAR));
-    g = nodes.lookedUp(root, "g", status("g", 13, FileType.REGULAR));
+    a = nodes.recordLookup(root, "a", status("a", 11, FileType.DIRECTORY));
+    f = nodes.recordLookup(a, "f", status("f", 12, FileType.REGULAR));
+    g = nodes.recordLookup(root, "g", status("g", 13, FileType.REGULAR));
   }
 
   private static FileStatus status(String path, long inode, FileType type) {
@@ -85,43 +85,43 @@ final class NodeTableTest {
 
   @Test
   void aRenamedDirectoryKeepsAllBelow() throws Exception {
-    nodes.renamed(root, "a", root, "b");
+    nodes.recordRename(root, "a", root, "b");
     assertEquals(by(11) + "/f", nodes.path(f));
   }
 
   @Test
   void whatIsReplacedHasNoNameAnyMore() throws Exception {
-    nodes.renamed(a, "f", root, "g");
+    nodes.recordRename(a, "f", root, "g");
     assertEquals(by(10) + "/g", nodes.path(f));
     stale(g);
-    nodes.removed(root, "g");
+    nodes.recordRemoval(root, "g");
     stale(f);
   }
 
   @Test
   void exchangedNamesChangeWhatTheyStandFor() throws Exception {
-    nodes.exchanged(root, "a", root, "g");
+    nodes.recordExchange(root, "a", root, "g");
     assertEquals(by(11) + "/f", nodes.path(f));
     assertEquals(by(10) + "/a", nodes.path(g));
   }
 
   @Test
   void aFileOfTwoNamesIsOneNode() throws Exception {
-    assertEquals(f, nodes.lookedUp(root, "h", status("h", 12, FileType.REGULAR)));
+    assertEquals(f, nodes.recordLookup(root, "h", status("h", 12, FileType.REGULAR)));
     assertEquals(by(10) + "/h", nodes.path(f));
-    nodes.removed(root, "h");
+    nodes.recordRemoval(root, "h");
     assertEquals(by(11) + "/f", nodes.path(f));
   }
 
   @Test
   void aDirectoryThatSomebodyMovedKeepsAllBelow() throws Exception {
-    nodes.lookedUp(root, "elsewhere", status("elsewhere", 11, FileType.DIRECTORY));
+    nodes.recordLookup(root, "elsewhere", status("elsewhere", 11, FileType.DIRECTORY));
     assertEquals(by(11) + "/f", nodes.path(f));
   }
 
   @Test
   void aNameThatStandsForAnotherFileIsAnotherNode() throws Exception {
-    Node other = nodes.lookedUp(root, "g", status("g", 14, FileType.REGULAR));
+    Node other = nodes.recordLookup(root, "g", status("g", 14, FileType.REGULAR));
     assertNotEquals(g.id(), other.id());
     assertEquals(by(10) + "/g", nodes.path(other));
     stale(g);
@@ -140,10 +140,10 @@ final class NodeTableTest {
 
   @Test
   void whatIsOpenStays() throws Exception {
-    nodes.opened(g);
+    nodes.pin(g);
     nodes.forget(g.id(), 1);
     assertEquals(by(10) + "/g", nodes.path(g));
-    nodes.closed(g);
+    nodes.unpin(g);
     assertThrows(FuseException.class, () -> nodes.node(g.id()));
   }
 }

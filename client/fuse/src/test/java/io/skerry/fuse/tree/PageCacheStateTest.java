@@ -25,12 +25,12 @@ final class PageCacheStateTest {
 
   @BeforeEach
   void open() {
-    pages.show(5);
+    pages.switchVersion(5);
   }
 
   private void read(int page, int thread) {
-    try (PageCacheState.Fill fill = pages.fill(page(page), thread)) {
-      fill.answered(SIZE);
+    try (PageCacheState.Fill fill = pages.beginFill(page(page), thread)) {
+      fill.markServed(SIZE);
     }
   }
 
@@ -39,12 +39,12 @@ final class PageCacheStateTest {
   }
 
   private boolean kept() {
-    return pages.dropAtOpen(ONE).isEmpty();
+    return pages.invalidateOnOpen(ONE).isEmpty();
   }
 
   private static List<Range> drops(StalePages old) {
     List<Range> told = new ArrayList<>();
-    old.drop(told::add);
+    old.invalidate(told::add);
     return told;
   }
 
@@ -57,16 +57,16 @@ final class PageCacheStateTest {
   @Test
   void ownWritesAndCommitsLeaveThePagesGood() {
     read(0, OTHER);
-    pages.written(new Range(0, 10), ONE);
+    pages.recordWrite(new Range(0, 10), ONE);
     assertTrue(kept());
-    pages.committed(6);
-    pages.show(6);
+    pages.recordCommit(6);
+    pages.switchVersion(6);
     assertTrue(kept());
     assertEquals(6, pages.version());
-    assertEquals(List.of(), drops(pages::dropAll));
+    assertEquals(List.of(), drops(pages::invalidateStale));
 
-    pages.committed(8);
-    pages.show(8);
+    pages.recordCommit(8);
+    pages.switchVersion(8);
     assertEquals(0, pages.version());
     assertFalse(kept(), "somebody has committed in between");
   }
@@ -74,10 +74,10 @@ final class PageCacheStateTest {
   @Test
   void whoComesBeforeAnOpenHasDroppedThemDropsThemToo() {
     read(0, ONE);
-    pages.show(6);
-    Runnable first = pages.dropAtOpen(ONE).orElseThrow();
+    pages.switchVersion(6);
+    Runnable first = pages.invalidateOnOpen(ONE).orElseThrow();
     assertFalse(kept());
-    assertEquals(List.of(Range.ALL), drops(pages::dropAll));
+    assertEquals(List.of(Range.ALL), drops(pages::invalidateStale));
     assertTrue(kept());
     first.run();
     assertTrue(kept());
@@ -86,74 +86,74 @@ final class PageCacheStateTest {
   @Test
   void aDropDoesNotCountForAChangeAfterItsBeginning() {
     read(1, ONE);
-    pages.show(6);
-    Runnable early = pages.dropAtOpen(ONE).orElseThrow();
+    pages.switchVersion(6);
+    Runnable early = pages.invalidateOnOpen(ONE).orElseThrow();
     read(1, ONE);
-    pages.show(7);
+    pages.switchVersion(7);
     early.run();
-    assertTrue(pages.endIsOld());
+    assertTrue(pages.hasStaleEof());
     assertFalse(kept());
   }
 
   @Test
   void aPageThatAnotherThreadHasReadBetweenADropAndAWriteMayLackThat() {
     read(0, ONE);
-    pages.show(6);
-    pages.dropAtOpen(OTHER).orElseThrow().run();
+    pages.switchVersion(6);
+    pages.invalidateOnOpen(OTHER).orElseThrow().run();
     read(0, OTHER);
-    pages.written(new Range(0, 10), ONE);
-    pages.dropAtOpen(ONE).orElseThrow().run();
+    pages.recordWrite(new Range(0, 10), ONE);
+    pages.invalidateOnOpen(ONE).orElseThrow().run();
 
     read(0, ONE);
-    pages.written(new Range(0, 10), ONE);
+    pages.recordWrite(new Range(0, 10), ONE);
     assertTrue(kept(), "he has read it himself");
     read(0, OTHER);
-    pages.written(new Range(0, 10), ONE);
+    pages.recordWrite(new Range(0, 10), ONE);
     assertTrue(kept(), "nothing was dropped since the write before");
   }
 
   @Test
   void theEndIsDroppedOnceIfItWasReadBeforeAChange() {
     read(0, ONE);
-    pages.show(6);
-    assertFalse(pages.endIsOld());
+    pages.switchVersion(6);
+    assertFalse(pages.hasStaleEof());
     read(1, ONE);
-    assertEquals(List.of(), drops(pages::dropEnd));
-    pages.outdate();
-    assertTrue(pages.endIsOf(ONE));
-    assertFalse(pages.endIsOf(OTHER));
-    assertEquals(List.of(new Range(SIZE, 2 * PAGE)), drops(pages::dropEnd));
-    assertEquals(List.of(), drops(pages::dropEnd));
+    assertEquals(List.of(), drops(pages::invalidateEof));
+    pages.markStale();
+    assertTrue(pages.isEofThread(ONE));
+    assertFalse(pages.isEofThread(OTHER));
+    assertEquals(List.of(new Range(SIZE, 2 * PAGE)), drops(pages::invalidateEof));
+    assertEquals(List.of(), drops(pages::invalidateEof));
     assertFalse(kept(), "the first page is still there");
   }
 
   @Test
   void anEndThatTheKernelAsksForAgainHasBeenDropped() {
     read(1, ONE);
-    pages.show(6);
+    pages.switchVersion(6);
     read(0, ONE);
-    assertTrue(pages.endIsOld());
+    assertTrue(pages.hasStaleEof());
     read(1, OTHER);
-    assertFalse(pages.endIsOld());
+    assertFalse(pages.hasStaleEof());
   }
 
   @Test
   void aLockAfterAChangeMakesVoidOldSizesOnce() {
-    assertEquals(List.of(), drops(pages::dropAll));
-    pages.show(6);
-    assertEquals(List.of(Range.NONE), drops(pages::dropAll));
-    assertEquals(List.of(), drops(pages::dropAll));
+    assertEquals(List.of(), drops(pages::invalidateStale));
+    pages.switchVersion(6);
+    assertEquals(List.of(Range.NONE), drops(pages::invalidateStale));
+    assertEquals(List.of(), drops(pages::invalidateStale));
   }
 
   @Test
   void dropsWaitForReadsAndThoseThatAreNeedlessByThenAreLeftOut() throws Exception {
     read(1, ONE);
-    PageCacheState.Fill fill = pages.fill(page(1), ONE);
-    pages.show(6);
+    PageCacheState.Fill fill = pages.beginFill(page(1), ONE);
+    pages.switchVersion(6);
     List<Range> told = new CopyOnWriteArrayList<>();
-    Thread lock = Thread.ofPlatform().start(() -> pages.dropAll(told::add));
+    Thread lock = Thread.ofPlatform().start(() -> pages.invalidateStale(told::add));
     awaitWaiting(lock);
-    Thread look = Thread.ofPlatform().start(() -> pages.dropEnd(told::add));
+    Thread look = Thread.ofPlatform().start(() -> pages.invalidateEof(told::add));
     awaitWaiting(look);
     assertEquals(List.of(), told);
     fill.close();

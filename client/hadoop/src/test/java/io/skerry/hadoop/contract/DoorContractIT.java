@@ -58,26 +58,26 @@ final class DoorContractIT extends MultiUserContract {
   }
 
   @Override
-  protected FileSystemAdapter make(String directory) throws Exception {
+  protected FileSystemAdapter createAdapter(String directory) throws Exception {
     HadoopDoor made = alice.orElseThrow().in(new Path(DIR, directory));
     made.files().mkdirs(made.root(), OPEN);
     return made;
   }
 
   @Override
-  protected FileSystemAdapter stranger(String directory) {
+  protected FileSystemAdapter asOtherUser(String directory) {
     return bob.orElseThrow().in(new Path(DIR, directory));
   }
 
   @Override
-  protected void limit(String directory, long bytes, long inodes) throws Exception {
+  protected void setQuota(String directory, long bytes, long inodes) throws Exception {
     try (FileSystem admin = files("admin")) {
       admin.setQuota(new Path(DIR, directory), inodes, bytes * REPLICAS);
     }
   }
 
   @Override
-  protected String elsewhere() {
+  protected String directoryInOtherNamespace() {
     return "/scratch";
   }
 

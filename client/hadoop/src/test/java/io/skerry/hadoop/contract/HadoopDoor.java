@@ -2,7 +2,7 @@ package io.skerry.hadoop.contract;
 
 import io.skerry.testkit.contract.AclAdapter;
 import io.skerry.testkit.contract.AdapterException;
-import io.skerry.testkit.contract.AdapterException.Trouble;
+import io.skerry.testkit.contract.AdapterException.Reason;
 import io.skerry.testkit.contract.AttributeAdapter;
 import io.skerry.testkit.contract.FileSystemAdapter;
 import io.skerry.testkit.contract.LinkAdapter;
@@ -39,18 +39,18 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
   private static final int MODE = 0777;
 
   /// What failures say whose class means several things.
-  private static final Map<String, Trouble> WORDS =
+  private static final Map<String, Reason> WORDS =
       Map.of(
-          "Not a directory", Trouble.NOT_A_DIRECTORY,
-          "Is a directory", Trouble.IS_A_DIRECTORY,
-          "symbolic links", Trouble.LINK_LOOP,
-          "is no symbolic link", Trouble.NOT_A_LINK,
-          "File name too long", Trouble.NAME_TOO_LONG,
-          "Invalid argument", Trouble.INVALID,
-          "a name is not valid", Trouble.INVALID,
-          "Operation not permitted", Trouble.NOT_PERMITTED,
-          "No data available", Trouble.NO_DATA,
-          " are apart", Trouble.OTHER_NAMESPACE);
+          "Not a directory", Reason.NOT_A_DIRECTORY,
+          "Is a directory", Reason.IS_A_DIRECTORY,
+          "symbolic links", Reason.LINK_LOOP,
+          "is no symbolic link", Reason.NOT_A_LINK,
+          "File name too long", Reason.NAME_TOO_LONG,
+          "Invalid argument", Reason.INVALID,
+          "a name is not valid", Reason.INVALID,
+          "Operation not permitted", Reason.NOT_PERMITTED,
+          "No data available", Reason.NO_DATA,
+          " are apart", Reason.OTHER_NAMESPACE);
 
   /// The same file system, from another directory on.
   HadoopDoor in(Path directory) {
@@ -92,12 +92,12 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
     }
   }
 
-  private static Trouble trouble(IOException failure) {
+  private static Reason trouble(IOException failure) {
     if (failure instanceof ParentNotDirectoryException) {
-      return Trouble.NOT_A_DIRECTORY;
+      return Reason.NOT_A_DIRECTORY;
     }
     if (failure instanceof PathIsNotEmptyDirectoryException) {
-      return Trouble.NOT_EMPTY;
+      return Reason.NOT_EMPTY;
     }
     String message = String.valueOf(failure.getMessage());
     return WORDS.entrySet().stream()
@@ -107,20 +107,20 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
         .orElseGet(() -> byClass(failure));
   }
 
-  private static Trouble byClass(IOException failure) {
+  private static Reason byClass(IOException failure) {
     if (failure instanceof FileNotFoundException) {
-      return Trouble.MISSING;
+      return Reason.MISSING;
     }
     if (failure instanceof FileAlreadyExistsException) {
-      return Trouble.EXISTS;
+      return Reason.EXISTS;
     }
     if (failure instanceof ClusterStorageCapacityExceededException) {
-      return Trouble.OVER_QUOTA;
+      return Reason.OVER_QUOTA;
     }
-    return failure instanceof AccessControlException ? Trouble.DENIED : Trouble.OTHER;
+    return failure instanceof AccessControlException ? Reason.DENIED : Reason.OTHER;
   }
 
-  private static AdapterException refusal(Trouble trouble, String path) {
+  private static AdapterException refusal(Reason trouble, String path) {
     return new AdapterException(trouble, new IOException(path));
   }
 
@@ -235,7 +235,7 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
     Path directory = at(path);
     doing(() -> files.getFileStatus(directory.getParent()));
     if (found(directory)) {
-      throw refusal(Trouble.EXISTS, path);
+      throw refusal(Reason.EXISTS, path);
     }
     doing(() -> files.mkdirs(directory));
   }
@@ -246,7 +246,7 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
     Path directory = at(path);
     FileStatus[] entries = call(() -> files.listStatus(directory));
     if (entries.length == 1 && entries[0].getPath().equals(directory)) {
-      throw refusal(Trouble.NOT_A_DIRECTORY, path);
+      throw refusal(Reason.NOT_A_DIRECTORY, path);
     }
     return Arrays.stream(entries).map(entry -> entry.getPath().getName()).toList();
   }
@@ -254,7 +254,7 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
   @Override
   public void delete(String path) throws AdapterException {
     if (!call(() -> files.delete(at(path), false))) {
-      throw refusal(Trouble.MISSING, path);
+      throw refusal(Reason.MISSING, path);
     }
   }
 
@@ -268,7 +268,7 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
   }
 
   @Override
-  public void renameAtOnce(String source, String target) throws AdapterException {
+  public void renameAtomically(String source, String target) throws AdapterException {
     rename(source, target, /* replace= */ true);
   }
 
@@ -301,7 +301,7 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
   }
 
   @Override
-  public void makeSymbolic(String link, String target) throws AdapterException {
+  public void createSymbolic(String link, String target) throws AdapterException {
     doing(() -> files.createSymlink(new Path(target), at(link), false));
   }
 
@@ -311,7 +311,7 @@ record HadoopDoor(FileSystem files, FileContext context, Path root)
   }
 
   @Override
-  public void makeHard(String link, String existing) {
+  public void createHard(String link, String existing) {
     throw Beyond.HARD_LINKS.reached();
   }
 

@@ -34,9 +34,9 @@ public final class FaultProxy implements AutoCloseable {
   private final ServerSocket listener;
   private final InetSocketAddress target;
   private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
-  private volatile boolean repliesHeld;
+  private volatile boolean droppingReplies;
   private volatile long delayNanos;
-  private volatile int runBytes = BUFFER_BYTES;
+  private volatile int maxReadBytes = BUFFER_BYTES;
   private volatile long maxReplyBytes = Long.MAX_VALUE;
   private final AtomicLong replyBytes = new AtomicLong();
 
@@ -46,7 +46,7 @@ public final class FaultProxy implements AutoCloseable {
   }
 
   /// Starts a proxy in front of `host:port`.
-  public static FaultProxy before(String address) {
+  public static FaultProxy inFrontOf(String address) {
     try {
       return start(0, HostPort.parse(address).socketAddress(), _ -> () -> {});
     } catch (IOException e) {
@@ -68,7 +68,7 @@ public final class FaultProxy implements AutoCloseable {
 
   /// Discards all further data from the server. Requests are still delivered.
   public void dropReplies() {
-    repliesHeld = true;
+    droppingReplies = true;
   }
 
   /// Discards server data beyond this many bytes per connection, so that the handshake succeeds but
@@ -89,7 +89,7 @@ public final class FaultProxy implements AutoCloseable {
 
   /// Limits the bandwidth of each connection, in each direction.
   public void throttle(int bytesPerSecond) {
-    runBytes = PACKET_BYTES;
+    maxReadBytes = PACKET_BYTES;
     delayNanos = 1_000_000_000L * PACKET_BYTES / bytesPerSecond;
   }
 
@@ -163,17 +163,17 @@ public final class FaultProxy implements AutoCloseable {
   private void forward(InputStream in, OutputStream out, Link link, boolean replies)
       throws IOException, InterruptedException {
     byte[] buffer = new byte[BUFFER_BYTES];
-    long passed = 0;
-    for (int n = in.read(buffer, 0, runBytes); n >= 0; n = in.read(buffer, 0, runBytes)) {
+    long forwarded = 0;
+    for (int n = in.read(buffer, 0, maxReadBytes); n >= 0; n = in.read(buffer, 0, maxReadBytes)) {
       LockSupport.parkNanos(delayNanos);
       link.awaitUp();
-      int passing = n;
+      int length = n;
       if (replies) {
         replyBytes.addAndGet(n);
-        passing = repliesHeld ? 0 : Math.clamp(maxReplyBytes - passed, 0, n);
-        passed += passing;
+        length = droppingReplies ? 0 : Math.clamp(maxReplyBytes - forwarded, 0, n);
+        forwarded += length;
       }
-      out.write(buffer, 0, passing);
+      out.write(buffer, 0, length);
     }
   }
 }

@@ -22,7 +22,7 @@ class FaultProxyTest {
   private static final int SILENCE_MILLIS = 300;
   private static final Map<String, Long> THIS_IS_M1 = Map.of("m1", ProcessHandle.current().pid());
 
-  private final Cuts cuts = new Cuts();
+  private final Partitions cuts = new Partitions();
   private ServerSocket echo = unbound();
   private int port;
 
@@ -95,31 +95,31 @@ class FaultProxyTest {
       assertEquals("127.0.0.1:" + port, relay.address());
       assertEquals(1, echoed(socket, 1));
 
-      cuts.set(Set.of("s1"));
+      cuts.setIsolated(Set.of("s1"));
       socket.getOutputStream().write(2);
       assertSilent(socket);
 
-      cuts.set(Set.of());
+      cuts.setIsolated(Set.of());
       assertEquals(2, socket.getInputStream().read());
     }
   }
 
   @Test
   void newConnectionsOfANodeThatIsCutOffWait() throws IOException {
-    cuts.set(Set.of("m1"));
+    cuts.setIsolated(Set.of("m1"));
     try (FaultProxy relay = relay(THIS_IS_M1);
         Socket socket = connect()) {
       socket.getOutputStream().write(3);
       assertSilent(socket);
 
-      cuts.set(Set.of("s2"));
+      cuts.setIsolated(Set.of("s2"));
       assertEquals(3, socket.getInputStream().read(), relay.address());
     }
   }
 
   @Test
   void clientsReachANodeThatIsCutOff() throws IOException {
-    cuts.set(Set.of("s1"));
+    cuts.setIsolated(Set.of("s1"));
     try (FaultProxy relay = relay(Map.of());
         Socket socket = connect()) {
       assertEquals(4, echoed(socket, 4), relay.address());
@@ -145,8 +145,9 @@ class FaultProxyTest {
       try (Socket accepted = server.accept()) {
         Map<String, Long> processes =
             Map.of("m1", ProcessHandle.current().pid(), "m2", other.pid());
-        Optional<Callers.Caller> caller = Callers.of(accepted.getPort(), called, processes);
-        assertEquals(Optional.of(new Callers.Caller(Optional.of("m2"))), caller);
+        Optional<SocketOwners.Caller> caller =
+            SocketOwners.of(accepted.getPort(), called, processes);
+        assertEquals(Optional.of(new SocketOwners.Caller(Optional.of("m2"))), caller);
       } finally {
         other.destroyForcibly().waitFor(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
       }

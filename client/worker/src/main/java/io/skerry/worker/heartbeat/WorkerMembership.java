@@ -39,7 +39,7 @@ public final class WorkerMembership implements HeartbeatClient.Handler, AutoClos
   }
 
   /// Whether the worker's lease is valid.
-  public boolean connected() {
+  public boolean isConnected() {
     return leaseEndNanos - System.nanoTime() > 0;
   }
 
@@ -64,8 +64,8 @@ public final class WorkerMembership implements HeartbeatClient.Handler, AutoClos
         channels.computeIfAbsent(
             address,
             target ->
-                HeartbeatChannels.watched(
-                        ChannelResolver.to(target, ServerNames.ofRole(Role.METADATA)))
+                HeartbeatChannels.withKeepAlive(
+                        ChannelResolver.builderFor(target, ServerNames.ofRole(Role.METADATA)))
                     .sslContext(tls)
                     .directExecutor()
                     .disableRetry()

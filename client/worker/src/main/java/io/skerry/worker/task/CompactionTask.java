@@ -30,7 +30,7 @@ final class CompactionTask {
   private static final long MEMORY_WAIT_MILLIS = 10_000;
 
   /// Each small extent needs its own request, so several run in parallel.
-  private static final int FETCHES = 16;
+  private static final int MAX_CONCURRENT_READS = 16;
 
   private final DataContext context;
   private final CompactTask task;
@@ -41,11 +41,11 @@ final class CompactionTask {
   CompactionTask(DataContext context, CompactTask task) throws SkerryException {
     this.context = context;
     this.task = task;
-    OpenFileReply content = task.getContent();
+    OpenFileReply content = task.getSource();
     StartInode inode = new StartInode(content.getAttributes().getInode());
     this.path = new RemotePath(task.getNamespace(), List.of(), Optional.of(inode));
     if (content.getExtentsCount() == 0 || task.getTarget().getKeysCount() != 1) {
-      throw unusable("the server sent a compaction task without extents or a key");
+      throw taskFailure("the server sent a compaction task without extents or a key");
     }
     Extent last = content.getExtents(content.getExtentsCount() - 1);
     this.start = content.getExtents(0).getOffset();
@@ -62,31 +62,31 @@ final class CompactionTask {
   /// @return the request that commits it, without group and request ID
   ReplaceExtentsRequest write() throws SkerryException, InterruptedException {
     try {
-      return request(chunk());
+      return request(writeChunk());
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.ROLE_REFUSED) {
         throw e;
       }
       // The upload failed and tried to allocate another chunk, which workers may not do.
-      SkerryException few = unusable("too few storage nodes accepted the data");
-      few.addSuppressed(e);
-      throw few;
+      SkerryException failure = taskFailure("too few storage nodes accepted the data");
+      failure.addSuppressed(e);
+      throw failure;
     }
   }
 
-  private NewChunk chunk() throws SkerryException, InterruptedException {
+  private NewChunk writeChunk() throws SkerryException, InterruptedException {
     WriteHandle handle =
-        WriteHandle.unnamed(
+        WriteHandle.preallocated(
                 task.getTarget().getKeys(0),
                 LocatedChunk.of(task.getTarget().getGrantsList(), task.getTarget().getNodesList()),
                 task.getTarget())
             .waitingForAll(); // do not reduce redundancy; latency is unimportant
-    ChunkPreallocator supply = new ChunkPreallocator(context, path, handle);
-    PendingChunk chunk = new PendingChunk(context, path, handle, supply, start);
+    ChunkPreallocator preallocator = new ChunkPreallocator(context, path, handle);
+    PendingChunk chunk = new PendingChunk(context, path, handle, preallocator, start);
     boolean complete = false;
     try {
       copyTo(chunk);
-      if (task.getContent().getAttributes().getSize() <= handle.inlineBytes()) {
+      if (task.getSource().getAttributes().getSize() <= handle.inlineBytes()) {
         chunk.endInline();
       }
       complete = true;
@@ -95,37 +95,37 @@ final class CompactionTask {
         chunk.abandon();
       }
     }
-    return chunk.settle();
+    return chunk.awaitStored();
   }
 
   private ReplaceExtentsRequest request(NewChunk chunk) {
     return ReplaceExtentsRequest.newBuilder()
         .setNamespace(task.getNamespace())
-        .setInode(task.getContent().getAttributes().getInode())
-        .addAllExtents(task.getContent().getExtentsList())
+        .setInode(task.getSource().getAttributes().getInode())
+        .addAllExtents(task.getSource().getExtentsList())
         .setKey(task.getTarget().getKeys(0).getId())
         .setChunk(chunk)
         .build();
   }
 
   private void copyTo(PendingChunk chunk) throws SkerryException, InterruptedException {
-    ExtentPage page = ExtentPage.of(path, task.getContent(), start);
-    byte[] piece = new byte[FileRange.MAX_BYTES];
+    ExtentPage page = ExtentPage.of(path, task.getSource(), start);
+    byte[] buffer = new byte[FileRange.MAX_BYTES];
     Deque<RangeFetch> fetches = new ArrayDeque<>();
     try {
       long planned = start;
       for (long done = start; done < end; ) {
-        while (planned < end && fetches.size() < FETCHES) {
+        while (planned < end && fetches.size() < MAX_CONCURRENT_READS) {
           FileRange range = FileRange.plan(page, planned, end - planned);
           fetches.add(RangeFetch.start(range, context));
           planned += range.length();
         }
         RangeFetch fetch = fetches.remove();
-        PlaintextRange plain = read(fetch);
-        plain.copy(0, piece, 0, plain.length());
-        append(chunk, piece, plain.length());
-        done += plain.length();
-        plain.release(context.ranges());
+        PlaintextRange plaintext = read(fetch);
+        plaintext.copy(0, buffer, 0, plaintext.length());
+        append(chunk, buffer, plaintext.length());
+        done += plaintext.length();
+        plaintext.release(context.ranges());
       }
     } finally {
       fetches.forEach(RangeFetch::cancel);
@@ -135,8 +135,8 @@ final class CompactionTask {
   private PlaintextRange read(RangeFetch fetch) throws SkerryException, InterruptedException {
     try {
       return fetch
-          .plain()
-          .orElseThrow(() -> unusable("no replica is readable (" + fetch.failures() + ')'));
+          .awaitPlaintext()
+          .orElseThrow(() -> taskFailure("no replica is readable (" + fetch.failures() + ')'));
     } catch (UnreadableBlockException e) {
       throw new SkerryException(e.code(), path.toString(), path + ": " + e.getMessage(), e);
     }
@@ -144,15 +144,15 @@ final class CompactionTask {
 
   private void append(PendingChunk chunk, byte[] bytes, int count)
       throws SkerryException, InterruptedException {
-    for (int at = 0; at < count; ) {
-      if (chunk.full() && !(chunk.growable() && chunk.growFullyWithin(MEMORY_WAIT_MILLIS))) {
-        throw unusable("not enough memory for a chunk of " + bytes() + " bytes");
+    for (int offset = 0; offset < count; ) {
+      if (chunk.isFull() && !(chunk.canGrow() && chunk.growFullyWithin(MEMORY_WAIT_MILLIS))) {
+        throw taskFailure("not enough memory for a chunk of " + bytes() + " bytes");
       }
-      at += chunk.append(bytes, at, count - at);
+      offset += chunk.append(bytes, offset, count - offset);
     }
   }
 
-  private SkerryException unusable(String reason) {
+  private SkerryException taskFailure(String reason) {
     return new SkerryException(ErrorCode.UNAVAILABLE, path.toString(), path + ": " + reason);
   }
 }

@@ -11,8 +11,8 @@ import io.skerry.client.internal.storage.EncryptedBlocks;
 import io.skerry.client.internal.storage.HedgedRead;
 import io.skerry.client.internal.storage.UploadRequirements;
 import io.skerry.proto.rpc.ChunkId;
-import io.skerry.proto.rpc.CodeChunkRequest;
-import io.skerry.proto.rpc.CodeTask;
+import io.skerry.proto.rpc.CommitShardsRequest;
+import io.skerry.proto.rpc.EncodeTask;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErasureScheme;
@@ -38,31 +38,31 @@ import java.util.zip.CRC32C;
 /// and reads every shard back before reporting success (P6).
 final class ErasureCodingTask {
   private static final long MEMORY_WAIT_MILLIS = 10_000;
-  private static final int FETCHES = 8;
+  private static final int MAX_CONCURRENT_READS = 8;
 
   private final DataContext context;
-  private final CodeTask task;
-  private final ErasureScheme coding;
+  private final EncodeTask task;
+  private final ErasureScheme scheme;
   private final int blocks;
 
   /// The expected size and checksum of a chunk or shard.
   ///
   /// @param checksum CRC-32C of all its encrypted blocks
-  private record Written(int blocks, int blockBytes, int checksum) {}
+  private record ExpectedChunk(int blocks, int blockBytes, int checksum) {}
 
-  ErasureCodingTask(DataContext context, CodeTask task) throws SkerryException {
+  ErasureCodingTask(DataContext context, EncodeTask task) throws SkerryException {
     this.context = context;
     this.task = task;
     try {
-      this.coding = new ErasureScheme(task.getData(), task.getParity());
+      this.scheme = new ErasureScheme(task.getDataShards(), task.getParityShards());
     } catch (IllegalArgumentException e) {
-      throw unusable("this worker does not support the requested erasure scheme");
+      throw taskFailure("this worker does not support the requested erasure scheme");
     }
     this.blocks = BlockLayout.blocks(task.getLength(), Math.max(1, task.getBlockBytes()));
-    if (!coding.suits(task.getLength(), Math.max(1, task.getBlockBytes()))
-        || task.getFragmentsCount() != coding.shards()
-        || task.getWrittenCount() != coding.shards()) {
-      throw unusable("the server sent an invalid task");
+    if (!scheme.canEncode(task.getLength(), Math.max(1, task.getBlockBytes()))
+        || task.getWriteGrantsCount() != scheme.shards()
+        || task.getReadGrantsCount() != scheme.shards()) {
+      throw taskFailure("the server sent an invalid task");
     }
   }
 
@@ -74,32 +74,32 @@ final class ErasureCodingTask {
   /// Writes the shards durably.
   ///
   /// @return the request that replaces the replicas with them, without group and request ID
-  CodeChunkRequest write() throws SkerryException, InterruptedException {
+  CommitShardsRequest write() throws SkerryException, InterruptedException {
     // Covers the chunk, its parity shards and the transport's buffers.
-    long room = Math.min(context.budget().bytes(), 2L * task.getLength());
-    if (!context.budget().take(room, MEMORY_WAIT_MILLIS)) {
-      throw unusable("not enough memory");
+    long reservedBytes = Math.min(context.budget().bytes(), 2L * task.getLength());
+    if (!context.budget().acquire(reservedBytes, MEMORY_WAIT_MILLIS)) {
+      throw taskFailure("not enough memory");
     }
     try {
-      List<List<byte[]>> shards = data();
-      for (int i = coding.data(); i < coding.shards(); i++) {
-        shards.add(sums(shards, i));
+      List<List<byte[]>> shards = readDataShards();
+      for (int i = scheme.data(); i < scheme.shards(); i++) {
+        shards.add(computeParity(shards, i));
       }
-      return CodeChunkRequest.newBuilder()
+      return CommitShardsRequest.newBuilder()
           .setChunk(task.getSource().getChunk())
-          .addAllFragments(stored(shards))
+          .addAllShards(uploadAndVerify(shards))
           .build();
     } finally {
-      context.budget().giveBack(room);
+      context.budget().release(reservedBytes);
     }
   }
 
   /// Reads the chunk and splits its encrypted blocks, unmodified, into data shards.
-  private List<List<byte[]>> data() throws SkerryException, InterruptedException {
-    List<byte[]> all = agreed();
+  private List<List<byte[]>> readDataShards() throws SkerryException, InterruptedException {
+    List<byte[]> all = readMatchingReplicas();
     List<List<byte[]>> shards = new ArrayList<>();
-    for (int i = 0; i < coding.data(); i++) {
-      shards.add(all.subList(coding.firstBlock(blocks, i), coding.firstBlock(blocks, i + 1)));
+    for (int i = 0; i < scheme.data(); i++) {
+      shards.add(all.subList(scheme.firstBlock(blocks, i), scheme.firstBlock(blocks, i + 1)));
     }
     return shards;
   }
@@ -107,39 +107,39 @@ final class ErasureCodingTask {
   /// Reads replicas until two are identical, unless the chunk has only one. A malicious node can
   /// alter blocks while preserving their CRCs, which cannot be detected without the key. Trusting
   /// one replica could therefore cause the good ones to be deleted.
-  private List<byte[]> agreed() throws SkerryException, InterruptedException {
+  private List<byte[]> readMatchingReplicas() throws SkerryException, InterruptedException {
     LocatedChunk source = LocatedChunk.of(List.of(task.getSource()), task.getNodesList()).get(0);
-    Written chunk = new Written(blocks, task.getBlockBytes(), task.getChecksum());
-    Set<String> contradicted = new HashSet<>();
-    List<String> said = new ArrayList<>();
-    List<byte[]> last = List.of();
+    ExpectedChunk chunk = new ExpectedChunk(blocks, task.getBlockBytes(), task.getChecksum());
+    Set<String> unmatchedDigests = new HashSet<>();
+    List<String> failures = new ArrayList<>();
+    List<byte[]> previous = List.of();
     for (ChunkReplica member : context.nodes().readOrder(source.members())) {
-      Optional<List<byte[]>> copy = read(List.of(member), chunk, last, said);
-      if (copy.isEmpty()) {
+      Optional<List<byte[]>> replica = read(List.of(member), chunk, previous, failures);
+      if (replica.isEmpty()) {
         continue;
       }
       if (task.getSource().getMembersCount() == 1
-          || Arrays.deepEquals(copy.get().toArray(), last.toArray())) {
-        return copy.get();
+          || Arrays.deepEquals(replica.get().toArray(), previous.toArray())) {
+        return replica.get();
       }
-      if (!last.isEmpty()) {
-        contradicted.add(digest(last));
-        if (contradicted.contains(digest(copy.get()))) {
-          return copy.get();
+      if (!previous.isEmpty()) {
+        unmatchedDigests.add(digest(previous));
+        if (unmatchedDigests.contains(digest(replica.get()))) {
+          return replica.get();
         }
       }
-      last = copy.get();
-      said.add(member.name() + ": matches no other replica");
+      previous = replica.get();
+      failures.add(member.name() + ": matches no other replica");
     }
-    throw unusable("no two replicas match (" + String.join("; ", said) + ')');
+    throw taskFailure("no two replicas match (" + String.join("; ", failures) + ')');
   }
 
   /// Hashes a replica, including its block boundaries, so that it can be compared after it has left
   /// memory. Used only after a mismatch, because hashing costs more than the rest of the task.
-  private static String digest(List<byte[]> copy) {
+  private static String digest(List<byte[]> replica) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");
-      for (byte[] block : copy) {
+      for (byte[] block : replica) {
         digest.update(ByteBuffer.allocate(Integer.BYTES).putInt(block.length).flip());
         digest.update(block);
       }
@@ -149,53 +149,57 @@ final class ErasureCodingTask {
     }
   }
 
-  private List<byte[]> sums(List<List<byte[]>> data, int shard) {
-    StripeRow row = new StripeRow(coding, shard, IntStream.range(0, coding.data()).toArray());
-    List<byte[]> sums = new ArrayList<>();
-    for (int i = 0; i < coding.blocksIn(blocks, shard); i++) {
-      int at = i;
+  private List<byte[]> computeParity(List<List<byte[]>> data, int shard) {
+    StripeRow row = new StripeRow(scheme, shard, IntStream.range(0, scheme.data()).toArray());
+    List<byte[]> parity = new ArrayList<>();
+    for (int i = 0; i < scheme.blocksIn(blocks, shard); i++) {
+      int blockIndex = i;
       ByteBuffer[] parts =
           data.stream()
-              .limit(coding.data())
-              .map(part -> ByteBuffer.wrap(at < part.size() ? part.get(at) : new byte[0]))
+              .limit(scheme.data())
+              .map(
+                  part ->
+                      ByteBuffer.wrap(
+                          blockIndex < part.size() ? part.get(blockIndex) : new byte[0]))
               .toArray(ByteBuffer[]::new);
-      sums.add(row.block(parts).orElseThrow());
+      parity.add(row.block(parts).orElseThrow());
     }
-    return sums;
+    return parity;
   }
 
   /// Uploads all shards concurrently and verifies them by reading them back.
-  private List<Receipt> stored(List<List<byte[]>> shards)
+  private List<Receipt> uploadAndVerify(List<List<byte[]>> shards)
       throws SkerryException, InterruptedException {
-    List<LocatedChunk> places = LocatedChunk.of(task.getFragmentsList(), task.getNodesList());
+    List<LocatedChunk> targets = LocatedChunk.of(task.getWriteGrantsList(), task.getNodesList());
     List<ChunkUpload> uploads = new ArrayList<>();
     try {
       int blockBytes = ErasureScheme.shardBlockBytes(task.getBlockBytes());
-      for (LocatedChunk place : places) {
+      for (LocatedChunk target : targets) {
         uploads.add(
             ChunkUpload.start(
-                place,
+                target,
                 context.nodes(),
                 new UploadRequirements(blockBytes, 1, /* allReceipts= */ true)));
       }
-      List<ChunkUpload.Sum> sums = new ArrayList<>();
+      List<ChunkUpload.Summary> summaries = new ArrayList<>();
       for (int i = 0; i < uploads.size(); i++) {
-        sums.add(send(shards.get(i), uploads.get(i), blockBytes));
+        summaries.add(send(shards.get(i), uploads.get(i), blockBytes));
       }
       List<Receipt> receipts = new ArrayList<>();
       for (ChunkUpload upload : uploads) {
-        Optional<List<Receipt>> receipt = upload.receipts();
+        Optional<List<Receipt>> receipt = upload.awaitReceipts();
         if (receipt.isEmpty()) {
-          throw unusable("shard upload failed (" + upload.failures() + ')');
+          throw taskFailure("shard upload failed (" + upload.failures() + ')');
         }
         receipts.add(receipt.get().get(0));
       }
-      List<LocatedChunk> written = LocatedChunk.of(task.getWrittenList(), task.getNodesList());
+      List<LocatedChunk> written = LocatedChunk.of(task.getReadGrantsList(), task.getNodesList());
       for (int i = 0; i < written.size(); i++) {
-        List<String> said = new ArrayList<>();
-        Written shard = new Written(shards.get(i).size(), blockBytes, sums.get(i).checksum());
-        if (read(written.get(i).members(), shard, shards.get(i), said).isEmpty()) {
-          throw unusable("shard " + i + " cannot be read back (" + said.get(0) + ')');
+        List<String> failures = new ArrayList<>();
+        ExpectedChunk shard =
+            new ExpectedChunk(shards.get(i).size(), blockBytes, summaries.get(i).checksum());
+        if (read(written.get(i).members(), shard, shards.get(i), failures).isEmpty()) {
+          throw taskFailure("shard " + i + " cannot be read back (" + failures.get(0) + ')');
         }
       }
       return receipts;
@@ -204,13 +208,13 @@ final class ErasureCodingTask {
     }
   }
 
-  private static ChunkUpload.Sum send(List<byte[]> shard, ChunkUpload upload, int blockBytes)
+  private static ChunkUpload.Summary send(List<byte[]> shard, ChunkUpload upload, int blockBytes)
       throws InterruptedException {
-    CRC32C whole = new CRC32C();
+    CRC32C chunkCrc = new CRC32C();
     long bytes = 0;
     int number = 0;
     for (byte[] block : shard) {
-      whole.update(block);
+      chunkCrc.update(block);
       bytes += block.length;
       int[] checksum = {BlockLayout.checksum(block)};
       BlockRun run = new BlockRun(number++, checksum, block, 0, block.length);
@@ -218,8 +222,8 @@ final class ErasureCodingTask {
         break; // receipts() reports the failure
       }
     }
-    ChunkUpload.Sum sum =
-        new ChunkUpload.Sum(shard.size() * blockBytes, (int) whole.getValue(), bytes);
+    ChunkUpload.Summary sum =
+        new ChunkUpload.Summary(shard.size() * blockBytes, (int) chunkCrc.getValue(), bytes);
     upload.end(sum);
     return sum;
   }
@@ -229,50 +233,50 @@ final class ErasureCodingTask {
   /// @param reusable blocks already in memory, or empty; identical blocks share these arrays
   /// @param failures receives the reason if the result is empty
   private Optional<List<byte[]>> read(
-      List<ChunkReplica> members, Written chunk, List<byte[]> likely, List<String> failures)
+      List<ChunkReplica> members, ExpectedChunk chunk, List<byte[]> reusable, List<String> failures)
       throws InterruptedException {
-    CRC32C whole = new CRC32C();
+    CRC32C chunkCrc = new CRC32C();
     int count = chunk.blocks();
-    int each = Math.max(1, FileRange.MAX_BYTES / chunk.blockBytes());
+    int blocksPerRead = Math.max(1, FileRange.MAX_BYTES / chunk.blockBytes());
     List<byte[]> read = new ArrayList<>(count);
     Deque<BlockRequest> requests = new ArrayDeque<>();
-    Deque<HedgedRead> races = new ArrayDeque<>();
+    Deque<HedgedRead> pendingReads = new ArrayDeque<>();
     try {
       int planned = 0;
       while (read.size() < count) {
-        while (planned < count && races.size() < FETCHES) {
-          int next = Math.min(each, count - planned);
+        while (planned < count && pendingReads.size() < MAX_CONCURRENT_READS) {
+          int next = Math.min(blocksPerRead, count - planned);
           BlockRequest request = new BlockRequest(members, planned, next, chunk.blockBytes());
           requests.add(request);
-          races.add(HedgedRead.start(request, context.nodes()));
+          pendingReads.add(HedgedRead.start(request, context.nodes()));
           planned += next;
         }
         EncryptedBlocks blocks = new EncryptedBlocks(requests.remove());
-        if (!blocks.read(races.remove())) {
+        if (!blocks.read(pendingReads.remove())) {
           failures.add(blocks.failures());
           return Optional.empty();
         }
         for (ByteBuffer block : blocks.all()) {
-          byte[] bytes = likely.isEmpty() ? new byte[0] : likely.get(read.size());
+          byte[] bytes = reusable.isEmpty() ? new byte[0] : reusable.get(read.size());
           if (!block.equals(ByteBuffer.wrap(bytes))) {
             bytes = new byte[block.remaining()];
             block.get(bytes);
           }
-          whole.update(bytes);
+          chunkCrc.update(bytes);
           read.add(bytes);
         }
       }
     } finally {
-      races.forEach(HedgedRead::cancel);
+      pendingReads.forEach(HedgedRead::cancel);
     }
-    if ((int) whole.getValue() != chunk.checksum()) {
+    if ((int) chunkCrc.getValue() != chunk.checksum()) {
       failures.add(members.get(0).name() + ": checksum mismatch");
       return Optional.empty();
     }
     return Optional.of(read);
   }
 
-  private SkerryException unusable(String reason) {
+  private SkerryException taskFailure(String reason) {
     ChunkId id = task.getSource().getChunk();
     String chunk = new io.skerry.proto.types.ChunkId(id.getHigh(), id.getLow()).toString();
     return new SkerryException(

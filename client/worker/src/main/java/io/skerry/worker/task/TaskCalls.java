@@ -5,11 +5,11 @@ import io.skerry.client.internal.rpc.CallFailedException;
 import io.skerry.client.internal.rpc.MetadataRouter;
 import io.skerry.client.internal.rpc.RoutedCall;
 import io.skerry.client.internal.session.Sessions;
-import io.skerry.proto.rpc.CodeChunkRequest;
+import io.skerry.proto.rpc.ClaimTaskReply;
+import io.skerry.proto.rpc.ClaimTaskRequest;
+import io.skerry.proto.rpc.CommitShardsRequest;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.ReplaceExtentsRequest;
-import io.skerry.proto.rpc.TakeTaskReply;
-import io.skerry.proto.rpc.TakeTaskRequest;
 import io.skerry.proto.rpc.TaskServiceGrpc;
 import java.util.Collection;
 
@@ -25,43 +25,43 @@ final class TaskCalls {
   }
 
   /// Checks for pending tasks without opening a session.
-  TakeTaskReply ask(int group) throws SkerryException {
+  ClaimTaskReply poll(int group) throws SkerryException {
     try {
       return router.call(
           new RoutedCall<>(
               Sessions.scope(group),
-              TaskServiceGrpc.getTakeTaskMethod(),
-              TakeTaskRequest.newBuilder().setGroup(group).build(),
+              TaskServiceGrpc.getClaimTaskMethod(),
+              ClaimTaskRequest.newBuilder().setGroup(group).build(),
               /* mutation= */ false,
               router.deadline()));
     } catch (CallFailedException e) {
-      throw e.plain();
+      throw e.withoutPath();
     }
   }
 
   /// Claims the next task, if there is one.
   ///
   /// @param avoid storage nodes suspected to be unhealthy
-  TakeTaskReply take(int group, Collection<Integer> avoid) throws SkerryException {
+  ClaimTaskReply claim(int group, Collection<Integer> avoid) throws SkerryException {
     try {
       return sessions.mutate(
           Sessions.scope(group),
-          TaskServiceGrpc.getTakeTaskMethod(),
+          TaskServiceGrpc.getClaimTaskMethod(),
           id ->
-              TakeTaskRequest.newBuilder()
+              ClaimTaskRequest.newBuilder()
                   .setGroup(group)
                   .setId(id)
                   .addAllAvoidNodes(avoid)
                   .build());
     } catch (CallFailedException e) {
-      throw e.plain();
+      throw e.withoutPath();
     }
   }
 
   /// Commits a compaction, filling in the request ID.
   ///
   /// @throws SkerryException `VERSION_CONFLICT` if the range was written concurrently
-  void replace(ReplaceExtentsRequest request) throws SkerryException {
+  void commitCompaction(ReplaceExtentsRequest request) throws SkerryException {
     try {
       MutationReply unused =
           sessions.mutate(
@@ -69,27 +69,27 @@ final class TaskCalls {
               TaskServiceGrpc.getReplaceExtentsMethod(),
               id -> request.toBuilder().setId(id).build());
     } catch (CallFailedException e) {
-      throw e.plain();
+      throw e.withoutPath();
     }
   }
 
   /// Commits the shards of a chunk, filling in the request ID.
   ///
   /// @throws SkerryException `STALE` if the chunk was deleted or is already erasure-coded
-  void code(CodeChunkRequest request) throws SkerryException {
+  void commitErasureCoding(CommitShardsRequest request) throws SkerryException {
     try {
       MutationReply unused =
           sessions.mutate(
               Sessions.scope(request.getGroup()),
-              TaskServiceGrpc.getCodeChunkMethod(),
+              TaskServiceGrpc.getCommitShardsMethod(),
               id -> request.toBuilder().setId(id).build());
     } catch (CallFailedException e) {
-      throw e.plain();
+      throw e.withoutPath();
     }
   }
 
   /// Ends the session, releasing any uncommitted allocations.
-  void rest(int group) {
+  void endSession(int group) {
     sessions.end(Sessions.scope(group));
   }
 }

@@ -14,7 +14,7 @@ import io.skerry.client.fake.FakeFiles;
 import io.skerry.client.fake.FakeStorage.Mood;
 import io.skerry.proto.rpc.ChunkGrant;
 import io.skerry.proto.rpc.ChunkId;
-import io.skerry.proto.rpc.CodeTask;
+import io.skerry.proto.rpc.EncodeTask;
 import io.skerry.proto.rpc.MemberMac;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.rpc.NodeAddress;
@@ -50,7 +50,7 @@ final class P6ErasureCodingTaskTest {
   P6ErasureCodingTaskTest() throws Exception {
     new Random(1).nextBytes(content);
     cluster.files().longChunks();
-    CreateOptions options = CreateOptions.defaults().withAllReceipts();
+    CreateOptions options = CreateOptions.defaults().waitingForAllReplicas();
     try (FileWriter writer = cluster.skerry().files().create(PATH, options)) {
       writer.write(content);
     }
@@ -77,22 +77,22 @@ final class P6ErasureCodingTaskTest {
   /// @param members that have the copies; of 1, 2 and 3 the lower ones are asked first
   private void code(int... members) throws SkerryException {
     NewChunk chunk = cluster.files().commits().get(0).getChunks(0);
-    CodeTask.Builder task =
-        CodeTask.newBuilder()
+    EncodeTask.Builder task =
+        EncodeTask.newBuilder()
             .setSource(grant(chunk.getChunk(), members))
             .setLength(chunk.getLength())
             .setChecksum(chunk.getReceipts(0).getChecksum())
             .setBlockBytes(FakeFiles.BLOCK_BYTES)
-            .setData(CODING.data())
-            .setParity(CODING.parity())
-            .addAllFragments(SHARDS)
-            .addAllWritten(SHARDS);
+            .setDataShards(CODING.data())
+            .setParityShards(CODING.parity())
+            .addAllWriteGrants(SHARDS)
+            .addAllReadGrants(SHARDS);
     for (NodeAddress node : cluster.files().nodes()) {
       task.addNodes(
           node.toBuilder().setUp(node.getNode() == 1).setSite(node.getNode() == 3 ? "far" : ""));
     }
     cluster.tasks().give(task.build());
-    assertEquals(WorkerTasks.Result.CODED, new WorkerTasks(cluster.skerry()).step(1).result());
+    assertEquals(WorkerTasks.Result.ENCODED, new WorkerTasks(cluster.skerry()).runNext(1).result());
   }
 
   private byte[] readShards() throws IOException {
@@ -115,11 +115,11 @@ final class P6ErasureCodingTaskTest {
         .answerOpens(
             reply -> {
               reply
-                  .addCodedBuilder()
+                  .addErasureCodedChunksBuilder()
                   .setChunk(reply.getGrantsBuilder(0).clearMembers().getChunk())
-                  .setFirst(SHARDS.get(0).getChunk())
-                  .setData(CODING.data())
-                  .setParity(CODING.parity());
+                  .setFirstShard(SHARDS.get(0).getChunk())
+                  .setDataShards(CODING.data())
+                  .setParityShards(CODING.parity());
               return reply.addAllGrants(SHARDS);
             });
     return cluster.skerry().files().open(PATH);

@@ -20,14 +20,15 @@ public record BeginBackup(long nowMillis, Caller caller, long untilMillis) imple
   static final int MAX_BACKUPS = 100;
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     if (state.scan(Backup.all(), MAX_BACKUPS).size() == MAX_BACKUPS) {
       throw new RejectedException(
           ErrorCode.QUOTA_EXCEEDED,
           "The limit of "
               + MAX_BACKUPS
-              + " retained backups has been reached; release some: skerry backup list, skerry backup release ID");
+              + " retained backups has been reached; release some: skerry backup list, skerry"
+              + " backup release ID");
     }
     long id = state.next(Counter.Kind.BACKUP, 0);
     state.put(new Backup(id, nowMillis, untilMillis, caller.principal(), false));

@@ -13,7 +13,7 @@ import io.skerry.proto.types.ErrorCode;
 /// Marks a backup as complete and retains its chunks until `untilMillis`.
 public record CompleteBackup(Caller caller, long id, long untilMillis) implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     Backup backup =
         state

@@ -2,7 +2,7 @@ package io.skerry.metadata.command.backup;
 
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.ClusterIdentity.Older;
+import io.skerry.metadata.model.ClusterIdentity.OrphanPolicy;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
@@ -15,14 +15,14 @@ import io.skerry.proto.types.ErrorCode;
 /// Backups that reference those chunks become unusable.
 public record FinalizeRestore(Caller caller) implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
-    if (cluster.older() == Older.NONE) {
+    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
+    if (cluster.orphanPolicy() == OrphanPolicy.NONE) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED, "This cluster was not restored from a backup");
     }
-    state.put(cluster.with(Older.MAY_GO));
+    state.put(cluster.withOrphanPolicy(OrphanPolicy.DELETE));
     MapVersions.bump(state);
     return Outcome.done();
   }

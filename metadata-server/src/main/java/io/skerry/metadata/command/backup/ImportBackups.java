@@ -3,7 +3,7 @@ package io.skerry.metadata.command.backup;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.Backup;
 import io.skerry.metadata.model.BackupPins;
-import io.skerry.metadata.model.BackupPins.Hold;
+import io.skerry.metadata.model.BackupPins.Pin;
 import io.skerry.metadata.model.ClusterIdentity;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.MapVersion;
@@ -27,14 +27,14 @@ public record ImportBackups(int group, long mapVersion, List<Backup> backups) im
   }
 
   /// Returns whether the data group's pins differ from these backups.
-  public static boolean due(StateReader state, List<Backup> backups) {
-    List<Hold> holds = state.get(BackupPins.only()).orElse(BackupPins.NONE).holds();
-    if (holds.size() != backups.size()) {
+  public static boolean isDue(StateReader state, List<Backup> backups) {
+    List<Pin> pins = state.get(BackupPins.singletonKey()).orElse(BackupPins.NONE).pins();
+    if (pins.size() != backups.size()) {
       return true;
     }
-    for (int i = 0; i < holds.size(); i++) {
-      boolean open = holds.get(i).upTo().equals(BackupPins.ANY);
-      if (holds.get(i).backup() != backups.get(i).id() || open == backups.get(i).complete()) {
+    for (int i = 0; i < pins.size(); i++) {
+      boolean inProgress = pins.get(i).upTo().equals(BackupPins.UNBOUNDED);
+      if (pins.get(i).backup() != backups.get(i).id() || inProgress == backups.get(i).complete()) {
         return true;
       }
     }
@@ -42,28 +42,28 @@ public record ImportBackups(int group, long mapVersion, List<Backup> backups) im
   }
 
   @Override
-  public Outcome decide(Overlay state) {
-    if (mapVersion < state.get(MapVersion.only()).map(MapVersion::version).orElse(0L)) {
+  public Outcome execute(Overlay state) {
+    if (mapVersion < state.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L)) {
       return Outcome.done();
     }
-    Optional<BackupPins> known = state.get(BackupPins.only());
-    ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
-    long last = state.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::last).orElse(0L);
+    Optional<BackupPins> existing = state.get(BackupPins.singletonKey());
+    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
+    long last = state.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::value).orElse(0L);
     ChunkId newest = ChunkId.of(cluster.incarnation(), group, last);
-    List<Hold> holds = new ArrayList<>();
+    List<Pin> pins = new ArrayList<>();
     for (Backup backup : backups) {
-      Optional<Hold> hold =
-          known.stream()
-              .flatMap(row -> row.holds().stream())
-              .filter(it -> it.backup() == backup.id() && !it.upTo().equals(BackupPins.ANY))
+      Optional<Pin> pin =
+          existing.stream()
+              .flatMap(row -> row.pins().stream())
+              .filter(it -> it.backup() == backup.id() && !it.upTo().equals(BackupPins.UNBOUNDED))
               .findFirst();
-      ChunkId upTo = backup.complete() ? newest : BackupPins.ANY;
-      holds.add(hold.orElseGet(() -> new Hold(backup.id(), upTo)));
+      ChunkId upTo = backup.complete() ? newest : BackupPins.UNBOUNDED;
+      pins.add(pin.orElseGet(() -> new Pin(backup.id(), upTo)));
     }
-    if (!holds.isEmpty()) {
-      state.put(new BackupPins(holds));
-    } else if (known.isPresent()) {
-      state.delete(BackupPins.only());
+    if (!pins.isEmpty()) {
+      state.put(new BackupPins(pins));
+    } else if (existing.isPresent()) {
+      state.delete(BackupPins.singletonKey());
     }
     return Outcome.done();
   }

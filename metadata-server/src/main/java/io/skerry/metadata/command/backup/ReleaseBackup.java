@@ -13,7 +13,7 @@ import io.skerry.proto.types.ErrorCode;
 /// Stops retaining data for a backup, on request or at its expiry.
 public record ReleaseBackup(Caller caller, long id) implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     if (state.get(Backup.key(id)).isEmpty()) {
       throw new RejectedException(

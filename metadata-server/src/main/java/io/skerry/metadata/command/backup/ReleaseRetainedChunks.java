@@ -21,16 +21,16 @@ public record ReleaseRetainedChunks(long nowMillis, List<RetainedChunk> chunks) 
   }
 
   @Override
-  public Outcome decide(Overlay state) {
-    BackupPins holds = state.get(BackupPins.only()).orElse(BackupPins.NONE);
+  public Outcome execute(Overlay state) {
+    BackupPins pins = state.get(BackupPins.singletonKey()).orElse(BackupPins.NONE);
     long released = 0;
-    for (RetainedChunk held : chunks.subList(0, Math.min(chunks.size(), MAX_CHUNKS))) {
-      if (state.get(held.key()).isPresent() && !holds.need(held)) {
-        Chunk chunk = state.get(Chunk.key(held.chunk())).orElseThrow();
-        state.delete(held.key());
+    for (RetainedChunk retained : chunks.subList(0, Math.min(chunks.size(), MAX_CHUNKS))) {
+      if (state.get(retained.key()).isPresent() && !pins.retains(retained)) {
+        Chunk chunk = state.get(Chunk.key(retained.chunk())).orElseThrow();
+        state.delete(retained.key());
         state.delete(chunk.key());
-        state.add(Counter.Kind.HELD_BYTES, 0, -chunk.length());
-        ErasureCodedChunks.discard(state, chunk, nowMillis + state.holds().lifeMillis());
+        state.add(Counter.Kind.RETAINED_BYTES, 0, -chunk.length());
+        ErasureCodedChunks.discard(state, chunk, nowMillis + state.leases().ttlMillis());
         released++;
       }
     }

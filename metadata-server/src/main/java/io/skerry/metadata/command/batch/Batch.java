@@ -18,7 +18,7 @@ import java.util.Set;
 /// command sees the changes of the earlier ones. Not thread-safe.
 public final class Batch {
   private final Overlay pending;
-  private final BatchAdmission gate;
+  private final BatchAdmission admission;
   private final FeedRecorder feed = new FeedRecorder();
   private List<Change> events = List.of();
 
@@ -26,15 +26,18 @@ public final class Batch {
     this(applied, OpenFileLeases.NONE);
   }
 
-  public Batch(StateReader applied, OpenFileLeases holds) {
-    this(applied, holds, Optional.empty(), BatchAdmission.OPEN);
+  public Batch(StateReader applied, OpenFileLeases leases) {
+    this(applied, leases, Optional.empty(), BatchAdmission.ADMIT_ALL);
   }
 
   /// @param map the applied cluster map, if the caller already has it
   public Batch(
-      StateReader applied, OpenFileLeases holds, Optional<ClusterMap> map, BatchAdmission gate) {
-    this.pending = new Overlay(applied, holds, map);
-    this.gate = gate;
+      StateReader applied,
+      OpenFileLeases leases,
+      Optional<ClusterMap> map,
+      BatchAdmission admission) {
+    this.pending = new Overlay(applied, leases, map);
+    this.admission = admission;
   }
 
   /// Returns the applied cluster map if it has been loaded and this batch does not change it.
@@ -53,18 +56,18 @@ public final class Batch {
   public Optional<Outcome> tryExecute(Submission submission) {
     Optional<RequestKey> request = submission.request();
     if (request.isPresent()) {
-      return new RequestDeduplicator(pending, gate, feed, submission.caller(), request.get())
+      return new RequestDeduplicator(pending, admission, feed, submission.caller(), request.get())
           .execute(submission.command());
     }
-    Overlay own = new Overlay(pending);
-    Outcome outcome = NamespaceUsage.apply(submission.command(), own, pending);
+    Overlay overlay = new Overlay(pending);
+    Outcome outcome = NamespaceUsage.apply(submission.command(), overlay, pending);
     if (outcome instanceof Outcome.Done) {
-      DentryChanges entries = DentryChanges.settle(own, pending);
-      if (!gate.admits(own)) {
+      DentryChanges entries = DentryChanges.apply(overlay, pending);
+      if (!admission.admits(overlay)) {
         return Optional.empty();
       }
-      feed.add(own, pending, entries, submission.caller().principal());
-      pending.merge(own);
+      feed.add(overlay, pending, entries, submission.caller().principal());
+      pending.merge(overlay);
     }
     return Optional.of(outcome);
   }
@@ -82,8 +85,8 @@ public final class Batch {
   /// must wait. Call {@link #changes} first.
   ///
   /// @param view the applied state, including all earlier batches and possibly this one
-  public Optional<StateReader> over(StateReader view) {
-    Optional<Overlay> after = pending.over(view);
+  public Optional<StateReader> pendingState(StateReader view) {
+    Optional<Overlay> after = pending.rebase(view);
     for (Change event : events) {
       after.ifPresent(state -> state.put(((Change.Put) event).row()));
     }

@@ -6,7 +6,7 @@ import io.skerry.metadata.state.Overlay;
 /// and the command is executed again later.
 @FunctionalInterface
 public interface BatchAdmission {
-  BatchAdmission OPEN = changes -> true;
+  BatchAdmission ADMIT_ALL = changes -> true;
 
   /// @param changes the command's tentative changes
   boolean admits(Overlay changes);

@@ -31,49 +31,51 @@ final class NamespaceUsage {
   ///
   /// @param overlay receives the changes; the caller must discard it on rejection
   /// @param before the state before the command
-  static Outcome apply(Command command, Overlay own, StateReader before) {
-    Outcome outcome = command.apply(own);
+  static Outcome apply(Command command, Overlay overlay, StateReader before) {
+    Outcome outcome = command.apply(overlay);
     if (!(outcome instanceof Outcome.Done)) {
       return outcome;
     }
-    Fragmentation pieces = new Fragmentation();
-    count(own, before, pieces);
-    Optional<Outcome> tooMany = pieces.mark(own, before);
-    if (tooMany.isPresent()) {
-      return tooMany.get();
+    Fragmentation fragmentation = new Fragmentation();
+    accountExtents(overlay, before, fragmentation);
+    Optional<Outcome> throttled = fragmentation.mark(overlay, before);
+    if (throttled.isPresent()) {
+      return throttled.get();
     }
     try {
-      DirectoryUsage.settle(own, before, !(command instanceof QuotaScanStep));
+      DirectoryUsage.apply(overlay, before, !(command instanceof QuotaScanStep));
     } catch (RejectedException e) {
       return e.outcome();
     }
-    for (Optional<Row> row : own.changed(Table.COUNTER).values()) {
-      Optional<Outcome> refusal = row.flatMap(it -> exceeded(own, before, (Counter) it));
-      if (refusal.isPresent()) {
-        return refusal.get();
+    for (Optional<Row> row : overlay.changed(Table.COUNTER).values()) {
+      Optional<Outcome> rejection = row.flatMap(it -> checkQuota(overlay, before, (Counter) it));
+      if (rejection.isPresent()) {
+        return rejection.get();
       }
     }
     return outcome;
   }
 
   @SuppressWarnings("unchecked") // keys of the extent table are RowKey<Extent>
-  private static void count(Overlay own, StateReader before, Fragmentation pieces) {
+  private static void accountExtents(
+      Overlay overlay, StateReader before, Fragmentation fragmentation) {
     Map<Integer, Long> bytes = new TreeMap<>();
     Holes holes = new Holes();
-    own.changed(Table.EXTENT)
+    overlay
+        .changed(Table.EXTENT)
         .forEach(
             (key, row) -> {
-              Optional<Extent> now = row.map(Extent.class::cast);
-              Optional<Extent> was = before.get((RowKey<Extent>) key);
-              now.ifPresent(extent -> add(bytes, holes, extent, 1));
-              was.ifPresent(extent -> add(bytes, holes, extent, -1));
-              pieces.changed(was, now);
+              Optional<Extent> current = row.map(Extent.class::cast);
+              Optional<Extent> previous = before.get((RowKey<Extent>) key);
+              current.ifPresent(extent -> add(bytes, holes, extent, 1));
+              previous.ifPresent(extent -> add(bytes, holes, extent, -1));
+              fragmentation.recordChange(previous, current);
             });
-    holes.settle(own, before);
+    holes.apply(overlay, before);
     bytes.forEach(
         (namespace, delta) -> {
           if (delta != 0) {
-            own.add(Counter.Kind.BYTES_LIVE, namespace, delta);
+            overlay.add(Counter.Kind.BYTES_LIVE, namespace, delta);
           }
         });
   }
@@ -81,21 +83,23 @@ final class NamespaceUsage {
   private static void add(Map<Integer, Long> bytes, Holes holes, Extent extent, int sign) {
     long delta = (long) sign * extent.length();
     bytes.merge(extent.namespace(), delta, Long::sum);
-    holes.fill(extent, delta);
+    holes.recordMapped(extent, delta);
   }
 
-  private static Optional<Outcome> exceeded(Overlay own, StateReader before, Counter counter) {
-    boolean ofBytes = counter.kind() == Counter.Kind.BYTES_LIVE;
-    if (!ofBytes && counter.kind() != Counter.Kind.INODES_LIVE) {
+  private static Optional<Outcome> checkQuota(
+      Overlay overlay, StateReader before, Counter counter) {
+    boolean isBytes = counter.kind() == Counter.Kind.BYTES_LIVE;
+    if (!isBytes && counter.kind() != Counter.Kind.INODES_LIVE) {
       return Optional.empty();
     }
-    Optional<Namespace.Quota> quota = own.get(Namespace.key(counter.scope())).map(Namespace::quota);
-    long limit = quota.map(q -> ofBytes ? q.bytes() : q.inodes()).orElse(0L);
-    long was = before.get(counter.key()).map(Counter::last).orElse(0L);
-    if (limit == 0 || counter.last() <= limit || counter.last() <= was) {
+    Optional<Namespace.Quota> quota =
+        overlay.get(Namespace.key(counter.scope())).map(Namespace::quota);
+    long limit = quota.map(q -> isBytes ? q.bytes() : q.inodes()).orElse(0L);
+    long previous = before.get(counter.key()).map(Counter::value).orElse(0L);
+    if (limit == 0 || counter.value() <= limit || counter.value() <= previous) {
       return Optional.empty();
     }
-    String what = ofBytes ? " bytes" : " files and directories";
+    String unit = isBytes ? " bytes" : " files and directories";
     String trash =
         TrashEviction.isTrashEmpty(before, counter.scope())
             ? ""
@@ -103,22 +107,23 @@ final class NamespaceUsage {
     return Optional.of(
         Outcome.rejected(
             ErrorCode.QUOTA_EXCEEDED,
-            "The namespace is limited to " + limit + what + " and uses " + was + trash));
+            "The namespace is limited to " + limit + unit + " and uses " + previous + trash));
   }
 
   /// Records how much quota a rejected command needed, so that trash eviction can free it.
   ///
   /// @param rejected the rejected command's changes
   /// @param overlay the changes that are committed instead
-  static void wantRoom(Overlay refused, Overlay own) {
-    if (DirectoryUsage.anyExceeded(refused, own)) {
+  static void recordShortfall(Overlay rejected, Overlay overlay) {
+    if (DirectoryUsage.anyExceeded(rejected, overlay)) {
       return; // evicting unrelated trash would not help a directory quota
     }
-    for (Optional<Row> row : refused.changed(Table.COUNTER).values()) {
+    for (Optional<Row> row : rejected.changed(Table.COUNTER).values()) {
       Optional<Counter> counter = row.map(Counter.class::cast);
-      if (counter.flatMap(it -> exceeded(refused, own, it)).isPresent()) {
-        long had = own.get(counter.get().key()).map(Counter::last).orElse(0L);
-        TrashEviction.want(own, counter.get(), counter.get().last() - had);
+      if (counter.flatMap(it -> checkQuota(rejected, overlay, it)).isPresent()) {
+        long previousUsage = overlay.get(counter.get().key()).map(Counter::value).orElse(0L);
+        TrashEviction.recordShortfall(
+            overlay, counter.get(), counter.get().value() - previousUsage);
       }
     }
   }

@@ -19,7 +19,7 @@ import java.util.Optional;
 /// Executes a numbered request exactly once (P8). The outcome, including a rejection, is stored as
 /// a row and returned to retries.
 record RequestDeduplicator(
-    Overlay batch, BatchAdmission gate, FeedRecorder feed, Caller caller, RequestKey key) {
+    Overlay batch, BatchAdmission admission, FeedRecorder feed, Caller caller, RequestKey key) {
   /// Maximum distance between a session's oldest unacknowledged request and its newest. This bounds
   /// the number of stored outcomes.
   static final int WINDOW = 1_024;
@@ -28,34 +28,36 @@ record RequestDeduplicator(
   Optional<Outcome> execute(Command command) {
     Optional<Session> session = batch.get(Session.key(key.session())).filter(caller::owns);
     if (session.isEmpty()) {
-      return key.holding() != 0
+      return key.fencingToken() != 0
           ? Optional.of(lockLost())
           : rejected(ErrorCode.SESSION_LOST, ErrorCode.SESSION_LOST.text());
     }
     Optional<OutcomeRecord> first = batch.get(OutcomeRecord.key(key.session(), key.number()));
     if (first.isPresent()) {
-      return repeated(first.get(), command);
+      return replay(first.get(), command);
     }
-    long known = session.get().answeredBelow();
-    if (key.number() < known || key.number() < 1) {
+    long previousBound = session.get().acknowledgedBelow();
+    if (key.number() < previousBound || key.number() < 1) {
       return rejected(ErrorCode.DUPLICATE, ErrorCode.DUPLICATE.text());
     }
-    long answeredBelow = Math.max(known, Math.min(key.answeredBelow(), key.number()));
-    if (key.number() - answeredBelow >= WINDOW) {
+    long acknowledgedBelow =
+        Math.max(previousBound, Math.min(key.acknowledgedBelow(), key.number()));
+    if (key.number() - acknowledgedBelow >= WINDOW) {
       return rejected(ErrorCode.BUSY, WINDOW + " requests of this session are already outstanding");
     }
-    return execute(command, session.get(), answeredBelow);
+    return execute(command, session.get(), acknowledgedBelow);
   }
 
   /// Returns the stored outcome. A retry must have the same command type and namespace, because the
   /// response, including keys, is built from the IDs in the outcome (P5).
-  private Optional<Outcome> repeated(OutcomeRecord first, Command command) {
+  private Optional<Outcome> replay(OutcomeRecord first, Command command) {
     boolean same =
         first.error() != 0 || first.message().isEmpty() || first.message().equals(name(command));
     return same
         ? Optional.of(outcome(first))
         : rejected(
-            ErrorCode.INVALID_ARGUMENT, "Request number " + key.number() + " was already used for a different operation");
+            ErrorCode.INVALID_ARGUMENT,
+            "Request number " + key.number() + " was already used for a different operation");
   }
 
   private static String name(Command command) {
@@ -71,57 +73,59 @@ record RequestDeduplicator(
     return Optional.of(Outcome.rejected(code, message));
   }
 
-  private Optional<Outcome> execute(Command command, Session session, long answeredBelow) {
-    Overlay own = new Overlay(batch);
-    Outcome outcome = fenced() ? lockLost() : NamespaceUsage.apply(command, own, batch);
+  private Optional<Outcome> execute(Command command, Session session, long acknowledgedBelow) {
+    Overlay overlay = new Overlay(batch);
+    Outcome outcome = isFenced() ? lockLost() : NamespaceUsage.apply(command, overlay, batch);
     if (outcome instanceof Outcome.Rejected(ErrorCode code, String message)
         && code == ErrorCode.RETRY) {
       return Optional.of(outcome); // not stored, so the retry executes the command again
     }
     if (outcome instanceof Outcome.Rejected rejected) {
-      Overlay refused = own;
-      own = new Overlay(batch);
+      Overlay discarded = overlay;
+      overlay = new Overlay(batch);
       if (rejected.code() == ErrorCode.QUOTA_EXCEEDED) {
-        NamespaceUsage.wantRoom(refused, own);
+        NamespaceUsage.recordShortfall(discarded, overlay);
       }
     }
-    DentryChanges entries = DentryChanges.settle(own, batch);
-    own.put(stored(outcome, command));
-    if (answeredBelow > session.answeredBelow()) {
-      drop(own, session, answeredBelow);
+    DentryChanges entries = DentryChanges.apply(overlay, batch);
+    overlay.put(toRecord(outcome, command));
+    if (acknowledgedBelow > session.acknowledgedBelow()) {
+      deleteAcknowledged(overlay, session, acknowledgedBelow);
     }
-    if (!gate.admits(own)) {
+    if (!admission.admits(overlay)) {
       return Optional.empty();
     }
-    feed.add(own, batch, entries, caller.principal());
-    batch.merge(own);
+    feed.add(overlay, batch, entries, caller.principal());
+    batch.merge(overlay);
     return Optional.of(outcome);
   }
 
   /// Returns whether the request's fencing token is no longer valid.
-  private boolean fenced() {
-    return key.holding() != 0 && batch.get(LockFence.key(key.session(), key.holding())).isEmpty();
+  private boolean isFenced() {
+    return key.fencingToken() != 0
+        && batch.get(LockFence.key(key.session(), key.fencingToken())).isEmpty();
   }
 
   private static Outcome lockLost() {
     return Outcome.rejected(
         ErrorCode.LOCK_LOST,
-        "the lock expired while the client was unreachable; close the file, then reopen and lock it");
+        "the lock expired while the client was unreachable; close the file, then reopen and lock"
+            + " it");
   }
 
   /// Deletes acknowledged outcomes by key, because a scan would traverse the tombstones of all
   /// earlier ones. Stored outcomes always lie within one window.
-  private void drop(Overlay own, Session session, long answeredBelow) {
-    long known = session.answeredBelow();
-    Session now = own.get(Session.key(session.id())).orElse(session);
-    own.put(now.withAnsweredBelow(answeredBelow));
-    long end = Math.min(answeredBelow, known + WINDOW);
-    for (long number = Math.max(1, known); number < end; number++) {
-      own.delete(OutcomeRecord.key(session.id(), number));
+  private void deleteAcknowledged(Overlay overlay, Session session, long acknowledgedBelow) {
+    long previousBound = session.acknowledgedBelow();
+    Session current = overlay.get(Session.key(session.id())).orElse(session);
+    overlay.put(current.withAcknowledgedBelow(acknowledgedBelow));
+    long end = Math.min(acknowledgedBelow, previousBound + WINDOW);
+    for (long number = Math.max(1, previousBound); number < end; number++) {
+      overlay.delete(OutcomeRecord.key(session.id(), number));
     }
   }
 
-  private OutcomeRecord stored(Outcome outcome, Command command) {
+  private OutcomeRecord toRecord(Outcome outcome, Command command) {
     return switch (outcome) {
       case Outcome.Done(List<Long> ids, List<ChunkId> chunks) ->
           new OutcomeRecord(key.session(), key.number(), 0, name(command), ids, chunks);

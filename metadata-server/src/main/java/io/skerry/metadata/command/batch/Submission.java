@@ -11,7 +11,7 @@ public record Submission(
     Caller caller,
     Optional<RequestKey> request,
     Command command,
-    Optional<SelfInvalidatedName> foreseen) {
+    Optional<SelfInvalidatedName> selfInvalidated) {
   /// Creates a submission without a self-invalidated name.
   public Submission(Caller caller, Optional<RequestKey> request, Command command) {
     this(caller, request, command, Optional.empty());

@@ -28,16 +28,16 @@ public record Bootstrap(
   private static final long LAST_SYSTEM_ID = 999;
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     ClusterIdentity identity = new ClusterIdentity(cluster, incarnation, formatLevel, dataGroups);
-    Optional<ClusterIdentity> present = state.get(ClusterIdentity.only());
-    if (present.isPresent()) {
-      if (present.get().equals(identity)) {
+    Optional<ClusterIdentity> existing = state.get(ClusterIdentity.singletonKey());
+    if (existing.isPresent()) {
+      if (existing.get().equals(identity)) {
         return Outcome.done();
       }
       throw new RejectedException(
           ErrorCode.WRONG_CLUSTER,
-          "The state already belongs to cluster " + present.get().cluster());
+          "The state already belongs to cluster " + existing.get().cluster());
     }
     AccountName.requireAccount(admin);
     state.put(identity);

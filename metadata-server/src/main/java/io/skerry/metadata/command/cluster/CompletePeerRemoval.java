@@ -12,14 +12,14 @@ import java.util.Optional;
 /// Marks a leaving metadata server as removed, once it no longer votes in any metadata group.
 public record CompletePeerRemoval(String name) implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    Optional<Peer> known = state.get(Peer.key(name));
-    if (known.isEmpty() || known.get().wanted()) {
+  public Outcome execute(Overlay state) throws RejectedException {
+    Optional<Peer> peer = state.get(Peer.key(name));
+    if (peer.isEmpty() || peer.get().isActive()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED, "Metadata server " + name + " is not leaving");
     }
-    if (known.get().present()) {
-      state.put(known.get().in(Peer.State.REMOVED));
+    if (peer.get().isMember()) {
+      state.put(peer.get().withState(Peer.State.REMOVED));
       MapVersions.bump(state);
     }
     return Outcome.done();

@@ -21,30 +21,30 @@ import java.util.stream.Stream;
 ///
 /// @param supported the level that each server last reported, by principal; 0 if unknown
 public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported) implements Command {
-  private static final int MAX_NAMED = 8;
+  private static final int MAX_LISTED = 8;
 
   public FinalizeUpgrade {
     supported = Collections.unmodifiableMap(new TreeMap<>(supported));
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
+    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
     int newest = supported.values().stream().max(Integer::compare).orElse(0);
     if (newest <= cluster.formatLevel()) {
       return Outcome.done();
     }
-    List<String> behind =
+    List<String> outdated =
         servers(state)
             .filter(server -> supported.getOrDefault(server, 0) < newest)
-            .limit(MAX_NAMED)
+            .limit(MAX_LISTED)
             .toList();
-    if (!behind.isEmpty()) {
+    if (!outdated.isEmpty()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
           "Not all servers are up and support format level %d; upgrade, start or remove %s"
-              .formatted(newest, String.join(", ", behind)));
+              .formatted(newest, String.join(", ", outdated)));
     }
     state.put(cluster.withFormatLevel(newest));
     MapVersions.bump(state);
@@ -55,10 +55,10 @@ public record FinalizeUpgrade(Caller caller, Map<String, Integer> supported) imp
   private static Stream<String> servers(Overlay state) {
     return Stream.concat(
         state.scan(Peer.all(), Integer.MAX_VALUE).stream()
-            .filter(Peer::present)
+            .filter(Peer::isMember)
             .map(Peer::principal),
         state.scan(Node.all(), Integer.MAX_VALUE).stream()
-            .filter(node -> node.duty() != Node.Duty.REMOVED)
+            .filter(node -> node.adminState() != Node.AdminState.REMOVED)
             .map(Node::principal));
   }
 }

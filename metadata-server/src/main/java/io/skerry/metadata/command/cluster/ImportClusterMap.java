@@ -29,37 +29,37 @@ public record ImportClusterMap(
     List<Namespace> namespaces)
     implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    put(state, cluster);
-    long current = state.get(MapVersion.only()).map(MapVersion::version).orElse(0L);
+  public Outcome execute(Overlay state) throws RejectedException {
+    putIfChanged(state, cluster);
+    long current = state.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
     if (mapVersion >= current) {
-      put(state, new MapVersion(mapVersion));
-      nodes.forEach(node -> put(state, node));
-      placementGroups.forEach(placementGroup -> put(state, placementGroup));
+      putIfChanged(state, new MapVersion(mapVersion));
+      nodes.forEach(node -> putIfChanged(state, node));
+      placementGroups.forEach(placementGroup -> putIfChanged(state, placementGroup));
     }
     for (Namespace namespace : namespaces) {
       if (namespace.group() == group) {
-        adopt(state, namespace);
+        importNamespace(state, namespace);
       }
     }
     return Outcome.done(Math.max(mapVersion, current));
   }
 
-  private void adopt(Overlay state, Namespace namespace) {
-    Optional<Namespace> known = state.get(namespace.key());
-    if (known.filter(row -> row.keyVersion() > namespace.keyVersion()).isPresent()) {
+  private void importNamespace(Overlay state, Namespace namespace) {
+    Optional<Namespace> existing = state.get(namespace.key());
+    if (existing.filter(row -> row.keyVersion() > namespace.keyVersion()).isPresent()) {
       return; // stale input: files created under a retired key would be lost with that key
     }
-    put(state, namespace);
-    if (known.isPresent()) {
-      if (known.get().keyVersion() != namespace.keyVersion()) {
+    putIfChanged(state, namespace);
+    if (existing.isPresent()) {
+      if (existing.get().keyVersion() != namespace.keyVersion()) {
         // Restart rewrapping, regardless of the progress made for the previous version.
         state.delete(Counter.key(Counter.Kind.KEYS_REWRAPPED, namespace.id()));
       }
-      if (namespace.erased() && !known.get().erased()) {
+      if (namespace.isErased() && !existing.get().isErased()) {
         // All existing file keys are now unusable.
         int next = namespace.keyVersion() + 1;
-        state.put(new Counter(Counter.Kind.KEYS_UNDER, namespace.id(), next));
+        state.put(new Counter(Counter.Kind.OLDEST_KEY_VERSION, namespace.id(), next));
       }
       return;
     }
@@ -83,7 +83,7 @@ public record ImportClusterMap(
   }
 
   /// Skips unchanged rows, so that a repeated import produces no changes.
-  private static void put(Overlay state, Row row) {
+  private static void putIfChanged(Overlay state, Row row) {
     if (state.get(row.key()).filter(row::equals).isEmpty()) {
       state.put(row);
     }

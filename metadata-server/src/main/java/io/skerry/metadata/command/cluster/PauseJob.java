@@ -15,12 +15,12 @@ import java.time.Duration;
 ///
 /// @param pause the duration from now; zero resumes the job
 public record PauseJob(Caller caller, Job job, Duration pause, long nowMillis) implements Command {
-  private static final Duration LONGEST = Duration.ofDays(7);
+  private static final Duration MAX_PAUSE = Duration.ofDays(7);
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    if (pause.isNegative() || pause.compareTo(LONGEST) > 0) {
+    if (pause.isNegative() || pause.compareTo(MAX_PAUSE) > 0) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT, "A job can be paused for at most 7 days");
     }

@@ -22,9 +22,13 @@ public record PurgeNode(int node, List<Garbage> garbage, int maxMissingReplicas)
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    if (state.get(Node.key(node)).filter(row -> row.duty() == Node.Duty.REMOVED).isEmpty()) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Node " + node + " has not been removed");
+  public Outcome execute(Overlay state) throws RejectedException {
+    if (state
+        .get(Node.key(node))
+        .filter(row -> row.adminState() == Node.AdminState.REMOVED)
+        .isEmpty()) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT, "Node " + node + " has not been removed");
     }
     long rows = 0;
     for (MissingReplica missingReplica : state.scan(MissingReplica.of(node), maxMissingReplicas)) {

@@ -18,33 +18,37 @@ import java.util.Optional;
 /// Registers a storage node or worker. A node that registers again keeps its ID. Outcome: the node
 /// ID.
 public record RegisterNode(
-    String name, Role role, Node.Place place, String address, Node.Space space) implements Command {
+    String name, Role role, Node.Location location, String address, Node.Space space)
+    implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     AccountName.requireAccount(name);
-    Optional<Node> known =
+    Optional<Node> existing =
         state.scan(Node.all(), Integer.MAX_VALUE).stream()
             .filter(node -> node.name().equals(name))
             .findFirst();
-    if (known.isPresent() && known.get().role() != role) {
+    if (existing.isPresent() && existing.get().role() != role) {
       throw new RejectedException(
-          ErrorCode.ALREADY_EXISTS, "Node " + name + " is already registered with role " + known.get().role().word());
+          ErrorCode.ALREADY_EXISTS,
+          "Node " + name + " is already registered with role " + existing.get().role().label());
     }
-    if (known.isEmpty()) {
-      requireNoServer(state, name);
+    if (existing.isEmpty()) {
+      requireNotPeerName(state, name);
       requireSiteOfToken(state);
     }
-    if (known.filter(node -> node.duty() == Node.Duty.REMOVED).isPresent()) {
+    if (existing.filter(node -> node.adminState() == Node.AdminState.REMOVED).isPresent()) {
       throw new RejectedException(
           ErrorCode.ROLE_REFUSED,
           "Node " + name + " was removed from the cluster; join under another name");
     }
-    int id = known.isPresent() ? known.get().id() : (int) state.next(Counter.Kind.NODE, 0);
-    Node.Duty duty = known.map(Node::duty).orElse(Node.Duty.SERVING);
-    long away = known.map(Node::awayUntilMillis).orElse(0L);
-    long revoked = known.map(Node::revokedAtMillis).orElse(0L);
-    Node node = new Node(id, name, role, place, address, true, space, duty, away, revoked);
-    if (known.filter(node::equals).isEmpty()) {
+    int id = existing.isPresent() ? existing.get().id() : (int) state.next(Counter.Kind.NODE, 0);
+    Node.AdminState adminState = existing.map(Node::adminState).orElse(Node.AdminState.SERVING);
+    long maintenanceUntil = existing.map(Node::maintenanceUntilMillis).orElse(0L);
+    long revoked = existing.map(Node::revokedAtMillis).orElse(0L);
+    Node node =
+        new Node(
+            id, name, role, location, address, true, space, adminState, maintenanceUntil, revoked);
+    if (existing.filter(node::equals).isEmpty()) {
       state.put(node);
       MapVersions.bump(state);
     }
@@ -58,9 +62,9 @@ public record RegisterNode(
         state.scan(Token.all(), Integer.MAX_VALUE).stream()
             .filter(token -> token.role() == role && token.name().equals(name))
             .filter(token -> token.use().isPresent())
-            .map(token -> token.place().site())
+            .map(token -> token.location().site())
             .toList();
-    if (role == Role.STORAGE && !sites.isEmpty() && !sites.contains(place.site())) {
+    if (role == Role.STORAGE && !sites.isEmpty() && !sites.contains(location.site())) {
       throw new RejectedException(
           ErrorCode.ROLE_REFUSED,
           "The join token of %s was issued for site %s; configure that site, or join with a token for the intended site"
@@ -69,7 +73,7 @@ public record RegisterNode(
   }
 
   /// Names must be unique across roles, because commands such as `node remove` take only a name.
-  public static void requireNoServer(Overlay state, String name) throws RejectedException {
+  public static void requireNotPeerName(Overlay state, String name) throws RejectedException {
     if (state.get(Peer.key(name)).isPresent()) {
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS, name + " is the name of a metadata server; choose another");

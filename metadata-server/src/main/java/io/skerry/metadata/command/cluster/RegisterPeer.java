@@ -22,79 +22,81 @@ import java.util.Optional;
 ///
 /// @param learner whether a new server joins as a learner
 public record RegisterPeer(
-    String name, Node.Place place, String address, String joinAddress, boolean learner)
+    String name, Node.Location location, String address, String joinAddress, boolean learner)
     implements Command {
   /// Limited because a leader replicates its log to every server.
   static final int MAX_PEERS = 64;
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     AccountName.requireAccount(name);
     List<Peer> all = state.scan(Peer.all(), Integer.MAX_VALUE);
-    requireFounders(all);
-    Optional<Peer> known = state.get(Peer.key(name));
-    if (known.isPresent()) {
-      requireSame(known.get());
-      Peer now = new Peer(name, place, address, joinAddress, known.get().state());
-      if (!now.equals(known.get())) {
-        state.put(now);
+    requireSeeded(all);
+    Optional<Peer> existing = state.get(Peer.key(name));
+    if (existing.isPresent()) {
+      requireSameServer(existing.get());
+      Peer updated = new Peer(name, location, address, joinAddress, existing.get().state());
+      if (!updated.equals(existing.get())) {
+        state.put(updated);
       }
       return Outcome.done();
     }
-    refuseTaken(state, all);
-    Peer.State wish = learner ? Peer.State.LEARNING : Peer.State.SERVING;
-    state.put(new Peer(name, place, address, joinAddress, wish));
+    requireCanJoin(state, all);
+    Peer.State desiredState = learner ? Peer.State.LEARNING : Peer.State.SERVING;
+    state.put(new Peer(name, location, address, joinAddress, desiredState));
     MapVersions.bump(state);
     return Outcome.done();
   }
 
   /// {@link SeedPeers} writes only to an empty table, so it must run first.
-  static void requireFounders(List<Peer> rows) throws RejectedException {
+  static void requireSeeded(List<Peer> rows) throws RejectedException {
     if (rows.isEmpty()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED, "The cluster has not recorded its initial metadata servers yet");
     }
   }
 
-  private void requireSame(Peer known) throws RejectedException {
-    if (!known.present()) {
+  private void requireSameServer(Peer existing) throws RejectedException {
+    if (!existing.isMember()) {
       throw new RejectedException(
           ErrorCode.ROLE_REFUSED,
           "Metadata server " + name + " was removed from the cluster; join under another name");
     }
-    if (!known.address().equals(address)) {
+    if (!existing.address().equals(address)) {
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS,
-          ("Metadata server %s is registered at %s, not %s, and its address cannot change; restore the address, or remove the server and join a new one")
-              .formatted(name, known.address(), address));
+          ("Metadata server %s is registered at %s, not %s, and its address cannot change; restore"
+               + " the address, or remove the server and join a new one")
+              .formatted(name, existing.address(), address));
     }
   }
 
-  private void refuseTaken(Overlay state, List<Peer> all) throws RejectedException {
+  private void requireCanJoin(Overlay state, List<Peer> all) throws RejectedException {
     for (Peer other : all) {
       if (other.address().equals(address)) {
         throw new RejectedException(
             ErrorCode.ALREADY_EXISTS,
-            other.present()
+            other.isMember()
                 ? "Address %s is in use by metadata server %s".formatted(address, other.name())
-                : ("Address %s belonged to removed metadata server %s and cannot be reused; choose another port")
+                : ("Address %s belonged to removed metadata server %s and cannot be reused; choose"
+                       + " another port")
                     .formatted(address, other.name()));
       }
     }
-    boolean nodeName =
+    boolean nameInUse =
         state.scan(Node.all(), Integer.MAX_VALUE).stream()
             .anyMatch(node -> node.name().equals(name));
-    if (nodeName) {
+    if (nameInUse) {
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS, "Another node is already named " + name);
     }
-    if (all.stream().filter(Peer::present).count() >= MAX_PEERS) {
+    if (all.stream().filter(Peer::isMember).count() >= MAX_PEERS) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
           "The limit of " + MAX_PEERS + " metadata servers has been reached; remove one first");
     }
     if (!learner) {
-      VoterLiveness.requireRoom(all);
+      VoterLiveness.requireBelowVoterLimit(all);
     }
   }
 }

@@ -24,39 +24,41 @@ public record RemoveNode(int node, boolean lost, List<Integer> unneeded) impleme
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    Node known = StorageNodes.requirePresent(state, node);
+  public Outcome execute(Overlay state) throws RejectedException {
+    Node existing = StorageNodes.requirePresent(state, node);
     List<PlacementGroup> groups = StorageNodes.groupsOf(state, node);
-    List<PlacementGroup> needing = groups.stream().filter(this::needed).toList();
-    if (!needing.isEmpty()) {
-      requireLost(known, needing.size());
+    List<PlacementGroup> dependent = groups.stream().filter(this::isNeededIn).toList();
+    if (!dependent.isEmpty()) {
+      requireLost(existing, dependent.size());
     }
     for (PlacementGroup group : groups) {
       state.put(
-          group.changed(group.members().stream().filter(member -> member.node() != node).toList()));
+          group.withMembers(
+              group.members().stream().filter(member -> member.node() != node).toList()));
     }
-    state.put(known.withDuty(Node.Duty.REMOVED));
+    state.put(existing.withAdminState(Node.AdminState.REMOVED));
     MapVersions.bump(state);
     return Outcome.done((long) node);
   }
 
-  private boolean needed(PlacementGroup group) {
+  private boolean isNeededIn(PlacementGroup group) {
     boolean surplus = group.in(PlacementGroup.State.SURPLUS).contains(node);
     return !surplus || !unneeded.contains(group.id());
   }
 
-  private void requireLost(Node known, int groups) throws RejectedException {
-    if (known.up()) {
+  private void requireLost(Node existing, int groups) throws RejectedException {
+    if (existing.up()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
           "Node %s is up and still needed in %d placement groups; drain it and wait for the drain to finish"
-              .formatted(known.name(), groups));
+              .formatted(existing.name(), groups));
     }
     if (!lost) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          ("Node %s is down and still needed in %d placement groups; start it, or use --lost if it is permanently lost")
-              .formatted(known.name(), groups));
+          ("Node %s is down and still needed in %d placement groups; start it, or use --lost if it"
+               + " is permanently lost")
+              .formatted(existing.name(), groups));
     }
   }
 }

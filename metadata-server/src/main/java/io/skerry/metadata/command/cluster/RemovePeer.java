@@ -16,25 +16,26 @@ import io.skerry.proto.types.ErrorCode;
 /// from its configuration. Rejected unless the remaining voters have a live majority.
 ///
 /// @param lost whether the server is down and will not return
-public record RemovePeer(Caller caller, String name, boolean lost, VoterLiveness seen)
+public record RemovePeer(Caller caller, String name, boolean lost, VoterLiveness liveness)
     implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    Peer known = VoterLiveness.require(state, name);
-    if (!known.wanted()) {
+    Peer peer = VoterLiveness.requirePeer(state, name);
+    if (!peer.isActive()) {
       return Outcome.done();
     }
-    if (!lost && !seen.up().contains(name)) {
+    if (!lost && !liveness.up().contains(name)) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "Metadata server %s is down; start it, or use --lost if it is permanently lost".formatted(name));
+          "Metadata server %s is down; start it, or use --lost if it is permanently lost"
+              .formatted(name));
     }
-    MetadataGroups.requireUnnamed(state, name);
-    if (known.votes()) {
-      seen.requireWithout(state, name);
+    MetadataGroups.requireNotCustomVoter(state, name);
+    if (peer.isVoter()) {
+      liveness.requireQuorumWithout(state, name);
     }
-    state.put(known.in(Peer.State.LEAVING));
+    state.put(peer.withState(Peer.State.LEAVING));
     MapVersions.bump(state);
     return Outcome.done();
   }

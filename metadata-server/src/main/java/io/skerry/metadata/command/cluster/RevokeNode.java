@@ -13,11 +13,11 @@ import io.skerry.metadata.state.RejectedException;
 /// and can rejoin with a new token. Outcome: the node ID.
 public record RevokeNode(int node, long nowMillis) implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    Node known = StorageNodes.requirePresent(state, node);
-    state.put(known.revokedAt(Math.max(nowMillis, known.revokedAtMillis())));
+  public Outcome execute(Overlay state) throws RejectedException {
+    Node existing = StorageNodes.requirePresent(state, node);
+    state.put(existing.revokedAt(Math.max(nowMillis, existing.revokedAtMillis())));
     for (Token token : state.scan(Token.all(), Integer.MAX_VALUE)) {
-      if (token.role() == known.role() && token.name().equals(known.name())) {
+      if (token.role() == existing.role() && token.name().equals(existing.name())) {
         state.delete(token.key());
       }
     }

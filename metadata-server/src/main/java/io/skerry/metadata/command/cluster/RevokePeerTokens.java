@@ -12,16 +12,17 @@ import java.util.List;
 /// invalidated only by removing the server.
 public record RevokePeerTokens(String name) implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     List<Token> unused =
         state.scan(Token.all(), Integer.MAX_VALUE).stream()
-            .filter(token -> token.role().server() && token.name().equals(name))
+            .filter(token -> token.role().isServer() && token.name().equals(name))
             .filter(token -> token.use().isEmpty())
             .toList();
     if (unused.isEmpty()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          ("%s is a metadata server, whose certificate cannot be revoked; run skerry node remove %s and join a new server")
+          ("%s is a metadata server, whose certificate cannot be revoked; run skerry node remove %s"
+               + " and join a new server")
               .formatted(name, name));
     }
     unused.forEach(token -> state.delete(token.key()));

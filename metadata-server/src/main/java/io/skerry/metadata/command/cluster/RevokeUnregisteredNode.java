@@ -17,25 +17,25 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Revokes the join tokens of a server that has never registered. If one was redeemed, records the
-/// server as removed so that its certificate is rejected (ADR 0098). Outcome: 1 in that case,
+/// server as removed so that its certificate is rejected (ADR 0006). Outcome: 1 in that case,
 /// otherwise 0.
 public record RevokeUnregisteredNode(String name) implements Command {
   /// Returns the tokens that were issued for servers which have not registered.
-  public static List<Token> among(StateReader state, List<Token> tokens) {
-    List<Token> servers = tokens.stream().filter(token -> token.role().server()).toList();
+  public static List<Token> unregisteredTokens(StateReader state, List<Token> tokens) {
+    List<Token> servers = tokens.stream().filter(token -> token.role().isServer()).toList();
     if (servers.isEmpty()) {
       return servers;
     }
-    Set<String> known = new TreeSet<>();
-    state.scan(Node.all(), Integer.MAX_VALUE).forEach(node -> known.add(node.name()));
-    state.scan(Peer.all(), Integer.MAX_VALUE).forEach(peer -> known.add(peer.name()));
-    return servers.stream().filter(token -> !known.contains(token.name())).toList();
+    Set<String> registered = new TreeSet<>();
+    state.scan(Node.all(), Integer.MAX_VALUE).forEach(node -> registered.add(node.name()));
+    state.scan(Peer.all(), Integer.MAX_VALUE).forEach(peer -> registered.add(peer.name()));
+    return servers.stream().filter(token -> !registered.contains(token.name())).toList();
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     List<Token> tokens =
-        among(state, state.scan(Token.all(), Integer.MAX_VALUE)).stream()
+        unregisteredTokens(state, state.scan(Token.all(), Integer.MAX_VALUE)).stream()
             .filter(token -> token.name().equals(name))
             .toList();
     if (tokens.isEmpty()) {
@@ -51,13 +51,14 @@ public record RevokeUnregisteredNode(String name) implements Command {
     }
     // Either row type reserves the name for all roles, but only a Peer row also blocks Raft access.
     if (used.stream().anyMatch(token -> token.role() == Role.METADATA)) {
-      RegisterPeer.requireFounders(state.scan(Peer.all(), 1));
-      state.put(new Peer(name, used.getFirst().place(), "", "", Peer.State.REMOVED));
+      RegisterPeer.requireSeeded(state.scan(Peer.all(), 1));
+      state.put(new Peer(name, used.getFirst().location(), "", "", Peer.State.REMOVED));
     } else {
       Token token = used.getFirst();
       int id = (int) state.next(Counter.Kind.NODE, 0);
-      Node node = new Node(id, name, token.role(), token.place(), "", false, new Node.Space(0, 0));
-      state.put(node.withDuty(Node.Duty.REMOVED));
+      Node node =
+          new Node(id, name, token.role(), token.location(), "", false, new Node.Space(0, 0));
+      state.put(node.withAdminState(Node.AdminState.REMOVED));
     }
     MapVersions.bump(state);
     return Outcome.done(1L);

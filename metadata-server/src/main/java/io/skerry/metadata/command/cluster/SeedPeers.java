@@ -16,7 +16,7 @@ public record SeedPeers(List<Peer> peers) implements Command {
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     if (state.scan(Peer.all(), 1).isEmpty()) {
       peers.forEach(state::put);
       MapVersions.bump(state);

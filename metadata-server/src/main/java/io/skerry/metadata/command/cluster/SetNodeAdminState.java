@@ -17,31 +17,35 @@ import java.util.List;
 
 /// Drains a storage node, or returns it to service and ends its maintenance window. Rejects a drain
 /// that could never finish. Outcome: the node ID.
-public record SetNodeAdminState(int node, Node.Duty duty) implements Command {
+public record SetNodeAdminState(int node, Node.AdminState adminState) implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    if (duty == Node.Duty.REMOVED) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Use skerry node remove to remove a node");
+  public Outcome execute(Overlay state) throws RejectedException {
+    if (adminState == Node.AdminState.REMOVED) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT, "Use skerry node remove to remove a node");
     }
-    Node known = StorageNodes.require(state, node);
-    boolean serves = duty == Node.Duty.SERVING;
-    Node changed = known.withDuty(duty).awayUntil(serves ? 0 : known.awayUntilMillis());
-    if (known.equals(changed)) {
+    Node existing = StorageNodes.require(state, node);
+    boolean serves = adminState == Node.AdminState.SERVING;
+    Node changed =
+        existing
+            .withAdminState(adminState)
+            .withMaintenanceUntil(serves ? 0 : existing.maintenanceUntilMillis());
+    if (existing.equals(changed)) {
       return Outcome.done((long) node);
     }
-    if (duty == Node.Duty.DRAINING) {
-      requireOthersAtSite(state, known);
-      requireOthers(state, known);
+    if (adminState == Node.AdminState.DRAINING) {
+      requireEnoughNodesAtSite(state, existing);
+      requireEnoughNodes(state, existing);
     }
     state.put(changed);
     MapVersions.bump(state);
     return Outcome.done((long) node);
   }
 
-  private static void requireOthers(Overlay state, Node node) throws RejectedException {
+  private static void requireEnoughNodes(Overlay state, Node node) throws RejectedException {
     long others =
         state.clusterMap().nodes().stream()
-            .filter(other -> other.id() != node.id() && other.takesData())
+            .filter(other -> other.id() != node.id() && other.acceptsData())
             .count();
     int replicas =
         StorageNodes.groupsOf(state, node.id()).stream()
@@ -59,22 +63,25 @@ public record SetNodeAdminState(int node, Node.Duty duty) implements Command {
           && stripe.stream().anyMatch(group -> group.holders().contains(node.id()))) {
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED,
-            ("Node %s cannot be drained: %d shards need as many other storage nodes, but there are only %d; add a node, or change the erasure scheme and see skerry namespace transcode --help")
+            ("Node %s cannot be drained: %d shards need as many other storage nodes, but there are"
+                 + " only %d; add a node, or change the erasure scheme and see skerry namespace"
+                 + " transcode --help")
                 .formatted(node.name(), stripe.size(), others));
       }
     }
   }
 
-  private static void requireOthersAtSite(Overlay state, Node node) throws RejectedException {
-    String site = node.place().site();
-    long others = SiteRules.nodesAt(state, site) - (node.takesData() ? 1 : 0);
+  private static void requireEnoughNodesAtSite(Overlay state, Node node) throws RejectedException {
+    String site = node.location().site();
+    long others = SiteRules.nodesAt(state, site) - (node.acceptsData() ? 1 : 0);
     for (PlacementGroup group : StorageNodes.groupsOf(state, node.id())) {
-      SiteReplicas wanted = group.bound().map(SiteErasureCoding::shares).orElse(group.sites());
-      if (others < wanted.at(site)) {
+      SiteReplicas required =
+          group.stripeConstraint().map(SiteErasureCoding::shardsPerSite).orElse(group.sites());
+      if (others < required.replicasAt(site)) {
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED,
             "Node %s cannot be drained: it stores %s with the site constraint %s; add a node at %s"
-                .formatted(node.name(), group.striped() ? "shards" : "data", wanted, site));
+                .formatted(node.name(), group.isStriped() ? "shards" : "data", required, site));
       }
     }
   }

@@ -12,17 +12,17 @@ import io.skerry.proto.types.ErrorCode;
 public record SetNodeState(int node, boolean up, String address, Node.Space space)
     implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    Node known =
+  public Outcome execute(Overlay state) throws RejectedException {
+    Node existing =
         state
             .get(Node.key(node))
             .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such node: " + node));
-    if (known.duty() == Node.Duty.REMOVED) {
-      throw new RejectedException(ErrorCode.NOT_FOUND, "Node " + known.name() + " was removed");
+    if (existing.adminState() == Node.AdminState.REMOVED) {
+      throw new RejectedException(ErrorCode.NOT_FOUND, "Node " + existing.name() + " was removed");
     }
-    boolean moved = known.up() != up || !known.address().equals(address);
-    if (moved || known.space().differs(space)) {
-      state.put(known.withState(up, address, space));
+    boolean reachabilityChanged = existing.up() != up || !existing.address().equals(address);
+    if (reachabilityChanged || existing.space().differsSignificantly(space)) {
+      state.put(existing.withState(up, address, space));
       MapVersions.bump(state);
     }
     return Outcome.done((long) node);

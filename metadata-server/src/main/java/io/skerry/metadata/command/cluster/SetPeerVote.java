@@ -13,25 +13,25 @@ import io.skerry.proto.types.ErrorCode;
 
 /// Sets whether a metadata server should be a voter or a learner; each metadata group's leader then
 /// applies the change. A demotion is rejected unless the remaining voters have a live majority.
-public record SetPeerVote(Caller caller, String name, boolean votes, VoterLiveness seen)
+public record SetPeerVote(Caller caller, String name, boolean votes, VoterLiveness liveness)
     implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    Peer known = VoterLiveness.require(state, name);
-    if (!known.wanted()) {
+    Peer peer = VoterLiveness.requirePeer(state, name);
+    if (!peer.isActive()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED, "Metadata server " + name + " is leaving the cluster");
     }
-    if (known.votes() == votes) {
+    if (peer.isVoter() == votes) {
       return Outcome.done();
     }
     if (votes) {
-      VoterLiveness.requireRoom(state.scan(Peer.all(), Integer.MAX_VALUE));
+      VoterLiveness.requireBelowVoterLimit(state.scan(Peer.all(), Integer.MAX_VALUE));
     } else {
-      seen.requireWithout(state, name);
+      liveness.requireQuorumWithout(state, name);
     }
-    state.put(known.in(votes ? Peer.State.PROMOTED : Peer.State.LEARNING));
+    state.put(peer.withState(votes ? Peer.State.PROMOTED : Peer.State.LEARNING));
     MapVersions.bump(state);
     return Outcome.done();
   }

@@ -18,50 +18,51 @@ import java.util.TreeSet;
 /// Outcome: the node ID.
 ///
 /// @param duration the length of the window, starting now
-public record StartNodeMaintenance(int node, Duration away, long nowMillis) implements Command {
-  private static final Duration SHORTEST = Duration.ofMinutes(1);
-  private static final Duration LONGEST = Duration.ofDays(7);
+public record StartNodeMaintenance(int node, Duration duration, long nowMillis) implements Command {
+  private static final Duration MIN_DURATION = Duration.ofMinutes(1);
+  private static final Duration MAX_DURATION = Duration.ofDays(7);
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    if (away.compareTo(SHORTEST) < 0 || away.compareTo(LONGEST) > 0) {
+  public Outcome execute(Overlay state) throws RejectedException {
+    if (duration.compareTo(MIN_DURATION) < 0 || duration.compareTo(MAX_DURATION) > 0) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
           "Maintenance must last between 1 minute and 7 days; drain the node for a longer outage");
     }
-    Node known = StorageNodes.require(state, node);
+    Node existing = StorageNodes.require(state, node);
     SortedSet<Integer> stripes = new TreeSet<>();
     StorageNodes.groupsOf(state, node).stream()
-        .filter(PlacementGroup::striped)
+        .filter(PlacementGroup::isStriped)
         .forEach(group -> stripes.add(group.stripe()));
     for (PlacementGroup group : state.clusterMap().groups()) {
-      int atHand = atHand(state, group);
-      int needed = needed(group, stripes);
-      if (atHand < needed) {
+      int available = availableMembers(state, group);
+      int needed = requiredMembers(group, stripes);
+      if (available < needed) {
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED,
-            ("Without node %s, some chunks would have only %d of %d replicas available; wait until skerry health is ok and service one node at a time")
-                .formatted(known.name(), atHand, group.replicas()));
+            ("Without node %s, some chunks would have only %d of %d replicas available; wait until"
+                 + " skerry health is ok and service one node at a time")
+                .formatted(existing.name(), available, group.replicas()));
       }
     }
-    state.put(known.awayUntil(nowMillis + away.toMillis()));
+    state.put(existing.withMaintenanceUntil(nowMillis + duration.toMillis()));
     MapVersions.bump(state);
     return Outcome.done((long) node);
   }
 
   /// Counts the other complete members that are up and not in maintenance.
-  private int atHand(Overlay state, PlacementGroup group) {
+  private int availableMembers(Overlay state, PlacementGroup group) {
     return (int)
-        group.complete().stream()
+        group.completeNodes().stream()
             .filter(member -> member != node)
             .flatMap(member -> state.get(Node.key(member)).stream())
-            .filter(member -> member.up() && member.away(nowMillis).isZero())
+            .filter(member -> member.up() && member.remainingMaintenance(nowMillis).isZero())
             .count();
   }
 
   /// Returns how many members must be available: all except this node, in its placement groups and
   /// their stripes.
-  private int needed(PlacementGroup group, SortedSet<Integer> stripes) {
+  private int requiredMembers(PlacementGroup group, SortedSet<Integer> stripes) {
     if (group.member(node).isPresent()) {
       return group.replicas() - 1;
     }

@@ -12,20 +12,25 @@ import java.util.Optional;
 ///
 /// @param scanned the candidate as it was when the search began
 /// @param next the first offset not yet examined
-public record AdvanceCompactionCandidate(CompactionCandidate seen, long next) implements Command {
+public record AdvanceCompactionCandidate(CompactionCandidate scanned, long next)
+    implements Command {
   @Override
-  public Outcome decide(Overlay state) {
-    Optional<CompactionCandidate> now = state.get(seen.key());
-    if (now.isEmpty()) {
+  public Outcome execute(Overlay state) {
+    Optional<CompactionCandidate> current = state.get(scanned.key());
+    if (current.isEmpty()) {
       return Outcome.done(0L);
     }
-    int more = Math.max(0, now.get().pieces() - seen.pieces());
-    if (next < seen.end()) {
-      state.put(now.get().withFrom(next));
-    } else if (more > 0) {
-      state.put(now.get().withFrom(seen.area()).withPieces(more, now.get().grownMillis()));
+    int added = Math.max(0, current.get().newExtents() - scanned.newExtents());
+    if (next < scanned.end()) {
+      state.put(current.get().withFrom(next));
+    } else if (added > 0) {
+      state.put(
+          current
+              .get()
+              .withFrom(scanned.region())
+              .withNewExtents(added, current.get().lastWriteMillis()));
     } else {
-      state.delete(seen.key());
+      state.delete(scanned.key());
       return Outcome.done(0L);
     }
     return Outcome.done(1L);

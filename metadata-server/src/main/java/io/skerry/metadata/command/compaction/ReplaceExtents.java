@@ -39,51 +39,54 @@ public record ReplaceExtents(
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
     if (extents.isEmpty() || extents.size() > CompactionRange.MAX_EXTENTS) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          extents.size() + " extents given; the count must be between 1 and " + CompactionRange.MAX_EXTENTS);
+          extents.size()
+              + " extents given; the count must be between 1 and "
+              + CompactionRange.MAX_EXTENTS);
     }
     Inode file =
         state
             .get(Inode.key(namespace, inode))
-            .filter(Inode::usable)
+            .filter(Inode::isAccessibleById)
             .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
     long start = extents.get(0).offset();
     long end = extents.get(extents.size() - 1).end();
-    List<Extent> now = state.scan(Extent.from(namespace, inode, start), extents.size());
-    if (!now.equals(extents) || fileKey != file.fileKey()) {
+    List<Extent> current = state.scan(Extent.from(namespace, inode, start), extents.size());
+    if (!current.equals(extents) || fileKey != file.fileKey()) {
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
     }
-    requireSameBytes(start, end);
-    new ChunkCommitter(state, session, namespace, fileKey, bornNanos(state))
-        .take(chunk, file.size());
-    new FileContent(state, file, nowNanos).cut(start, end);
+    requireSameRange(start, end);
+    new ChunkCommitter(state, session, namespace, fileKey, commitTimeNanos(state))
+        .commit(chunk, file.size());
+    new FileContent(state, file, nowNanos).removeRange(start, end);
     state.put(new Extent(namespace, inode, start, chunk.chunk(), 0, chunk.length()));
-    state.put(file.relaid());
+    state.put(file.withNextLayout());
     return Outcome.done(inode.value());
   }
 
   /// Erasure-coded data keeps its age, so that it is erasure-coded again promptly. Otherwise a
   /// transcode would leave the whole namespace replicated at once.
-  private long bornNanos(Overlay state) {
+  private long commitTimeNanos(Overlay state) {
     long youngest = 0;
     for (Extent extent : extents) {
-      Chunk former = state.get(Chunk.key(extent.chunk())).orElseThrow();
-      if (former.coded().isEmpty()) {
+      Chunk replaced = state.get(Chunk.key(extent.chunk())).orElseThrow();
+      if (replaced.shardSet().isEmpty()) {
         return nowNanos;
       }
-      youngest = Math.max(youngest, former.bornMillis());
+      youngest = Math.max(youngest, replaced.committedAtMillis());
     }
     return TimeUnit.MILLISECONDS.toNanos(youngest);
   }
 
   /// Checks that the chunk covers exactly the extents and that there are no holes between them.
-  private void requireSameBytes(long start, long end) throws RejectedException {
-    if (!chunk.jumps().isEmpty()) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "A compacted chunk must not have extent mappings");
+  private void requireSameRange(long start, long end) throws RejectedException {
+    if (!chunk.mappings().isEmpty()) {
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT, "A compacted chunk must not have extent mappings");
     }
     long bytes = extents.stream().mapToLong(Extent::length).sum();
     if (bytes != end - start || chunk.offset() != start || chunk.length() != bytes) {

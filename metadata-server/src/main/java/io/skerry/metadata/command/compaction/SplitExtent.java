@@ -11,23 +11,23 @@ import java.util.Optional;
 /// if the extent has changed in the meantime.
 public record SplitExtent(Extent extent, int maxBytes) implements Command {
   @Override
-  public Outcome decide(Overlay state) {
+  public Outcome execute(Overlay state) {
     Optional<Inode> file =
-        state.get(Inode.key(extent.namespace(), extent.inode())).filter(Inode::usable);
+        state.get(Inode.key(extent.namespace(), extent.inode())).filter(Inode::isAccessibleById);
     if (file.isEmpty() || state.get(extent.key()).filter(extent::equals).isEmpty()) {
       return Outcome.done(0L);
     }
-    for (int at = 0; at < extent.length(); at += maxBytes) {
+    for (int position = 0; position < extent.length(); position += maxBytes) {
       state.put(
           new Extent(
               extent.namespace(),
               extent.inode(),
-              extent.offset() + at,
+              extent.offset() + position,
               extent.chunk(),
-              extent.chunkOffset() + at,
-              Math.min(maxBytes, extent.length() - at)));
+              extent.chunkOffset() + position,
+              Math.min(maxBytes, extent.length() - position)));
     }
-    state.put(file.get().relaid());
+    state.put(file.get().withNextLayout());
     return Outcome.done(1L);
   }
 }

@@ -19,15 +19,15 @@ import java.util.Optional;
 ///
 /// @param memberships the node IDs of each stripe
 /// @param constraint if present, each placement group is constrained to its node's site
-public record AddStripes(List<List<Integer>> memberships, Optional<SiteErasureCoding> bound)
+public record AddStripes(List<List<Integer>> memberships, Optional<SiteErasureCoding> constraint)
     implements Command {
   public AddStripes {
     memberships = memberships.stream().map(List::copyOf).toList();
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    if (bound.isPresent() && SiteRules.givenUp(state, bound.get().sites())) {
+  public Outcome execute(Overlay state) throws RejectedException {
+    if (constraint.isPresent() && SiteRules.isUnused(state, constraint.get().sites())) {
       return Outcome.done();
     }
     List<Long> ids = new ArrayList<>();
@@ -38,7 +38,10 @@ public record AddStripes(List<List<Integer>> memberships, Optional<SiteErasureCo
         int id = (int) state.next(Counter.Kind.PLACEMENT_GROUP, 0);
         stripe = stripe == 0 ? id : stripe;
         PlacementGroup group = new PlacementGroup(id, 1, List.of(node)).in(stripe);
-        state.put(bound.map(it -> group.at(SiteRules.siteOf(state, node), it)).orElse(group));
+        state.put(
+            constraint
+                .map(it -> group.constrainedTo(SiteRules.siteOf(state, node), it))
+                .orElse(group));
         ids.add((long) id);
       }
     }

@@ -13,11 +13,11 @@ import java.util.List;
 /// Allocates the IDs for one chunk's shards, each on a different node. Outcome: consecutive chunk
 /// IDs.
 public record AllocateStripe(
-    Caller caller, int namespace, ErasureScheme coding, AllocationRequest demand)
+    Caller caller, int namespace, ErasureScheme scheme, AllocationRequest request)
     implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     return new Outcome.Done(
-        List.of(), new ChunkAllocation(state, caller).allocateStripe(namespace, coding, demand));
+        List.of(), new ChunkAllocation(state, caller).allocateStripe(namespace, scheme, request));
   }
 }

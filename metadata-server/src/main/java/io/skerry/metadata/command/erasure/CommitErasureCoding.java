@@ -35,53 +35,54 @@ public record CommitErasureCoding(
     Caller caller,
     long session,
     ChunkId chunk,
-    ErasureScheme coding,
+    ErasureScheme scheme,
     List<ChunkReceipt> receipts,
     long replicasUntilMillis)
     implements Command {
   /// Each shard is stored on one node.
-  private static final Namespace.Policy ALONE = new Namespace.Policy(1, 1, 0, 0);
+  private static final Namespace.Policy SINGLE_REPLICA = new Namespace.Policy(1, 1, 0, 0);
 
   public CommitErasureCoding {
     receipts = List.copyOf(receipts);
   }
 
   /// Returns whether the chunk is live, replicated and not yet erasure-coded.
-  public static boolean codable(Chunk chunk) {
+  public static boolean isEligible(Chunk chunk) {
     return chunk.liveBytes() > 0
-        && !chunk.placeless()
-        && chunk.coded().isEmpty()
+        && !chunk.hasNoReplicas()
+        && chunk.shardSet().isEmpty()
         && chunk.partOf().isEmpty();
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
-    Chunk whole =
+    Chunk parent =
         state
             .get(Chunk.key(chunk))
-            .filter(CommitErasureCoding::codable)
+            .filter(CommitErasureCoding::isEligible)
             .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
     requireStripe();
     int blockBytes =
-        state.get(Namespace.key(whole.namespace())).orElseThrow().policy().blockBytes();
-    int blocks = BlockLayout.blocks(whole.length(), blockBytes);
+        state.get(Namespace.key(parent.namespace())).orElseThrow().policy().blockBytes();
+    int blocks = BlockLayout.blocks(parent.length(), blockBytes);
     for (int i = 0; i < receipts.size(); i++) {
-      take(state, whole, receipts.get(i), coding.shardBytes(blocks, blockBytes, i));
+      commitShard(state, parent, receipts.get(i), scheme.shardBytes(blocks, blockBytes, i));
     }
-    Optional<BackupPins> holds = state.get(BackupPins.only()).filter(row -> row.covers(whole.id()));
-    long backup = holds.map(BackupPins::newest).orElse(0L);
-    Chunk.Coded coded = new Chunk.Coded(coding, receipts.get(0).chunk(), backup);
-    state.put(whole.withShards(coded, /* keepReplicas= */ backup != 0));
-    state.add(Counter.Kind.CODED_BYTES, whole.namespace(), whole.length());
+    Optional<BackupPins> pins =
+        state.get(BackupPins.singletonKey()).filter(row -> row.covers(parent.id()));
+    long backup = pins.map(BackupPins::newest).orElse(0L);
+    Chunk.ShardSet shardSet = new Chunk.ShardSet(scheme, receipts.get(0).chunk(), backup);
+    state.put(parent.withShards(shardSet, /* keepReplicas= */ backup != 0));
+    state.add(Counter.Kind.ERASURE_CODED_BYTES, parent.namespace(), parent.length());
     if (backup == 0) {
-      GarbageRows.discard(state, whole, replicasUntilMillis);
+      GarbageRows.discard(state, parent, replicasUntilMillis);
     }
     return Outcome.done(backup == 0 ? 1L : 0L);
   }
 
   private void requireStripe() throws RejectedException {
-    boolean stripe = receipts.size() == coding.shards();
+    boolean stripe = receipts.size() == scheme.shards();
     for (int i = 1; stripe && i < receipts.size(); i++) {
       ChunkId before = receipts.get(i - 1).chunk();
       stripe = receipts.get(i).chunk().equals(new ChunkId(before.high(), before.low() + 1));
@@ -89,24 +90,24 @@ public record CommitErasureCoding(
     long nodes = receipts.stream().map(ChunkReceipt::node).distinct().count();
     if (!stripe || nodes != receipts.size()) {
       throw new RejectedException(
-          ErrorCode.NOT_ENOUGH_COPIES,
+          ErrorCode.NOT_ENOUGH_REPLICAS,
           "Chunk %s: got %d receipts from %d nodes, but %s needs one per shard, each from a different node"
-              .formatted(chunk, receipts.size(), nodes, coding));
+              .formatted(chunk, receipts.size(), nodes, scheme));
     }
   }
 
-  private void take(Overlay state, Chunk whole, ChunkReceipt receipt, int length)
+  private void commitShard(Overlay state, Chunk parent, ChunkReceipt receipt, int length)
       throws RejectedException {
     Allocation allocation =
         state
             .get(Allocation.key(session, receipt.chunk()))
-            .filter(row -> row.namespace() == whole.namespace() && row.isChunk())
+            .filter(row -> row.namespace() == parent.namespace() && row.isChunk())
             .orElseThrow(() -> ChunkCommitter.notAllocated(receipt.chunk()));
-    long incarnation = state.get(ClusterIdentity.only()).orElseThrow().incarnation();
-    WriteQuorumCheck.Verified kept =
-        new WriteQuorumCheck(state, incarnation, ALONE)
+    long incarnation = state.get(ClusterIdentity.singletonKey()).orElseThrow().incarnation();
+    WriteQuorumCheck.Verified verified =
+        new WriteQuorumCheck(state, incarnation, SINGLE_REPLICA)
             .verify(allocation, new NewChunk(0, receipt.chunk(), length, List.of(receipt)));
-    if (kept.group().closed() || !kept.missing().isEmpty()) {
+    if (verified.group().closed() || !verified.missing().isEmpty()) {
       // If the membership is changing, a retry is cheaper than tracking the missing shard.
       throw new RejectedException(ErrorCode.STALE_EPOCH, "The stripe has changed");
     }
@@ -114,15 +115,15 @@ public record CommitErasureCoding(
     state.put(
         new Chunk(
             receipt.chunk(),
-            whole.namespace(),
-            kept.group().id(),
-            kept.group().epoch(),
+            parent.namespace(),
+            verified.group().id(),
+            verified.group().epoch(),
             0,
             length,
-            kept.checksum(),
+            verified.checksum(),
             1,
-            whole.bornMillis(),
+            parent.committedAtMillis(),
             Optional.empty(),
-            Optional.of(whole.id())));
+            Optional.of(parent.id())));
   }
 }

@@ -25,22 +25,22 @@ public record DropReplicas(long notBeforeMillis, List<ChunkId> chunks) implement
 
   /// Returns whether the chunk has replicas that no backup needs and all its shards are available
   /// (P6).
-  public static boolean due(StateReader state, Chunk chunk) {
-    if (chunk.coded().isEmpty() || chunk.placeless()) {
+  public static boolean isDue(StateReader state, Chunk chunk) {
+    if (chunk.shardSet().isEmpty() || chunk.hasNoReplicas()) {
       return false;
     }
-    RetainedChunk replicas = new RetainedChunk(chunk.coded().get().backup(), chunk.id());
-    return !state.get(BackupPins.only()).orElse(BackupPins.NONE).need(replicas)
-        && ErasureCodedChunks.whole(state, chunk);
+    RetainedChunk replicas = new RetainedChunk(chunk.shardSet().get().backup(), chunk.id());
+    return !state.get(BackupPins.singletonKey()).orElse(BackupPins.NONE).retains(replicas)
+        && ErasureCodedChunks.allShardsAvailable(state, chunk);
   }
 
   @Override
-  public Outcome decide(Overlay state) {
+  public Outcome execute(Overlay state) {
     long dropped = 0;
     for (ChunkId id : chunks.subList(0, Math.min(chunks.size(), MAX_CHUNKS))) {
-      Optional<Chunk> chunk = state.get(Chunk.key(id)).filter(row -> due(state, row));
+      Optional<Chunk> chunk = state.get(Chunk.key(id)).filter(row -> isDue(state, row));
       if (chunk.isPresent()) {
-        state.put(chunk.get().withShards(chunk.get().coded().get(), /* keepReplicas= */ false));
+        state.put(chunk.get().withShards(chunk.get().shardSet().get(), /* keepReplicas= */ false));
         GarbageRows.discard(state, chunk.get(), notBeforeMillis);
         dropped++;
       }

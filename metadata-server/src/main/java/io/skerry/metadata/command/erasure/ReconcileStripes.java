@@ -11,12 +11,12 @@ import io.skerry.metadata.state.RejectedException;
 import java.util.List;
 
 /// Closes stripes whose scheme no namespace uses, and reopens those that are in use again (ADR
-/// 0144).
+/// 0019).
 public record ReconcileStripes() implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     List<PlacementGroup> changed =
-        Stripes.reviewed(
+        Stripes.reconcile(
             state.scan(PlacementGroup.all(), Integer.MAX_VALUE),
             state.scan(Namespace.all(), Integer.MAX_VALUE));
     changed.forEach(state::put);

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Removes closed, empty stripes (ADR 0144). Skips a stripe that has changed since it was found
+/// Removes closed, empty stripes (ADR 0019). Skips a stripe that has changed since it was found
 /// empty, because it may have been reopened. Outcome: the IDs of the removed stripes.
 ///
 /// @param stripes the placement groups of each stripe, as every data group had imported them before
@@ -20,12 +20,12 @@ public record RemoveStripes(List<List<PlacementGroup>> stripes) implements Comma
   }
 
   @Override
-  public Outcome decide(Overlay state) {
+  public Outcome execute(Overlay state) {
     List<Long> ids = new ArrayList<>();
     for (List<PlacementGroup> stripe : stripes) {
       if (stripe.stream()
           .allMatch(it -> it.closed() && state.get(it.key()).equals(Optional.of(it)))) {
-        stripe.forEach(group -> state.put(group.asDissolved()));
+        stripe.forEach(group -> state.put(group.asTombstone()));
         ids.add((long) stripe.getFirst().stripe());
       }
     }

@@ -13,20 +13,21 @@ import io.skerry.proto.types.ErrorCode;
 /// bytes to rewrite.
 public record StartTranscode(Caller caller, Transcode transcode) implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    if (!transcode.present(state)) {
+    if (!transcode.isCurrent(state)) {
       // Under the old scheme there would be nothing to do, and the transcode would silently
       // complete.
       throw new RejectedException(
-          ErrorCode.RETRY, "the namespace's metadata group has not received the new erasure scheme yet");
+          ErrorCode.RETRY,
+          "the namespace's metadata group has not received the new erasure scheme yet");
     }
-    long coded =
+    long erasureCodedBytes =
         state
-            .get(Counter.key(Counter.Kind.CODED_BYTES, transcode.namespace()))
-            .map(Counter::last)
+            .get(Counter.key(Counter.Kind.ERASURE_CODED_BYTES, transcode.namespace()))
+            .map(Counter::value)
             .orElse(0L);
-    transcode.leave(state, coded);
-    return Outcome.done(coded);
+    transcode.setBytesLeft(state, erasureCodedBytes);
+    return Outcome.done(erasureCodedBytes);
   }
 }

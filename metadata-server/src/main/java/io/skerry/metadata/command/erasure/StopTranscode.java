@@ -11,11 +11,11 @@ import io.skerry.metadata.state.RejectedException;
 /// the last count.
 public record StopTranscode(Caller caller, Transcode transcode) implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     long left = transcode.bytesLeft(state);
     if (left != 0) {
-      transcode.leave(state, 0);
+      transcode.setBytesLeft(state, 0);
     }
     return Outcome.done(left);
   }

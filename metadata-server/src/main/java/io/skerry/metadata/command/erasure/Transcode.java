@@ -11,49 +11,52 @@ import java.util.List;
 import java.util.Optional;
 
 /// A task that rewrites a namespace's erasure-coded data whose scheme differs from the current
-/// policy (ADR 0145).
+/// policy (ADR 0019).
 ///
 /// @param targetScheme empty to convert to replicas
-public record Transcode(int namespace, Optional<ErasureScheme> wanted) {
+public record Transcode(int namespace, Optional<ErasureScheme> targetScheme) {
   /// Returns a transcode to the namespace's current scheme.
   public static Transcode of(Namespace namespace) {
     return new Transcode(
-        namespace.id(), namespace.policy().coding().map(Namespace.CodingRule::coding));
+        namespace.id(), namespace.policy().erasureRule().map(Namespace.ErasureRule::scheme));
   }
 
   /// Returns the metadata group's running transcodes, ordered by namespace.
   public static List<Transcode> all(StateReader state) {
-    return state.scan(Counter.of(Counter.Kind.RECODING), Integer.MAX_VALUE).stream()
+    return state.scan(Counter.of(Counter.Kind.TRANSCODE_REMAINING), Integer.MAX_VALUE).stream()
         .map(row -> of(state.get(Namespace.key(row.scope())).orElseThrow()))
         .toList();
   }
 
   /// Returns the bytes left at the last count, or 0 if the transcode is not running.
   public long bytesLeft(StateReader state) {
-    return state.get(Counter.key(Counter.Kind.RECODING, namespace)).map(Counter::last).orElse(0L);
+    return state
+        .get(Counter.key(Counter.Kind.TRANSCODE_REMAINING, namespace))
+        .map(Counter::value)
+        .orElse(0L);
   }
 
   /// Returns whether a chunk must be rewritten. Workers cannot rewrite chunks that only a backup
   /// references or whose key is destroyed.
   public boolean replaces(StateReader state, Chunk chunk) {
     return chunk.namespace() == namespace
-        && chunk.coded().isPresent()
-        && !chunk.coded().map(Chunk.Coded::coding).equals(wanted)
+        && chunk.shardSet().isPresent()
+        && !chunk.shardSet().map(Chunk.ShardSet::scheme).equals(targetScheme)
         && chunk.liveBytes() > 0
-        && !FileKeys.lost(state, namespace, chunk.fileKey());
+        && !FileKeys.isDestroyed(state, namespace, chunk.fileKey());
   }
 
   /// Returns whether the target scheme matches the namespace's policy in this state.
-  boolean present(StateReader state) {
+  boolean isCurrent(StateReader state) {
     return state.get(Namespace.key(namespace)).map(Transcode::of).filter(this::equals).isPresent();
   }
 
   /// @param bytes 0 ends the transcode
-  void leave(Overlay state, long bytes) {
+  void setBytesLeft(Overlay state, long bytes) {
     if (bytes == 0) {
-      state.delete(Counter.key(Counter.Kind.RECODING, namespace));
+      state.delete(Counter.key(Counter.Kind.TRANSCODE_REMAINING, namespace));
     } else {
-      state.put(new Counter(Counter.Kind.RECODING, namespace, bytes));
+      state.put(new Counter(Counter.Kind.TRANSCODE_REMAINING, namespace, bytes));
     }
   }
 }

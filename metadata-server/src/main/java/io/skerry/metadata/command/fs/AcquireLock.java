@@ -17,19 +17,19 @@ import io.skerry.proto.types.ErrorCode;
 /// Acquires a lock unless another owner holds a conflicting one. Atomically replaces the owner's
 /// existing locks in the range, so reacquiring succeeds. Outcome: inode ID, fence, the session's
 /// fencing token.
-public record AcquireLock(Caller caller, FileTarget target, LockRequest wish)
+public record AcquireLock(Caller caller, FileTarget target, LockRequest request)
     implements NamespaceCommand {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    ChunkAllocation.requireSession(state, caller, wish.owner().session());
+  public Outcome execute(Overlay state) throws RejectedException {
+    ChunkAllocation.requireSession(state, caller, request.owner().session());
     Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).resolve(target));
-    FileLocks.requireRight(state, caller, target, file, wish);
+    FileLocks.requirePermission(state, caller, target, file, request);
     FileLocks locks = new FileLocks(state, file.namespace(), file.id());
-    if (!locks.against(wish).isEmpty()) {
+    if (!locks.conflicts(request).isEmpty()) {
       throw new RejectedException(ErrorCode.LOCKED);
     }
     long fence = state.next(Counter.Kind.FENCE, 0);
-    long holding = locks.grant(state, wish, fence);
-    return Outcome.done(file.id().value(), fence, holding);
+    long fencingToken = locks.grant(state, request, fence);
+    return Outcome.done(file.id().value(), fence, fencingToken);
   }
 }

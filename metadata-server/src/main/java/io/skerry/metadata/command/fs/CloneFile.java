@@ -31,21 +31,21 @@ public record CloneFile(
     WrappedKey wrappedKey)
     implements NamespaceCommand {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     if (source.namespace() != target.namespace()) {
       throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
     }
     PathWalk walk = new PathWalk(state, caller);
     Inode original = FileTypeChecks.requireRegular(walk.resolveToRead(source));
     Permissions.require(state, caller, original, Permissions.READ);
-    PathWalk.Place place = walk.place(target, ErrorCode.ALREADY_EXISTS);
+    PathWalk.Slot slot = walk.resolveSlot(target, ErrorCode.ALREADY_EXISTS);
     int namespace = target.namespace();
     long key = state.next(Counter.Kind.FILE_KEY, namespace);
     FileKeys.add(state, namespace, key, wrappedKey);
-    Inodes.Birth birth = new Inodes.Birth(FileType.REGULAR, mode, "", key, 0);
-    Inode made = new Inodes(state, nowNanos).create(caller, place, birth);
-    var _ = new FileContent(state, original, nowNanos).share(made);
-    Inode clone = made.withContent(original.size(), nowNanos, nowNanos);
+    Inodes.Spec spec = new Inodes.Spec(FileType.REGULAR, mode, "", key, 0);
+    Inode created = new Inodes(state, nowNanos).create(caller, slot, spec);
+    var _ = new FileContent(state, original, nowNanos).cloneInto(created);
+    Inode clone = created.withContent(original.size(), nowNanos, nowNanos);
     state.put(clone);
     return Outcome.done(clone.id().value(), clone.version(), key);
   }

@@ -30,7 +30,7 @@ public record CloneRange(
     long session)
     implements NamespaceCommand {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     if (source.namespace() != target.namespace()) {
       throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
     }
@@ -40,9 +40,9 @@ public record CloneRange(
     Inode file = FileTypeChecks.requireRegular(walk.resolve(target));
     new WritePermission(caller, target, session).require(state, file);
     requireRange(original, file);
-    new FileContent(state, file, nowNanos).cut(targetOffset, targetOffset + length);
+    new FileContent(state, file, nowNanos).removeRange(targetOffset, targetOffset + length);
     new FileContent(state, original, nowNanos)
-        .share(offset, offset + length, file, targetOffset - offset);
+        .cloneInto(offset, offset + length, file, targetOffset - offset);
     Inode written =
         file.withOwnership(Permissions.afterWrite(caller, file.ownership()))
             .withContent(Math.max(file.size(), targetOffset + length), nowNanos, nowNanos);
@@ -54,7 +54,12 @@ public record CloneRange(
     if (offset < 0 || length <= 0 || length > original.size() - offset) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "The source has " + original.size() + " bytes; cannot clone " + length + " bytes at offset " + offset);
+          "The source has "
+              + original.size()
+              + " bytes; cannot clone "
+              + length
+              + " bytes at offset "
+              + offset);
     }
     if (targetOffset < 0 || targetOffset > CommitFile.MAX_FILE_BYTES - length) {
       throw new RejectedException(ErrorCode.FILE_TOO_LARGE);

@@ -29,21 +29,21 @@ public record CloneTree(
     Supplier<WrappedKey> keys)
     implements NamespaceCommand {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     if (source.namespace() != target.namespace()) {
       throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
     }
     PathWalk walk = new PathWalk(state, caller);
     Inode original = walk.resolve(source);
-    if (!original.directory()) {
+    if (!original.isDirectory()) {
       throw new RejectedException(ErrorCode.NOT_A_DIRECTORY);
     }
-    PathWalk.Place place = walk.place(target, ErrorCode.ALREADY_EXISTS);
-    if (walk.isSameOrAbove(original, place.directory())) {
+    PathWalk.Slot slot = walk.resolveSlot(target, ErrorCode.ALREADY_EXISTS);
+    if (walk.isSameOrAncestor(original, slot.directory())) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT, "A directory cannot be cloned into itself");
     }
-    new Inodes(state, nowNanos).requireFree(caller, place);
-    return new TreeCopy(state, this).copy(original, place);
+    new Inodes(state, nowNanos).requireCreatable(caller, slot);
+    return new TreeCopy(state, this).copy(original, slot);
   }
 }

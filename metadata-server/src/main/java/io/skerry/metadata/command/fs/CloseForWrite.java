@@ -11,7 +11,7 @@ import java.util.List;
 
 /// Closes write handles on other users' files, which need not exist any more. The session loses
 /// write access with the last close. Opens are counted, so a close may arrive after the file was
-/// reopened (ADR 0095).
+/// reopened (ADR 0007).
 ///
 /// @param inodes one element per open to close
 public record CloseForWrite(Caller caller, long session, int namespace, List<InodeId> inodes)
@@ -21,15 +21,15 @@ public record CloseForWrite(Caller caller, long session, int namespace, List<Ino
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
     for (InodeId inode : inodes) {
       Allocation handle = Allocation.handle(session, namespace, inode);
-      int opens = state.get(handle.key()).map(Allocation::opens).orElse(0);
+      int opens = state.get(handle.key()).map(Allocation::openCount).orElse(0);
       if (opens == 1) {
         state.delete(handle.key());
       } else if (opens > 1) {
-        state.put(handle.withOpens(opens - 1));
+        state.put(handle.withOpenCount(opens - 1));
       }
     }
     return new Outcome.Done(List.of(), List.of());

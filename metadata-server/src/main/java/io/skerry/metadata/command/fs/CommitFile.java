@@ -35,8 +35,8 @@ public record CommitFile(
     InodeId inode,
     long fileKey,
     List<NewChunk> chunks,
-    Where where,
-    Given given,
+    WriteMode writeMode,
+    Attributes attributes,
     long ifVersion)
     implements NamespaceCommand {
   /// Maximum file size: 1 EiB.
@@ -46,21 +46,21 @@ public record CommitFile(
   public static final int MAX_CHUNKS = 2_048;
 
   /// How new chunks combine with the existing data.
-  public enum Where {
+  public enum WriteMode {
     /// The chunks overwrite the ranges that they overlap.
-    OVER,
+    OVERWRITE,
     /// The chunks replace the entire file.
-    INSTEAD,
+    REPLACE,
     /// Offsets are relative to the current end of the file, so concurrent appends never overlap.
-    APPENDED
+    APPEND
   }
 
   /// Attributes to set with a commit.
   ///
   /// @param atimeNanos 0 leaves it unchanged
   /// @param mtimeNanos 0 uses the time of the write
-  public record Given(OptionalInt mode, long atimeNanos, long mtimeNanos) {
-    public static final Given NONE = new Given(OptionalInt.empty(), 0, 0);
+  public record Attributes(OptionalInt mode, long atimeNanos, long mtimeNanos) {
+    public static final Attributes NONE = new Attributes(OptionalInt.empty(), 0, 0);
   }
 
   public CommitFile {
@@ -68,32 +68,32 @@ public record CommitFile(
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
     Inode file =
         state
             .get(Inode.key(namespace, inode))
-            .filter(Inode::usable)
+            .filter(Inode::isAccessibleById)
             .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
     FileTypeChecks.requireRegular(file);
     requireWriter(state, file);
     if (ifVersion != 0 && ifVersion != file.version()) {
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
     }
-    long base = where == Where.APPENDED ? file.size() : 0;
-    List<Extent> sorted = sorted(state, file, base);
+    long base = writeMode == WriteMode.APPEND ? file.size() : 0;
+    List<Extent> sorted = sortedExtents(state, file, base);
     FileContent content = new FileContent(state, file, nowNanos);
-    if (where == Where.INSTEAD) {
-      content.cut(0, Long.MAX_VALUE);
+    if (writeMode == WriteMode.REPLACE) {
+      content.removeRange(0, Long.MAX_VALUE);
     }
     Inode committed = committed(file, sorted);
-    ChunkCommitter intake = new ChunkCommitter(state, session, namespace, fileKey, nowNanos);
+    ChunkCommitter committer = new ChunkCommitter(state, session, namespace, fileKey, nowNanos);
     for (NewChunk chunk : chunks) {
-      intake.take(chunk, committed.size());
+      committer.commit(chunk, committed.size());
     }
     for (Extent extent : sorted) {
-      if (where != Where.INSTEAD) {
-        content.cover(extent.offset(), extent.end());
+      if (writeMode != WriteMode.REPLACE) {
+        content.overwriteRange(extent.offset(), extent.end());
       }
       state.put(extent);
     }
@@ -105,7 +105,7 @@ public record CommitFile(
   /// file.
   private void requireWriter(Overlay state, Inode file) throws RejectedException {
     Allocation handle = Allocation.handle(session, namespace, inode);
-    if (!Permissions.ownerOrSuperuser(caller, file) && state.get(handle.key()).isEmpty()) {
+    if (!Permissions.isOwnerOrSuperuser(caller, file) && state.get(handle.key()).isEmpty()) {
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED,
           "The session has not opened the file for writing, or the file's owner has changed since");
@@ -113,15 +113,16 @@ public record CommitFile(
   }
 
   /// Validates the new chunks and returns their extents, sorted by offset.
-  private List<Extent> sorted(Overlay state, Inode file, long base) throws RejectedException {
-    long count = chunks.stream().mapToLong(chunk -> 1L + chunk.jumps().size()).sum();
+  private List<Extent> sortedExtents(Overlay state, Inode file, long base)
+      throws RejectedException {
+    long count = chunks.stream().mapToLong(chunk -> 1L + chunk.mappings().size()).sum();
     if (count > MAX_CHUNKS) {
       throw invalid(count + " chunks and extent mappings exceed the limit of " + MAX_CHUNKS);
     }
     if (!chunks.isEmpty() && fileKey != file.fileKey()) {
       throw invalid("File key " + fileKey + " is not the file's current key");
     }
-    if (!chunks.isEmpty() && FileKeys.lost(state, namespace, fileKey)) {
+    if (!chunks.isEmpty() && FileKeys.isDestroyed(state, namespace, fileKey)) {
       throw new RejectedException(ErrorCode.KEY_DESTROYED); // the data would be unreadable
     }
     List<Extent> extents = new ArrayList<>();
@@ -132,16 +133,17 @@ public record CommitFile(
       extents.addAll(chunk.extents(namespace, inode));
     }
     extents.sort(Comparator.comparingLong(Extent::offset));
-    requireSideBySide(extents, base);
-    extents.replaceAll(extent -> FileContent.at(extent, file, base + extent.offset()));
+    requireDisjoint(extents, base);
+    extents.replaceAll(extent -> FileContent.relocate(extent, file, base + extent.offset()));
     return extents;
   }
 
-  private static void requireSideBySide(List<Extent> sorted, long base) throws RejectedException {
+  private static void requireDisjoint(List<Extent> sorted, long base) throws RejectedException {
     long end = 0;
     for (Extent extent : sorted) {
       if (extent.length() < 1) {
-        throw invalid("The extent mappings of chunk " + extent.chunk() + " are out of order or out of range");
+        throw invalid(
+            "The extent mappings of chunk " + extent.chunk() + " are out of order or out of range");
       }
       if (extent.offset() < end) {
         throw invalid("Chunks overlap at offset " + extent.offset());
@@ -154,34 +156,38 @@ public record CommitFile(
   }
 
   private Inode committed(Inode file, List<Extent> sorted) {
-    Inode changed = sorted.isEmpty() && where != Where.INSTEAD ? file : written(file, sorted);
-    boolean gets = !given.equals(Given.NONE) && Permissions.ownerOrSuperuser(caller, file);
-    return gets ? FileKeys.guarded(changed, withGiven(changed)) : changed;
+    Inode changed =
+        sorted.isEmpty() && writeMode != WriteMode.REPLACE ? file : written(file, sorted);
+    boolean setsAttributes =
+        !attributes.equals(Attributes.NONE) && Permissions.isOwnerOrSuperuser(caller, file);
+    return setsAttributes
+        ? FileKeys.markExposedIfRestricted(changed, withAttributes(changed))
+        : changed;
   }
 
   private Inode written(Inode file, List<Extent> sorted) {
     long end = sorted.isEmpty() ? 0 : sorted.getLast().end();
-    long size = where == Where.INSTEAD ? end : Math.max(file.size(), end);
+    long size = writeMode == WriteMode.REPLACE ? end : Math.max(file.size(), end);
     // The first write does not count as an append: readers of an empty version need nothing more,
     // and most files are written only once.
     boolean appended =
-        where != Where.INSTEAD && file.size() > 0 && sorted.get(0).offset() >= file.size();
+        writeMode != WriteMode.REPLACE && file.size() > 0 && sorted.get(0).offset() >= file.size();
     return (appended
             ? file.withAppended(size, nowNanos)
             : file.withContent(size, nowNanos, nowNanos))
         .withOwnership(Permissions.afterWrite(caller, file.ownership()));
   }
 
-  private Inode withGiven(Inode file) {
-    Inode.Ownership owned = file.ownership();
+  private Inode withAttributes(Inode file) {
+    Inode.Ownership ownership = file.ownership();
     int mode =
-        given.mode().isPresent()
-            ? Permissions.granted(caller, given.mode().getAsInt(), owned.gid())
-            : owned.mode();
+        attributes.mode().isPresent()
+            ? Permissions.modeForChmod(caller, attributes.mode().getAsInt(), ownership.gid())
+            : ownership.mode();
     Inode.Times times = file.times();
-    long atime = given.atimeNanos() != 0 ? given.atimeNanos() : times.atimeNanos();
-    long mtime = given.mtimeNanos() != 0 ? given.mtimeNanos() : times.mtimeNanos();
-    return file.withOwnership(new Inode.Ownership(owned.uid(), owned.gid(), mode))
+    long atime = attributes.atimeNanos() != 0 ? attributes.atimeNanos() : times.atimeNanos();
+    long mtime = attributes.mtimeNanos() != 0 ? attributes.mtimeNanos() : times.mtimeNanos();
+    return file.withOwnership(new Inode.Ownership(ownership.uid(), ownership.gid(), mode))
         .withTimes(new Inode.Times(atime, mtime, nowNanos));
   }
 

@@ -31,10 +31,11 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     if (sources.isEmpty() || sources.size() > MAX_SOURCES) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "Between 1 and " + MAX_SOURCES + " source files are required");
+          ErrorCode.INVALID_ARGUMENT,
+          "Between 1 and " + MAX_SOURCES + " source files are required");
     }
     PathWalk walk = new PathWalk(state, caller);
     Inode file = FileTypeChecks.requireRegular(walk.resolve(target));
@@ -44,9 +45,10 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
     for (FileTarget source : sources) {
       if (walk.steps() > MAX_STEPS) {
         throw new RejectedException(
-            ErrorCode.INVALID_ARGUMENT, "The source paths have too many components in total; concatenate fewer files at once");
+            ErrorCode.INVALID_ARGUMENT,
+            "The source paths have too many components in total; concatenate fewer files at once");
       }
-      Inode moved = take(state, walk, source, file);
+      Inode moved = removeSource(state, walk, source, file);
       if (moved.size() > CommitFile.MAX_FILE_BYTES - end) {
         throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
       }
@@ -63,13 +65,13 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
   }
 
   /// Validates a source and removes its directory entry.
-  private Inode take(Overlay state, PathWalk walk, FileTarget source, Inode file)
+  private Inode removeSource(Overlay state, PathWalk walk, FileTarget source, Inode file)
       throws RejectedException {
     if (source.namespace() != target.namespace()) {
       throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
     }
-    PathWalk.Place place = walk.place(source, ErrorCode.INVALID_ARGUMENT);
-    Dentry entry = place.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
+    PathWalk.Slot slot = walk.resolveSlot(source, ErrorCode.INVALID_ARGUMENT);
+    Dentry entry = slot.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
     Inode moved = FileTypeChecks.requireRegular(walk.inode(entry));
     if (moved.id().equals(file.id())) {
       throw new RejectedException(
@@ -77,10 +79,11 @@ public record Concatenate(long nowNanos, Caller caller, FileTarget target, List<
     }
     if (moved.links() > 1) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "A file with multiple hard links cannot be a concatenation source");
+          ErrorCode.INVALID_ARGUMENT,
+          "A file with multiple hard links cannot be a concatenation source");
     }
     Permissions.require(state, caller, moved, Permissions.READ);
-    Permissions.requireRemovable(state, caller, place.directory(), moved);
+    Permissions.requireRemovable(state, caller, slot.directory(), moved);
     new Dentries(state, nowNanos).remove(entry, moved);
     return moved;
   }

@@ -24,59 +24,62 @@ import java.util.OptionalInt;
 
 /// Creates a regular file, either empty with a new key and allocated chunks, or with data that is
 /// already uploaded. Outcome: inode ID, file key ID; allocated chunks.
-public record CreateFile(long nowNanos, Caller caller, FileTarget target, Mode mode, Start start)
+public record CreateFile(
+    long nowNanos, Caller caller, FileTarget target, Mode mode, InitialData initialData)
     implements NamespaceCommand {
   /// The initial data of the file.
-  public sealed interface Start {}
+  public sealed interface InitialData {}
 
   /// An empty file.
   ///
   /// @param wrappedKey a new file key, wrapped by the namespace key
-  public record Empty(WrappedKey wrappedKey, AllocationRequest demand) implements Start {}
+  public record Empty(WrappedKey wrappedKey, AllocationRequest allocation) implements InitialData {}
 
   /// Chunks encrypted with a key that the session preallocated through `AllocateChunks`.
   ///
   /// @param mtimeNanos 0 uses the current time
   public record Content(long session, long fileKey, List<NewChunk> chunks, long mtimeNanos)
-      implements Start {
+      implements InitialData {
     public Content {
       chunks = List.copyOf(chunks);
     }
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    PathWalk.Place place =
-        new PathWalk(state, caller).placeFollowing(target, ErrorCode.IS_A_DIRECTORY);
-    return switch (start) {
-      case Empty empty -> empty(state, place, empty);
-      case Content content -> filled(state, place, content);
+  public Outcome execute(Overlay state) throws RejectedException {
+    PathWalk.Slot slot =
+        new PathWalk(state, caller).resolveSlotForCreate(target, ErrorCode.IS_A_DIRECTORY);
+    return switch (initialData) {
+      case Empty empty -> createEmpty(state, slot, empty);
+      case Content content -> createWithContent(state, slot, content);
     };
   }
 
-  private Outcome empty(Overlay state, PathWalk.Place place, Empty empty) throws RejectedException {
+  private Outcome createEmpty(Overlay state, PathWalk.Slot slot, Empty empty)
+      throws RejectedException {
     int namespace = target.namespace();
     long key = state.next(Counter.Kind.FILE_KEY, namespace);
     FileKeys.add(state, namespace, key, empty.wrappedKey());
-    Inode file = create(state, place, key);
-    state.holds().made(namespace, file.id(), empty.demand().session());
-    List<ChunkId> chunks = new ChunkAllocation(state, caller).allocate(namespace, empty.demand());
+    Inode file = create(state, slot, key);
+    state.leases().recordCreate(namespace, file.id(), empty.allocation().session());
+    List<ChunkId> chunks =
+        new ChunkAllocation(state, caller).allocate(namespace, empty.allocation());
     return new Outcome.Done(List.of(file.id().value(), key), chunks);
   }
 
-  private Outcome filled(Overlay state, PathWalk.Place place, Content content)
+  private Outcome createWithContent(Overlay state, PathWalk.Slot slot, Content content)
       throws RejectedException {
     int namespace = target.namespace();
     long session = content.session();
     long key = content.fileKey();
-    Inode file = create(state, place, key);
+    Inode file = create(state, slot, key);
     ChunkAllocation.requireSession(state, caller, session);
-    Allocation prepared = Allocation.fileKey(session, namespace, key);
-    if (state.get(prepared.key()).isEmpty()) {
+    Allocation preallocated = Allocation.fileKey(session, namespace, key);
+    if (state.get(preallocated.key()).isEmpty()) {
       throw new RejectedException(
           ErrorCode.NOT_ALLOCATED, "File key " + key + " is not allocated to this session");
     }
-    state.delete(prepared.key());
+    state.delete(preallocated.key());
     new CommitFile(
             nowNanos,
             caller,
@@ -85,15 +88,15 @@ public record CreateFile(long nowNanos, Caller caller, FileTarget target, Mode m
             file.id(),
             key,
             content.chunks(),
-            CommitFile.Where.OVER,
-            new CommitFile.Given(OptionalInt.empty(), 0, content.mtimeNanos()),
+            CommitFile.WriteMode.OVERWRITE,
+            new CommitFile.Attributes(OptionalInt.empty(), 0, content.mtimeNanos()),
             0)
-        .decide(state);
+        .execute(state);
     return Outcome.done(file.id().value(), key);
   }
 
-  private Inode create(Overlay state, PathWalk.Place place, long key) throws RejectedException {
+  private Inode create(Overlay state, PathWalk.Slot slot, long key) throws RejectedException {
     return new Inodes(state, nowNanos)
-        .create(caller, place, new Inodes.Birth(FileType.REGULAR, mode, "", key, 0));
+        .create(caller, slot, new Inodes.Spec(FileType.REGULAR, mode, "", key, 0));
   }
 }

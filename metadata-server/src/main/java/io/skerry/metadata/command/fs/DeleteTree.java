@@ -31,12 +31,12 @@ public record DeleteTree(
     long nowNanos,
     Caller caller,
     FileTarget target,
-    boolean forGood,
-    Optional<TreeDeleteCheck> inspected)
+    boolean skipTrash,
+    Optional<TreeDeleteCheck> priorCheck)
     implements NamespaceCommand {
   /// Creates a command without a prior permission check.
-  public DeleteTree(long nowNanos, Caller caller, FileTarget target, boolean forGood) {
-    this(nowNanos, caller, target, forGood, Optional.empty());
+  public DeleteTree(long nowNanos, Caller caller, FileTarget target, boolean skipTrash) {
+    this(nowNanos, caller, target, skipTrash, Optional.empty());
   }
 
   /// Creates a command that uses the trash if it is enabled.
@@ -45,85 +45,87 @@ public record DeleteTree(
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    Top top = top(state);
-    if (guarded(top.inode())) {
-      TreeDeleteCheck known = TreeDeleteCheck.of(state, top.inode(), inspected);
-      if (inspected.isPresent()) {
-        known = known.with(justChanged(state, top.inode()));
+  public Outcome execute(Overlay state) throws RejectedException {
+    TreeRoot root = resolveRoot(state);
+    if (needsCheck(root.inode())) {
+      TreeDeleteCheck check = TreeDeleteCheck.of(state, root.inode(), priorCheck);
+      if (priorCheck.isPresent()) {
+        check = check.withPending(uncommittedDirectories(state, root.inode()));
       }
-      if (!known.step(state, caller).finished(state)) {
-        throw new RejectedException(ErrorCode.RETRY, "permissions in the tree are still being checked");
+      if (!check.step(state, caller).isFinished(state)) {
+        throw new RejectedException(
+            ErrorCode.RETRY, "permissions in the tree are still being checked");
       }
     }
     Trash trash = new Trash(state, nowNanos);
     long number = 0;
-    if (forGood) {
-      trash.removeForGood(top.entry(), top.inode());
+    if (skipTrash) {
+      trash.removePermanently(root.entry(), root.inode());
     } else {
-      number = trash.remove(caller, top.entry(), top.inode());
+      number = trash.remove(caller, root.entry(), root.inode());
     }
-    return Outcome.done(top.inode().id().value(), number);
+    return Outcome.done(root.inode().id().value(), number);
   }
 
   /// Runs one step of the permission check outside the commit loop. Returns empty if the command
   /// can be submitted as it is.
   public Optional<Prepared> prepare(StateReader state) {
     try {
-      Inode top = top(state).inode();
-      if (!guarded(top)) {
+      Inode root = resolveRoot(state).inode();
+      if (!needsCheck(root)) {
         return Optional.empty();
       }
-      TreeDeleteCheck next = TreeDeleteCheck.of(state, top, inspected).step(state, caller);
-      boolean finished = next.finished(state);
-      return finished && inspected.isEmpty()
+      TreeDeleteCheck next = TreeDeleteCheck.of(state, root, priorCheck).step(state, caller);
+      boolean finished = next.isFinished(state);
+      return finished && priorCheck.isEmpty()
           ? Optional.empty()
           : Optional.of(new Prepared(next, finished));
     } catch (RejectedException e) {
       // let the command report it: this may be a retry of a successful delete (P8)
-      return Optional.empty(); 
+      return Optional.empty();
     }
   }
 
   /// The result of one {@link #prepare} step.
-  public record Prepared(TreeDeleteCheck inspected, boolean finished) {}
+  public record Prepared(TreeDeleteCheck priorCheck, boolean finished) {}
 
-  private record Top(Dentry entry, Inode inode) {}
+  private record TreeRoot(Dentry entry, Inode inode) {}
 
-  private Top top(StateReader state) throws RejectedException {
+  private TreeRoot resolveRoot(StateReader state) throws RejectedException {
     PathWalk walk = new PathWalk(state, caller);
-    PathWalk.Place place = walk.place(target, ErrorCode.INVALID_ARGUMENT);
-    Dentry entry = place.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
+    PathWalk.Slot slot = walk.resolveSlot(target, ErrorCode.INVALID_ARGUMENT);
+    Dentry entry = slot.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
     Inode child = walk.inode(entry);
-    Permissions.requireRemovable(state, caller, place.directory(), child);
-    if (child.directory() && child.children() > 0) {
+    Permissions.requireRemovable(state, caller, slot.directory(), child);
+    if (child.isDirectory() && child.children() > 0) {
       Permissions.require(state, caller, child, Permissions.WRITE | Permissions.EXECUTE);
     }
-    return new Top(entry, child);
+    return new TreeRoot(entry, child);
   }
 
-  private boolean guarded(Inode top) {
-    return top.directory() && top.children() > 0 && !caller.superuser();
+  private boolean needsCheck(Inode root) {
+    return root.isDirectory() && root.children() > 0 && !caller.superuser();
   }
 
   /// Returns the tree's directories that earlier, uncommitted commands have changed or moved.
-  private List<TreeDeleteCheck.Stop> justChanged(Overlay state, Inode top)
+  private List<TreeDeleteCheck.DirectoryCursor> uncommittedDirectories(Overlay state, Inode root)
       throws RejectedException {
     PathWalk walk = new PathWalk(state, caller);
-    Set<RowKey<?>> named = state.uncommitted(Table.DENTRY);
-    List<TreeDeleteCheck.Stop> stops = new ArrayList<>();
+    Set<RowKey<?>> changedDentries = state.uncommitted(Table.DENTRY);
+    List<TreeDeleteCheck.DirectoryCursor> cursors = new ArrayList<>();
     for (RowKey<?> key : state.uncommitted(Table.INODE)) {
       if (state.get(key).orElse(null) instanceof Inode inode
-          && inode.namespace() == top.namespace()
+          && inode.namespace() == root.namespace()
           && inode.children() > 0
-          && walk.reachable(inode)
-          && walk.isSameOrAbove(top, inode)) {
+          && walk.isReachable(inode)
+          && walk.isSameOrAncestor(root, inode)) {
         Name name = new Name(inode.extras().name());
         boolean moved =
-            named.contains(Dentry.key(top.namespace(), new InodeId(inode.parent()), name));
-        stops.add(new TreeDeleteCheck.Stop(inode.id(), Optional.empty(), moved));
+            changedDentries.contains(
+                Dentry.key(root.namespace(), new InodeId(inode.parent()), name));
+        cursors.add(new TreeDeleteCheck.DirectoryCursor(inode.id(), Optional.empty(), moved));
       }
     }
-    return stops;
+    return cursors;
   }
 }

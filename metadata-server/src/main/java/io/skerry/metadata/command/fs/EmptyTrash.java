@@ -21,37 +21,39 @@ import java.util.TreeMap;
 public record EmptyTrash(long nowNanos, Caller caller, int namespace, List<Long> numbers)
     implements NamespaceCommand {
   /// Maximum number of entries per command.
-  public static final int MAX_NUMBERS = 1_000;
+  public static final int MAX_ENTRIES = 1_000;
 
   public EmptyTrash {
     numbers = List.copyOf(numbers);
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    if (numbers.size() > MAX_NUMBERS) {
+  public Outcome execute(Overlay state) throws RejectedException {
+    if (numbers.size() > MAX_ENTRIES) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, numbers.size() + " trash entries exceed the per-request limit of " + MAX_NUMBERS);
+          ErrorCode.INVALID_ARGUMENT,
+          numbers.size() + " trash entries exceed the per-request limit of " + MAX_ENTRIES);
     }
-    TrashPermissions rights = new TrashPermissions(state, caller, namespace);
-    Map<Long, TrashedInode> going = new TreeMap<>();
+    TrashPermissions permissions = new TrashPermissions(state, caller, namespace);
+    Map<Long, TrashedInode> toPurge = new TreeMap<>();
     for (long number : numbers) {
       state
           .get(TrashedInode.key(namespace, number))
-          .filter(row -> removable(state, rights, row))
-          .ifPresent(row -> going.put(number, row));
+          .filter(row -> mayPurge(state, permissions, row))
+          .ifPresent(row -> toPurge.put(number, row));
     }
     // Purge after all checks, because checking an entry needs its parent, which may also be purged.
-    going.values().forEach(new Trash(state, nowNanos)::discard);
-    return Outcome.done((long) going.size());
+    toPurge.values().forEach(new Trash(state, nowNanos)::discard);
+    return Outcome.done((long) toPurge.size());
   }
 
-  private boolean removable(Overlay state, TrashPermissions rights, TrashedInode row) {
+  private boolean mayPurge(Overlay state, TrashPermissions permissions, TrashedInode row) {
     Inode inode = state.get(Inode.key(namespace, row.inode())).orElseThrow();
-    int all = Permissions.WRITE | Permissions.EXECUTE;
-    // Only the user that deleted a tree is known to have permission on all of it (ADR 0081).
+    int required = Permissions.WRITE | Permissions.EXECUTE;
+    // Only the user that deleted a tree is known to have permission on all of it (ADR 0007).
     boolean remover = caller.superuser() || caller.uid() == row.uid();
-    return rights.decides(row, inode)
-        && (inode.children() == 0 || (remover && Permissions.allow(state, caller, inode, all)));
+    return permissions.canManage(row, inode)
+        && (inode.children() == 0
+            || (remover && Permissions.isAllowed(state, caller, inode, required)));
   }
 }

@@ -15,9 +15,9 @@ import io.skerry.proto.types.FileType;
 public record MakeDirectory(long nowNanos, Caller caller, FileTarget target, Mode mode)
     implements NamespaceCommand {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    PathWalk.Place place = new PathWalk(state, caller).place(target, ErrorCode.ALREADY_EXISTS);
-    Inodes.Birth birth = Inodes.Birth.plain(FileType.DIRECTORY, mode);
-    return Outcome.done(new Inodes(state, nowNanos).create(caller, place, birth).id().value());
+  public Outcome execute(Overlay state) throws RejectedException {
+    PathWalk.Slot slot = new PathWalk(state, caller).resolveSlot(target, ErrorCode.ALREADY_EXISTS);
+    Inodes.Spec spec = Inodes.Spec.plain(FileType.DIRECTORY, mode);
+    return Outcome.done(new Inodes(state, nowNanos).create(caller, slot, spec).id().value());
   }
 }

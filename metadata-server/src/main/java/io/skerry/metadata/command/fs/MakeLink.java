@@ -18,24 +18,25 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
   /// Maximum link count, as in ext4.
   public static final int MAX_LINKS = 65_000;
 
-  private static final int SETGID_PROGRAM = Permissions.SETGID | 010;
+  private static final int SETGID_EXECUTABLE = Permissions.SETGID | 010;
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     if (existing.namespace() != target.namespace()) {
       throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
     }
     PathWalk walk = new PathWalk(state, caller);
-    Inode file = source(walk);
-    PathWalk.Place place = walk.place(target, ErrorCode.ALREADY_EXISTS);
-    if (place.entry().isPresent()) {
+    Inode file = resolveSource(walk);
+    PathWalk.Slot slot = walk.resolveSlot(target, ErrorCode.ALREADY_EXISTS);
+    if (slot.entry().isPresent()) {
       throw new RejectedException(ErrorCode.ALREADY_EXISTS);
     }
     requireSafe(state, file);
-    Permissions.require(state, caller, place.directory(), Permissions.WRITE | Permissions.EXECUTE);
-    if (file.directory()) {
+    Permissions.require(state, caller, slot.directory(), Permissions.WRITE | Permissions.EXECUTE);
+    if (file.isDirectory()) {
       throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, "Hard links to directories are not allowed; use a symbolic link");
+          ErrorCode.NOT_PERMITTED,
+          "Hard links to directories are not allowed; use a symbolic link");
     }
     if (file.links() == 0) {
       throw new RejectedException(ErrorCode.NOT_FOUND, "The file has been deleted");
@@ -43,19 +44,20 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
     if (file.links() >= MAX_LINKS) {
       throw new RejectedException(ErrorCode.TOO_MANY_LINKS);
     }
-    Inode linked = file.withLinks(file.links() + 1).touched(nowNanos);
+    Inode linked = file.withLinks(file.links() + 1).withCtime(nowNanos);
     state.put(linked);
-    new Dentries(state, nowNanos).add(place.directory(), place.name(), linked);
+    new Dentries(state, nowNanos).add(slot.directory(), slot.name(), linked);
     return Outcome.done(linked.id().value());
   }
 
   /// A new link must not bypass directory permissions, including those of a deleted tree, which may
   /// be restored. In such a tree a recent handle proves nothing, because open handles keep being
   /// renewed.
-  private Inode source(PathWalk walk) throws RejectedException {
-    Inode file = walk.resolveToReadOn(existing);
-    boolean removed = existing.names().isEmpty() && file.links() > 0 && !walk.named(file);
-    if (removed && !Permissions.ownerOrSuperuser(caller, file)) {
+  private Inode resolveSource(PathWalk walk) throws RejectedException {
+    Inode file = walk.resolveToContinueReading(existing);
+    boolean removed =
+        existing.names().isEmpty() && file.links() > 0 && !walk.hasReachableLink(file);
+    if (removed && !Permissions.isOwnerOrSuperuser(caller, file)) {
       throw new RejectedException(
           ErrorCode.CAPABILITY_REFUSED, "Only the owner may link to a file in a deleted directory");
     }
@@ -65,18 +67,20 @@ public record MakeLink(long nowNanos, Caller caller, FileTarget existing, FileTa
   /// Prevents pinning another user's file without write access, like Linux's
   /// fs.protected_hardlinks.
   private void requireSafe(Overlay state, Inode file) throws RejectedException {
-    if (Permissions.ownerOrSuperuser(caller, file)) {
+    if (Permissions.isOwnerOrSuperuser(caller, file)) {
       return;
     }
     int mode = file.ownership().mode();
     boolean special =
         file.type() != FileType.REGULAR
             || (mode & Permissions.SETUID) != 0
-            || (mode & SETGID_PROGRAM) == SETGID_PROGRAM;
-    if (special || !Permissions.allow(state, caller, file, Permissions.READ | Permissions.WRITE)) {
+            || (mode & SETGID_EXECUTABLE) == SETGID_EXECUTABLE;
+    if (special
+        || !Permissions.isAllowed(state, caller, file, Permissions.READ | Permissions.WRITE)) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "Linking to another user's file requires a regular, non-setuid file and read and write permission");
+          "Linking to another user's file requires a regular, non-setuid file and read and write"
+              + " permission");
     }
   }
 }

@@ -18,19 +18,19 @@ public record MakeNode(
     long nowNanos, Caller caller, FileTarget target, FileType type, Mode mode, long device)
     implements NamespaceCommand {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     boolean isDevice = type == FileType.CHARACTER_DEVICE || type == FileType.BLOCK_DEVICE;
     if (!isDevice && type != FileType.FIFO && type != FileType.SOCKET) {
       throw new RejectedException(ErrorCode.INVALID_ARGUMENT, type + " is not a special file type");
     }
-    PathWalk.Place place = new PathWalk(state, caller).place(target, ErrorCode.ALREADY_EXISTS);
+    PathWalk.Slot slot = new PathWalk(state, caller).resolveSlot(target, ErrorCode.ALREADY_EXISTS);
     Inodes inodes = new Inodes(state, nowNanos);
-    inodes.requireFree(caller, place);
+    inodes.requireCreatable(caller, slot);
     if (isDevice && !caller.superuser()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED, "Only an administrator may create device files");
     }
-    Inodes.Birth birth = new Inodes.Birth(type, mode, "", 0, isDevice ? device : 0);
-    return Outcome.done(inodes.create(caller, place, birth).id().value());
+    Inodes.Spec spec = new Inodes.Spec(type, mode, "", 0, isDevice ? device : 0);
+    return Outcome.done(inodes.create(caller, slot, spec).id().value());
   }
 }

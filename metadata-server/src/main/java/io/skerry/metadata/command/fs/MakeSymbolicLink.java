@@ -21,16 +21,17 @@ public record MakeSymbolicLink(long nowNanos, Caller caller, FileTarget target, 
   private static final Mode MODE = Mode.of(0777);
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     int length = linkTarget.getBytes(StandardCharsets.UTF_8).length;
     if (length == 0 || linkTarget.indexOf('\0') >= 0) {
-      throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "The link target is not a valid path");
+      throw new RejectedException(
+          ErrorCode.INVALID_ARGUMENT, "The link target is not a valid path");
     }
     if (length > MAX_TARGET_BYTES) {
       throw new RejectedException(ErrorCode.NAME_TOO_LONG, "The link target is too long");
     }
-    PathWalk.Place place = new PathWalk(state, caller).place(target, ErrorCode.ALREADY_EXISTS);
-    Inodes.Birth birth = new Inodes.Birth(FileType.SYMBOLIC_LINK, MODE, linkTarget, 0, 0);
-    return Outcome.done(new Inodes(state, nowNanos).create(caller, place, birth).id().value());
+    PathWalk.Slot slot = new PathWalk(state, caller).resolveSlot(target, ErrorCode.ALREADY_EXISTS);
+    Inodes.Spec spec = new Inodes.Spec(FileType.SYMBOLIC_LINK, MODE, linkTarget, 0, 0);
+    return Outcome.done(new Inodes(state, nowNanos).create(caller, slot, spec).id().value());
   }
 }

@@ -28,21 +28,21 @@ public record OpenForWrite(
     Caller caller,
     FileTarget target,
     WrappedKey wrappedKey,
-    AllocationRequest demand)
+    AllocationRequest request)
     implements NamespaceCommand {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Inode file = FileTypeChecks.requireRegular(new PathWalk(state, caller).resolve(target));
-    new WritePermission(caller, target, demand.session()).require(state, file);
+    new WritePermission(caller, target, request.session()).require(state, file);
     ChunkAllocation allocation = new ChunkAllocation(state, caller);
-    boolean counted = !Permissions.ownerOrSuperuser(caller, file);
-    if (counted) {
-      allocation.hold(demand.session(), file);
+    boolean needsHandle = !Permissions.isOwnerOrSuperuser(caller, file);
+    if (needsHandle) {
+      allocation.addWriteHandle(request.session(), file);
     }
     long key = file.fileKey();
-    boolean held = state.holds().held(file.namespace(), file.id());
-    if (key != 0 && FileKeys.spent(state, file, held)) {
-      FileContent.forgetFile(state, file.namespace(), key);
+    boolean leased = state.leases().isLeased(file.namespace(), file.id());
+    if (key != 0 && FileKeys.needsNewKey(state, file, leased)) {
+      FileContent.releaseFileKey(state, file.namespace(), key);
       key = 0;
     }
     if (key == 0) {
@@ -50,8 +50,9 @@ public record OpenForWrite(
       FileKeys.add(state, file.namespace(), key, wrappedKey);
       state.put(file.withFileKey(key));
     }
-    state.whenMerged(() -> state.holds().opened(file.namespace(), file.id(), demand.session()));
-    List<ChunkId> chunks = allocation.allocate(file.namespace(), demand);
-    return new Outcome.Done(List.of(file.id().value(), key, counted ? 1L : 0L), chunks);
+    state.whenMerged(
+        () -> state.leases().recordOpen(file.namespace(), file.id(), request.session()));
+    List<ChunkId> chunks = allocation.allocate(file.namespace(), request);
+    return new Outcome.Done(List.of(file.id().value(), key, needsHandle ? 1L : 0L), chunks);
   }
 }

@@ -32,7 +32,7 @@ public record PunchHole(
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     if (offset < 0 || length < (extend ? 0 : 1)) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT, "Invalid hole: " + length + " bytes at offset " + offset);
@@ -48,7 +48,7 @@ public record PunchHole(
     }
     long end = length > file.size() - offset ? file.size() : offset + length;
     if (offset < end) {
-      new FileContent(state, file, nowNanos).cut(offset, end);
+      new FileContent(state, file, nowNanos).removeRange(offset, end);
     }
     Inode punched =
         file.withOwnership(Permissions.afterWrite(caller, file.ownership()))

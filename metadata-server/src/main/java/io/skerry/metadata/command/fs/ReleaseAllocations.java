@@ -12,7 +12,7 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
 
-/// Releases unused chunk and file key allocations of a live session (ADR 0126). Ignores IDs that
+/// Releases unused chunk and file key allocations of a live session (ADR 0011). Ignores IDs that
 /// are already committed or were never allocated to it.
 public record ReleaseAllocations(
     long nowMillis,
@@ -28,7 +28,7 @@ public record ReleaseAllocations(
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
     for (ChunkId chunk : chunks) {
       state
@@ -48,7 +48,7 @@ public record ReleaseAllocations(
   public static void release(Overlay state, Allocation allocation, long nowMillis) {
     state.delete(allocation.key());
     if (allocation.isFileKey()) {
-      FileContent.forgetFile(state, allocation.namespace(), allocation.chunk().low());
+      FileContent.releaseFileKey(state, allocation.namespace(), allocation.chunk().low());
     } else if (allocation.isChunk() && allocation.pg() != Chunk.INLINE) {
       GarbageRows.discard(state, allocation, nowMillis);
     }

@@ -15,9 +15,10 @@ public record ReleaseLocks(
     Caller caller, int namespace, InodeId inode, Lock.Owner owner, Lock.Range range)
     implements NamespaceCommand {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, owner.session());
-    FileLocks.Left left = new FileLocks(state, namespace, inode).release(state, owner, range);
-    return Outcome.done((long) left.locks(), left.holding());
+    FileLocks.Remaining remaining =
+        new FileLocks(state, namespace, inode).release(state, owner, range);
+    return Outcome.done((long) remaining.locks(), remaining.fencingTokenOf());
   }
 }

@@ -17,12 +17,12 @@ import io.skerry.proto.types.ErrorCode;
 public record RemoveDirectory(long nowNanos, Caller caller, FileTarget target)
     implements NamespaceCommand {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     PathWalk walk = new PathWalk(state, caller);
-    PathWalk.Place place = walk.place(target, ErrorCode.INVALID_ARGUMENT);
-    Dentry entry = place.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
+    PathWalk.Slot slot = walk.resolveSlot(target, ErrorCode.INVALID_ARGUMENT);
+    Dentry entry = slot.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
     Inode child = walk.inode(entry);
-    Permissions.requireRemovable(state, caller, place.directory(), child);
+    Permissions.requireRemovable(state, caller, slot.directory(), child);
     FileTypeChecks.requireDirectory(child);
     if (child.children() > 0) {
       throw new RejectedException(ErrorCode.DIRECTORY_NOT_EMPTY);

@@ -15,7 +15,7 @@ import io.skerry.proto.types.ErrorCode;
 public record RemoveExtendedAttribute(long nowNanos, Caller caller, FileTarget target, String name)
     implements NamespaceCommand {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     ExtendedAttributes.requireName(name);
     Inode inode = new PathWalk(state, caller).resolve(target);
     ExtendedAttributes.requireChangeable(state, caller, inode);
@@ -25,7 +25,7 @@ public record RemoveExtendedAttribute(long nowNanos, Caller caller, FileTarget t
             .orElseThrow(() -> new RejectedException(ErrorCode.NO_DATA));
     long bytes = inode.extras().attributeBytes() - ExtendedAttributes.bytes(row);
     state.delete(row.key());
-    state.put(inode.withExtras(inode.extras().withAttributeBytes(bytes)).touched(nowNanos));
+    state.put(inode.withExtras(inode.extras().withAttributeBytes(bytes)).withCtime(nowNanos));
     return Outcome.done(inode.id().value());
   }
 }

@@ -17,29 +17,30 @@ import java.util.Optional;
 
 /// Renames an entry or exchanges two. Outcome: the moved inode's ID, the trash sequence number of
 /// the replaced inode or 0.
-public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget target, Over over)
+public record Rename(
+    long nowNanos, Caller caller, FileTarget source, FileTarget target, RenameMode mode)
     implements NamespaceCommand {
   /// How to treat an existing target, as in renameat2(2).
-  public enum Over {
+  public enum RenameMode {
     REPLACE,
     NO_REPLACE,
     EXCHANGE
   }
 
   /// The resolved source and target.
-  private record Pair(PathWalk.Place from, PathWalk.Place to, Inode moved, Optional<Inode> other) {
+  private record Pair(PathWalk.Slot from, PathWalk.Slot to, Inode moved, Optional<Inode> other) {
     boolean sameDirectory() {
       return from.directory().id().equals(to.directory().id());
     }
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     if (source.namespace() != target.namespace()) {
       throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
     }
     PathWalk walk = new PathWalk(state, caller);
-    Pair pair = find(walk);
+    Pair pair = resolve(walk);
     requireNoCycle(walk, pair);
     Inode moved = pair.moved();
     if (pair.other().filter(other -> other.id().equals(moved.id())).isPresent()) {
@@ -47,7 +48,7 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
     }
     requireAllowed(state, pair);
     long replaced = 0;
-    if (over == Over.EXCHANGE) {
+    if (mode == RenameMode.EXCHANGE) {
       exchange(state, pair);
     } else {
       replaced = move(state, pair);
@@ -55,17 +56,17 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
     return Outcome.done(moved.id().value(), replaced);
   }
 
-  private Pair find(PathWalk walk) throws RejectedException {
-    PathWalk.Place from = walk.place(source, ErrorCode.INVALID_ARGUMENT);
-    PathWalk.Place to =
-        target.beside(source) && !target.pinned()
-            ? walk.place(from.directory(), target.names().getLast())
-            : walk.place(target, ErrorCode.INVALID_ARGUMENT);
+  private Pair resolve(PathWalk walk) throws RejectedException {
+    PathWalk.Slot from = walk.resolveSlot(source, ErrorCode.INVALID_ARGUMENT);
+    PathWalk.Slot to =
+        target.isSiblingOf(source) && !target.isPinned()
+            ? walk.resolveSlot(from.directory(), target.names().getLast())
+            : walk.resolveSlot(target, ErrorCode.INVALID_ARGUMENT);
     Dentry entry = from.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
-    if (over == Over.NO_REPLACE && to.entry().isPresent()) {
+    if (mode == RenameMode.NO_REPLACE && to.entry().isPresent()) {
       throw new RejectedException(ErrorCode.ALREADY_EXISTS);
     }
-    if (over == Over.EXCHANGE && to.entry().isEmpty()) {
+    if (mode == RenameMode.EXCHANGE && to.entry().isEmpty()) {
       throw new RejectedException(ErrorCode.NOT_FOUND);
     }
     return new Pair(from, to, walk.inode(entry), to.entry().map(walk::inode));
@@ -73,13 +74,13 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
 
   private void requireNoCycle(PathWalk walk, Pair pair) throws RejectedException {
     Inode moved = pair.moved();
-    if (moved.directory() && walk.isSameOrAbove(moved, pair.to().directory())) {
+    if (moved.isDirectory() && walk.isSameOrAncestor(moved, pair.to().directory())) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT, "A directory cannot be moved into itself");
     }
-    Optional<Inode> other = pair.other().filter(Inode::directory);
-    if (other.isPresent() && walk.isSameOrAbove(other.get(), pair.from().directory())) {
-      throw over == Over.EXCHANGE
+    Optional<Inode> other = pair.other().filter(Inode::isDirectory);
+    if (other.isPresent() && walk.isSameOrAncestor(other.get(), pair.from().directory())) {
+      throw mode == RenameMode.EXCHANGE
           ? new RejectedException(
               ErrorCode.INVALID_ARGUMENT, "A directory cannot be moved into itself")
           : new RejectedException(ErrorCode.DIRECTORY_NOT_EMPTY);
@@ -92,7 +93,7 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
     if (pair.other().isPresent()) {
       Inode other = pair.other().get();
       Permissions.requireRemovable(state, caller, pair.to().directory(), other);
-      if (over != Over.EXCHANGE) {
+      if (mode != RenameMode.EXCHANGE) {
         requireReplaceable(moved, other);
       }
     } else {
@@ -101,26 +102,26 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
     }
     if (!pair.sameDirectory()) {
       requireMovable(state, moved);
-      if (over == Over.EXCHANGE) {
+      if (mode == RenameMode.EXCHANGE) {
         requireMovable(state, pair.other().orElseThrow());
       }
     }
-    if (over != Over.EXCHANGE && pair.other().filter(o -> o.children() > 0).isPresent()) {
+    if (mode != RenameMode.EXCHANGE && pair.other().filter(o -> o.children() > 0).isPresent()) {
       throw new RejectedException(ErrorCode.DIRECTORY_NOT_EMPTY);
     }
   }
 
   /// Moving a directory to another parent changes its "..", which requires write permission.
   private void requireMovable(Overlay state, Inode inode) throws RejectedException {
-    if (inode.directory()) {
+    if (inode.isDirectory()) {
       Permissions.require(state, caller, inode, Permissions.WRITE);
     }
   }
 
   private static void requireReplaceable(Inode moved, Inode replaced) throws RejectedException {
-    if (moved.directory()) {
+    if (moved.isDirectory()) {
       FileTypeChecks.requireDirectory(replaced);
-    } else if (replaced.directory()) {
+    } else if (replaced.isDirectory()) {
       throw new RejectedException(ErrorCode.IS_A_DIRECTORY);
     }
   }
@@ -132,7 +133,7 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
       replaced = new Trash(state, nowNanos).remove(caller, entry, pair.other().get());
     }
     new Dentries(state, nowNanos).remove(pair.from().entry().orElseThrow(), pair.moved());
-    settle(state, pair.moved(), pair.to());
+    attach(state, pair.moved(), pair.to());
     return replaced;
   }
 
@@ -141,18 +142,18 @@ public record Rename(long nowNanos, Caller caller, FileTarget source, FileTarget
     Inode other = pair.other().orElseThrow();
     entries.remove(pair.from().entry().orElseThrow(), pair.moved());
     entries.remove(pair.to().entry().orElseThrow(), other);
-    settle(state, pair.moved(), pair.to());
-    settle(state, other, pair.from());
+    attach(state, pair.moved(), pair.to());
+    attach(state, other, pair.from());
   }
 
-  private void settle(Overlay state, Inode inode, PathWalk.Place place) {
-    new Dentries(state, nowNanos).add(place.directory(), place.name(), inode);
+  private void attach(Overlay state, Inode inode, PathWalk.Slot slot) {
+    new Dentries(state, nowNanos).add(slot.directory(), slot.name(), inode);
     // Reread the inode, because the entry changes above may have modified it.
-    Inode now = state.get(inode.key()).map(Inode.class::cast).orElseThrow().touched(nowNanos);
-    boolean elsewhere = now.parent() != place.directory().id().value();
-    if (now.directory() && elsewhere) {
-      now = Trash.marked(state, now).withParent(place.directory().id());
+    Inode current = state.get(inode.key()).map(Inode.class::cast).orElseThrow().withCtime(nowNanos);
+    boolean parentChanged = current.parent() != slot.directory().id().value();
+    if (current.isDirectory() && parentChanged) {
+      current = Trash.withWatermark(state, current).withParent(slot.directory().id());
     }
-    state.put(now);
+    state.put(current);
   }
 }

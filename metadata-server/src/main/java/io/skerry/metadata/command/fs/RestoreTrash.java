@@ -25,55 +25,57 @@ public record RestoreTrash(
     long nowNanos, Caller caller, int namespace, long number, Optional<FileTarget> target)
     implements NamespaceCommand {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    TrashPermissions rights = new TrashPermissions(state, caller, namespace);
+  public Outcome execute(Overlay state) throws RejectedException {
+    TrashPermissions permissions = new TrashPermissions(state, caller, namespace);
     TrashedInode row =
         state
             .get(TrashedInode.key(namespace, number))
-            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, gone()));
+            .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, notFoundMessage()));
     Inode inode = state.get(Inode.key(namespace, row.inode())).orElseThrow();
-    if (!rights.decides(row, inode)) {
-      throw new RejectedException(ErrorCode.NOT_FOUND, gone());
+    if (!permissions.canManage(row, inode)) {
+      throw new RejectedException(ErrorCode.NOT_FOUND, notFoundMessage());
     }
     PathWalk walk = new PathWalk(state, caller);
-    PathWalk.Place place = place(rights, walk, row);
-    new Inodes(state, nowNanos).requireFree(caller, place);
-    Inode directory = place.directory();
-    boolean elsewhere = !directory.id().equals(row.parent());
-    if (inode.directory() && elsewhere) {
+    PathWalk.Slot slot = destination(permissions, walk, row);
+    new Inodes(state, nowNanos).requireCreatable(caller, slot);
+    Inode directory = slot.directory();
+    boolean parentChanged = !directory.id().equals(row.parent());
+    if (inode.isDirectory() && parentChanged) {
       Permissions.require(state, caller, inode, Permissions.WRITE); // its ".." changes
     }
-    Inode named = inode.withLinks(row.links()).touched(nowNanos);
-    if (inode.directory()) {
-      walk.isSameOrAbove(inode, directory); // called only to enforce the depth limit
-      named = (elsewhere ? Trash.marked(state, named) : named).withParent(directory.id());
+    Inode restored = inode.withLinks(row.links()).withCtime(nowNanos);
+    if (inode.isDirectory()) {
+      walk.isSameOrAncestor(inode, directory); // called only to enforce the depth limit
+      restored =
+          (parentChanged ? Trash.withWatermark(state, restored) : restored)
+              .withParent(directory.id());
     }
     state.delete(row.key());
-    state.put(named);
-    new Dentries(state, nowNanos).add(directory, place.name(), named);
+    state.put(restored);
+    new Dentries(state, nowNanos).add(directory, slot.name(), restored);
     return Outcome.done(inode.id().value());
   }
 
-  private PathWalk.Place place(TrashPermissions rights, PathWalk walk, TrashedInode row)
+  private PathWalk.Slot destination(TrashPermissions permissions, PathWalk walk, TrashedInode row)
       throws RejectedException {
     if (target.isPresent()) {
       if (target.get().namespace() != namespace) {
         throw new RejectedException(ErrorCode.CROSS_NAMESPACE);
       }
-      return walk.place(target.get(), ErrorCode.ALREADY_EXISTS);
+      return walk.resolveSlot(target.get(), ErrorCode.ALREADY_EXISTS);
     }
-    if (rights.way(row).filter(TrashPermissions.Way::inPlace).isEmpty()) {
+    if (permissions.ancestryOf(row).filter(TrashPermissions.Ancestry::inPlace).isEmpty()) {
       throw new RejectedException(
           ErrorCode.NOT_FOUND,
           "The parent directory of \""
               + row.name()
               + "\" was also deleted; restore it first or specify a destination");
     }
-    return walk.place(
+    return walk.resolveSlot(
         new FileTarget(namespace, row.parent(), List.of(row.name())), ErrorCode.ALREADY_EXISTS);
   }
 
-  private String gone() {
+  private String notFoundMessage() {
     return "Trash entry " + number + " does not exist, or you may not restore it";
   }
 }

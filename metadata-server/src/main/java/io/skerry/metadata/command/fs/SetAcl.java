@@ -22,48 +22,49 @@ import java.util.List;
 /// @param entries the complete ACL; an empty list removes it and leaves the permission bits
 ///   unchanged
 public record SetAcl(
-    long nowNanos, Caller caller, FileTarget target, boolean byDefault, List<Acl.Entry> entries)
+    long nowNanos, Caller caller, FileTarget target, boolean isDefault, List<Acl.Entry> entries)
     implements NamespaceCommand {
   public SetAcl {
     entries = List.copyOf(entries);
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Inode inode = new PathWalk(state, caller).resolve(target);
     if (inode.type() == FileType.SYMBOLIC_LINK) {
       throw new RejectedException(
           ErrorCode.NOT_SUPPORTED, "Permissions cannot be set on a symbolic link");
     }
-    List<Acl.Entry> list = entries.isEmpty() ? List.of() : AclRules.checked(entries);
-    if (byDefault && !inode.directory() && !list.isEmpty()) {
+    List<Acl.Entry> acl = entries.isEmpty() ? List.of() : AclRules.validate(entries);
+    if (isDefault && !inode.isDirectory() && !acl.isEmpty()) {
       throw new RejectedException(
           ErrorCode.PERMISSION_DENIED, "Only directories can have a default ACL");
     }
     Permissions.requireOwner(caller, inode);
     Acls acls = new Acls(state, inode.namespace());
     Inode changed =
-        byDefault
-            ? withDefault(acls, inode, list)
-            : Trash.marked(state, FileKeys.guarded(inode, withAccess(acls, inode, list)));
-    state.put(changed.touched(nowNanos));
+        isDefault
+            ? withDefault(acls, inode, acl)
+            : Trash.withWatermark(
+                state, FileKeys.markExposedIfRestricted(inode, withAccess(acls, inode, acl)));
+    state.put(changed.withCtime(nowNanos));
     return Outcome.done(inode.id().value());
   }
 
-  private static Inode withDefault(Acls acls, Inode inode, List<Acl.Entry> list) {
-    long id = acls.use(list);
+  private static Inode withDefault(Acls acls, Inode inode, List<Acl.Entry> acl) {
+    long id = acls.acquire(acl);
     acls.release(inode.extras().defaultAcl());
     return inode.withExtras(inode.extras().withDefaultAcl(id));
   }
 
-  private Inode withAccess(Acls acls, Inode inode, List<Acl.Entry> list) {
-    long id = acls.use(AclRules.stored(list));
+  private Inode withAccess(Acls acls, Inode inode, List<Acl.Entry> acl) {
+    long id = acls.acquire(AclRules.storedEntries(acl));
     acls.release(inode.extras().acl());
-    Inode.Ownership owned = inode.ownership();
-    int mode = list.isEmpty() ? owned.mode() : AclRules.mode(list, owned.mode());
-    mode = Permissions.granted(caller, mode, owned.gid());
+    Inode.Ownership ownership = inode.ownership();
+    int mode = acl.isEmpty() ? ownership.mode() : AclRules.mode(acl, ownership.mode());
+    mode = Permissions.modeForChmod(caller, mode, ownership.gid());
     return inode
         .withExtras(inode.extras().withAcl(id))
-        .withOwnership(new Inode.Ownership(owned.uid(), owned.gid(), mode));
+        .withOwnership(new Inode.Ownership(ownership.uid(), ownership.gid(), mode));
   }
 }

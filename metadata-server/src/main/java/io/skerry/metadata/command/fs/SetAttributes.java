@@ -18,54 +18,58 @@ import io.skerry.proto.types.FileType;
 public record SetAttributes(long nowNanos, Caller caller, FileTarget target, AttributeChange change)
     implements NamespaceCommand {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Inode before = new PathWalk(state, caller).resolve(target);
-    Inode.Ownership owned = withMode(before, withOwner(before, before.ownership()));
+    Inode.Ownership ownership = withMode(before, withOwner(before, before.ownership()));
     Inode after =
-        FileKeys.guarded(before, before.withOwnership(owned)).withTimes(times(state, before));
+        FileKeys.markExposedIfRestricted(before, before.withOwnership(ownership))
+            .withTimes(times(state, before));
     if (!change.isEmpty()) {
-      boolean rights = !owned.equals(before.ownership());
-      state.put((rights ? Trash.marked(state, after) : after).touched(nowNanos));
+      boolean permissionsChanged = !ownership.equals(before.ownership());
+      state.put(
+          (permissionsChanged ? Trash.withWatermark(state, after) : after).withCtime(nowNanos));
     }
     return Outcome.done(before.id().value());
   }
 
-  private Inode.Ownership withOwner(Inode inode, Inode.Ownership owned) throws RejectedException {
+  private Inode.Ownership withOwner(Inode inode, Inode.Ownership ownership)
+      throws RejectedException {
     if (change.uid().isEmpty() && change.gid().isEmpty()) {
-      return owned;
+      return ownership;
     }
     Permissions.requireOwner(caller, inode);
-    int uid = change.uid().orElse(owned.uid());
-    int gid = change.gid().orElse(owned.gid());
+    int uid = change.uid().orElse(ownership.uid());
+    int gid = change.gid().orElse(ownership.gid());
     if (uid < 0 || gid < 0) {
       throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "IDs must not be negative");
     }
-    if (uid != owned.uid()) {
+    if (uid != ownership.uid()) {
       requireSuperuser("Only an administrator may change a file's owner");
     }
-    if (gid != owned.gid() && !caller.in(gid)) {
+    if (gid != ownership.gid() && !caller.isInGroup(gid)) {
       requireSuperuser("Only an administrator may set a group that the owner is not in");
     }
-    int mode = inode.directory() ? owned.mode() : Permissions.withoutSetId(caller, owned);
+    int mode = inode.isDirectory() ? ownership.mode() : Permissions.withoutSetId(caller, ownership);
     return new Inode.Ownership(uid, gid, mode);
   }
 
-  private Inode.Ownership withMode(Inode inode, Inode.Ownership owned) throws RejectedException {
+  private Inode.Ownership withMode(Inode inode, Inode.Ownership ownership)
+      throws RejectedException {
     if (change.mode().isEmpty()) {
-      return owned;
+      return ownership;
     }
     Permissions.requireOwner(caller, inode);
     if (inode.type() == FileType.SYMBOLIC_LINK) {
       throw new RejectedException(
           ErrorCode.NOT_SUPPORTED, "Permissions cannot be set on a symbolic link");
     }
-    int mode = Permissions.granted(caller, change.mode().getAsInt(), owned.gid());
-    return new Inode.Ownership(owned.uid(), owned.gid(), mode);
+    int mode = Permissions.modeForChmod(caller, change.mode().getAsInt(), ownership.gid());
+    return new Inode.Ownership(ownership.uid(), ownership.gid(), mode);
   }
 
   private Inode.Times times(Overlay state, Inode inode) throws RejectedException {
     if (change.atimeNow() && change.mtimeNow()) {
-      if (!Permissions.ownerOrSuperuser(caller, inode)) {
+      if (!Permissions.isOwnerOrSuperuser(caller, inode)) {
         Permissions.require(state, caller, inode, Permissions.WRITE);
       }
     } else if (change.setsTimes()) {
@@ -77,9 +81,9 @@ public record SetAttributes(long nowNanos, Caller caller, FileTarget target, Att
     return new Inode.Times(atime, mtime, times.ctimeNanos());
   }
 
-  private void requireSuperuser(String otherwise) throws RejectedException {
+  private void requireSuperuser(String message) throws RejectedException {
     if (!caller.superuser()) {
-      throw new RejectedException(ErrorCode.NOT_PERMITTED, otherwise);
+      throw new RejectedException(ErrorCode.NOT_PERMITTED, message);
     }
   }
 }

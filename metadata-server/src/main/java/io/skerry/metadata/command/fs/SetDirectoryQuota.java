@@ -25,7 +25,7 @@ import java.util.Optional;
 public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Quota limits)
     implements NamespaceCommand {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     if (limits.bytes() < 0 || limits.inodes() < 0) {
       throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "A quota must not be negative");
@@ -34,27 +34,30 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
     if (inode.id().equals(InodeId.ROOT)) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "Use the namespace quota for a root directory: skerry namespace set NAME quota-bytes=SIZE");
+          "Use the namespace quota for a root directory: skerry namespace set NAME"
+              + " quota-bytes=SIZE");
     }
-    Optional<DirectoryQuota> known = state.get(DirectoryQuota.key(inode.namespace(), inode.id()));
-    if (known.isPresent()) {
-      state.put(known.get().withLimits(limits));
+    Optional<DirectoryQuota> existing =
+        state.get(DirectoryQuota.key(inode.namespace(), inode.id()));
+    if (existing.isPresent()) {
+      state.put(existing.get().withLimits(limits));
     } else if (!limits.equals(Namespace.Quota.NONE)) {
       long outer = inode.extras().quota();
       state.put(new DirectoryQuota(inode.namespace(), inode.id(), outer, limits, 0, 0));
       state.add(Counter.Kind.DIRECTORY_QUOTAS, 0, 1);
-      count(state, inode);
+      startScan(state, inode);
     }
     return Outcome.done(inode.id().value());
   }
 
-  private static void count(Overlay state, Inode top) throws RejectedException {
+  private static void startScan(Overlay state, Inode top) throws RejectedException {
     long quota = top.id().value();
-    QuotaScanWalk walk = new QuotaScanWalk(state, quota, QuotaTrees.MAX_COUNTED);
-    if (walk.count(top, quota)) {
-      if (walk.namesElsewhere()) {
+    QuotaScanWalk walk = new QuotaScanWalk(state, quota, QuotaTrees.MAX_REASSIGNED);
+    if (walk.assign(top, quota)) {
+      if (walk.hasUnvisitedLinks()) {
         throw new RejectedException(
-            ErrorCode.CROSS_NAMESPACE, "A file in the directory has a hard link outside it; replace the link with a copy");
+            ErrorCode.CROSS_NAMESPACE,
+            "A file in the directory has a hard link outside it; replace the link with a copy");
       }
       return;
     }
@@ -63,6 +66,6 @@ public record SetDirectoryQuota(Caller caller, FileTarget directory, Namespace.Q
           ErrorCode.INVALID_ARGUMENT,
           "Another quota scan is running in this namespace; try again later");
     }
-    state.put(new Counter(Counter.Kind.RECOUNTED, top.namespace(), quota));
+    state.put(new Counter(Counter.Kind.QUOTA_SCAN_DIRECTORY, top.namespace(), quota));
   }
 }

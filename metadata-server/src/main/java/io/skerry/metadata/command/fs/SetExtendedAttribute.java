@@ -15,31 +15,38 @@ import java.util.Optional;
 /// Sets an extended attribute. Outcome: the inode ID.
 @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
 public record SetExtendedAttribute(
-    long nowNanos, Caller caller, FileTarget target, String name, byte[] value, When when)
+    long nowNanos,
+    Caller caller,
+    FileTarget target,
+    String name,
+    byte[] value,
+    Precondition precondition)
     implements NamespaceCommand {
   /// The precondition on an existing value, like the flags of setxattr(2).
-  public enum When {
+  public enum Precondition {
     ALWAYS,
     ABSENT,
     PRESENT
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     ExtendedAttributes.requireName(name);
     if (value.length > ExtendedAttributes.MAX_VALUE_BYTES) {
       throw new RejectedException(
           ErrorCode.TOO_BIG,
-          "Extended attribute values are limited to " + ExtendedAttributes.MAX_VALUE_BYTES + " bytes");
+          "Extended attribute values are limited to "
+              + ExtendedAttributes.MAX_VALUE_BYTES
+              + " bytes");
     }
     Inode inode = new PathWalk(state, caller).resolve(target);
     ExtendedAttributes.requireChangeable(state, caller, inode);
     ExtendedAttribute row = new ExtendedAttribute(inode.namespace(), inode.id(), name, value);
     Optional<ExtendedAttribute> before = state.get(row.key());
-    if (when == When.ABSENT && before.isPresent()) {
+    if (precondition == Precondition.ABSENT && before.isPresent()) {
       throw new RejectedException(ErrorCode.ALREADY_EXISTS);
     }
-    if (when == When.PRESENT && before.isEmpty()) {
+    if (precondition == Precondition.PRESENT && before.isEmpty()) {
       throw new RejectedException(ErrorCode.NO_DATA);
     }
     long bytes =
@@ -54,7 +61,7 @@ public record SetExtendedAttribute(
               + " bytes in total");
     }
     state.put(row);
-    state.put(inode.withExtras(inode.extras().withAttributeBytes(bytes)).touched(nowNanos));
+    state.put(inode.withExtras(inode.extras().withAttributeBytes(bytes)).withCtime(nowNanos));
     return Outcome.done(inode.id().value());
   }
 }

@@ -27,9 +27,9 @@ final class TreeCopy {
   static final int MAX_COPIED = 2_000;
 
   private final Overlay state;
-  private final CloneTree order;
+  private final CloneTree command;
   private final Inodes inodes;
-  private final Deque<Pair> rest = new ArrayDeque<>();
+  private final Deque<Pair> pending = new ArrayDeque<>();
   private int copied;
   private long firstKey;
   private long files;
@@ -37,24 +37,24 @@ final class TreeCopy {
   private long others;
   private long bytes;
 
-  TreeCopy(Overlay state, CloneTree order) {
+  TreeCopy(Overlay state, CloneTree command) {
     this.state = state;
-    this.order = order;
-    this.inodes = new Inodes(state, order.nowNanos());
+    this.command = command;
+    this.inodes = new Inodes(state, command.nowNanos());
   }
 
   /// A source directory and its clone, which has not been populated yet.
   private record Pair(Inode original, Inode copy) {}
 
-  Outcome copy(Inode original, PathWalk.Place place) throws RejectedException {
-    Inode top = copyOne(original, place);
-    while (!rest.isEmpty()) {
-      Pair next = rest.remove();
+  Outcome copy(Inode original, PathWalk.Slot slot) throws RejectedException {
+    Inode top = copyOne(original, slot);
+    while (!pending.isEmpty()) {
+      Pair next = pending.remove();
       for (Dentry entry : entries(next.original())) {
         Inode child = state.get(Inode.key(entry.namespace(), entry.child())).orElseThrow();
-        var _ = copyOne(child, new PathWalk.Place(next.copy(), entry.name(), Optional.empty()));
+        var _ = copyOne(child, new PathWalk.Slot(next.copy(), entry.name(), Optional.empty()));
       }
-      date(next.copy(), next.original());
+      copyMtime(next.copy(), next.original());
     }
     return Outcome.done(top.id().value(), firstKey, files, directories, others, bytes);
   }
@@ -64,54 +64,55 @@ final class TreeCopy {
     List<Dentry> entries =
         state.scan(Dentry.of(directory.namespace(), directory.id()), Math.max(1, left + 1));
     if (entries.size() > left) {
-      throw tooMuch();
+      throw limitExceeded();
     }
     return entries;
   }
 
-  private Inode copyOne(Inode original, PathWalk.Place place) throws RejectedException {
+  private Inode copyOne(Inode original, PathWalk.Slot slot) throws RejectedException {
     spend(1);
     Inode copy =
         switch (original.type()) {
-          case DIRECTORY -> directory(original, place);
-          case REGULAR -> file(original, place);
+          case DIRECTORY -> copyDirectory(original, slot);
+          case REGULAR -> copyFile(original, slot);
           case SYMBOLIC_LINK -> {
             others++;
-            yield inodes.make(
-                order.caller(),
-                place,
-                new Inodes.Birth(
+            yield inodes.createUnchecked(
+                command.caller(),
+                slot,
+                new Inodes.Spec(
                     FileType.SYMBOLIC_LINK, Mode.of(0777), original.linkTarget(), 0, 0));
           }
-          case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE -> special(original, place);
+          case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE -> copySpecial(original, slot);
         };
-    if (!original.directory()) {
-      date(copy, original);
+    if (!original.isDirectory()) {
+      copyMtime(copy, original);
     }
     return copy;
   }
 
-  private Inode directory(Inode original, PathWalk.Place place) throws RejectedException {
+  private Inode copyDirectory(Inode original, PathWalk.Slot slot) throws RejectedException {
     require(original, Permissions.READ | Permissions.EXECUTE);
     directories++;
     Inode copy =
-        inodes.make(order.caller(), place, Inodes.Birth.plain(FileType.DIRECTORY, mode(original)));
-    rest.add(new Pair(original, copy));
+        inodes.createUnchecked(
+            command.caller(), slot, Inodes.Spec.plain(FileType.DIRECTORY, mode(original)));
+    pending.add(new Pair(original, copy));
     return copy;
   }
 
-  private Inode file(Inode original, PathWalk.Place place) throws RejectedException {
+  private Inode copyFile(Inode original, PathWalk.Slot slot) throws RejectedException {
     require(original, Permissions.READ);
     int namespace = original.namespace();
     long key = state.next(Counter.Kind.FILE_KEY, namespace);
-    FileKeys.add(state, namespace, key, order.keys().get());
-    Inode made =
-        inodes.make(
-            order.caller(), place, new Inodes.Birth(FileType.REGULAR, mode(original), "", key, 0));
+    FileKeys.add(state, namespace, key, command.keys().get());
+    Inode created =
+        inodes.createUnchecked(
+            command.caller(), slot, new Inodes.Spec(FileType.REGULAR, mode(original), "", key, 0));
     if (original.size() > 0) {
-      spend(new FileContent(state, original, order.nowNanos()).share(made));
+      spend(new FileContent(state, original, command.nowNanos()).cloneInto(created));
     }
-    Inode copy = made.withContent(original.size(), order.nowNanos(), order.nowNanos());
+    Inode copy = created.withContent(original.size(), command.nowNanos(), command.nowNanos());
     state.put(copy);
     firstKey = firstKey == 0 ? key : firstKey;
     files++;
@@ -119,20 +120,20 @@ final class TreeCopy {
     return copy;
   }
 
-  private Inode special(Inode original, PathWalk.Place place) throws RejectedException {
+  private Inode copySpecial(Inode original, PathWalk.Slot slot) throws RejectedException {
     boolean device =
         original.type() == FileType.CHARACTER_DEVICE || original.type() == FileType.BLOCK_DEVICE;
-    if (device && !order.caller().superuser()) {
+    if (device && !command.caller().superuser()) {
       throw new RejectedException(ErrorCode.NOT_PERMITTED);
     }
     others++;
-    Inodes.Birth birth =
-        new Inodes.Birth(original.type(), mode(original), "", 0, original.extras().device());
-    return inodes.make(order.caller(), place, birth);
+    Inodes.Spec spec =
+        new Inodes.Spec(original.type(), mode(original), "", 0, original.extras().device());
+    return inodes.createUnchecked(command.caller(), slot, spec);
   }
 
-  private void require(Inode original, int rights) throws RejectedException {
-    Permissions.require(state, order.caller(), original, rights);
+  private void require(Inode original, int permissions) throws RejectedException {
+    Permissions.require(state, command.caller(), original, permissions);
   }
 
   /// Returns the clone's mode. ACLs are not cloned, so group bits that represent an ACL mask are
@@ -141,33 +142,35 @@ final class TreeCopy {
     int group =
         Acls.entries(state, original.namespace(), original.extras().acl()).stream()
             .filter(entry -> entry.tag() == Acl.Tag.OWNING_GROUP)
-            .mapToInt(Acl.Entry::rights)
+            .mapToInt(Acl.Entry::permissions)
             .findFirst()
             .orElse(7);
     // The caller owns the clone, so another user's program must not become setuid or setgid to the
     // caller.
     int setId = original.type() == FileType.REGULAR ? 06000 : 0;
-    return new Mode(original.ownership().mode() & (~070 | group << 3) & ~setId, order.umask());
+    return new Mode(original.ownership().mode() & (~070 | group << 3) & ~setId, command.umask());
   }
 
-  private void date(Inode copy, Inode original) {
-    if (order.keepTimes()) {
-      Inode now = state.get(copy.key()).orElseThrow();
+  private void copyMtime(Inode copy, Inode original) {
+    if (command.keepTimes()) {
+      Inode current = state.get(copy.key()).orElseThrow();
       state.put(
-          now.withTimes(
+          current.withTimes(
               new Inode.Times(
-                  now.times().atimeNanos(), original.times().mtimeNanos(), order.nowNanos())));
+                  current.times().atimeNanos(),
+                  original.times().mtimeNanos(),
+                  command.nowNanos())));
     }
   }
 
   private void spend(int rows) throws RejectedException {
     copied += rows;
     if (copied > MAX_COPIED) {
-      throw tooMuch();
+      throw limitExceeded();
     }
   }
 
-  private static RejectedException tooMuch() {
+  private static RejectedException limitExceeded() {
     return new RejectedException(
         ErrorCode.FILE_TOO_LARGE,
         "Cannot clone more than "

@@ -24,7 +24,7 @@ public record Truncate(long nowNanos, Caller caller, FileTarget target, long siz
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     if (size < 0 || size > CommitFile.MAX_FILE_BYTES) {
       throw new RejectedException(ErrorCode.FILE_TOO_LARGE);
     }
@@ -32,7 +32,7 @@ public record Truncate(long nowNanos, Caller caller, FileTarget target, long siz
     new WritePermission(caller, target, session).require(state, file);
     Inode truncated = file.withOwnership(Permissions.afterWrite(caller, file.ownership()));
     if (size < file.size()) {
-      new FileContent(state, file, nowNanos).cut(size, Long.MAX_VALUE);
+      new FileContent(state, file, nowNanos).removeRange(size, Long.MAX_VALUE);
     }
     if (size == file.size()) {
       truncated =

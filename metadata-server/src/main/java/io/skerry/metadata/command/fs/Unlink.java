@@ -18,30 +18,34 @@ import java.util.Optional;
 ///
 /// @param expected if present, the entry must refer to this inode and version, and no other writer
 ///   may have it open
-public record Unlink(long nowNanos, Caller caller, FileTarget target, Optional<Content> only)
+public record Unlink(
+    long nowNanos, Caller caller, FileTarget target, Optional<ExpectedVersion> expected)
     implements NamespaceCommand {
   /// A specific version of a file.
-  public record Content(InodeId inode, long version) {}
+  public record ExpectedVersion(InodeId inode, long version) {}
 
   public Unlink(long nowNanos, Caller caller, FileTarget target) {
     this(nowNanos, caller, target, Optional.empty());
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     PathWalk walk = new PathWalk(state, caller);
-    PathWalk.Place place = walk.place(target, ErrorCode.INVALID_ARGUMENT);
-    Dentry entry = place.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
+    PathWalk.Slot slot = walk.resolveSlot(target, ErrorCode.INVALID_ARGUMENT);
+    Dentry entry = slot.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND));
     Inode child = walk.inode(entry);
-    Permissions.requireRemovable(state, caller, place.directory(), child);
-    if (child.directory()) {
+    Permissions.requireRemovable(state, caller, slot.directory(), child);
+    if (child.isDirectory()) {
       throw new RejectedException(ErrorCode.IS_A_DIRECTORY);
     }
-    if (only.filter(it -> !it.equals(new Content(child.id(), child.version()))).isPresent()) {
+    if (expected
+        .filter(it -> !it.equals(new ExpectedVersion(child.id(), child.version())))
+        .isPresent()) {
       throw new RejectedException(ErrorCode.VERSION_CONFLICT);
     }
-    if (only.isPresent() && state.holds().shared(child.namespace(), child.id())) {
-      throw new RejectedException(ErrorCode.VERSION_CONFLICT, "The file has been opened by another writer");
+    if (expected.isPresent() && state.leases().isShared(child.namespace(), child.id())) {
+      throw new RejectedException(
+          ErrorCode.VERSION_CONFLICT, "The file has been opened by another writer");
     }
     long number = new Trash(state, nowNanos).remove(caller, entry, child);
     return Outcome.done(child.id().value(), number);

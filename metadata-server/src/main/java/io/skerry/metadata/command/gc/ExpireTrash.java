@@ -24,11 +24,11 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   /// Each entry takes a few microseconds in the commit loop.
-  private static final int ROWS = 500;
+  private static final int ENTRIES_PER_STEP = 500;
 
   /// Once this many sequence numbers before the oldest entry are vacant, a step advances the trim
   /// position.
-  private static final long MAX_HOLES = 10_000;
+  private static final long MAX_GAP = 10_000;
 
   /// Creates a step without a witness.
   public ExpireTrash(long nowNanos, int namespace, long beforeNanos, int maxRows) {
@@ -40,22 +40,23 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
     if (TrashEviction.isTrashEmpty(state, namespace)) {
       return Optional.empty();
     }
-    long gone = last(state, Counter.Kind.TRASH_GONE, namespace);
-    return state.scan(TrashedInode.after(namespace, gone), 1).stream().findFirst();
+    long trimmed = counterValue(state, Counter.Kind.TRASH_TRIMMED, namespace);
+    return state.scan(TrashedInode.after(namespace, trimmed), 1).stream().findFirst();
   }
 
   /// Returns the next step for a namespace, if one is due.
-  public static Optional<ExpireTrash> due(StateReader state, Namespace namespace, long nowNanos) {
+  public static Optional<ExpireTrash> nextStep(
+      StateReader state, Namespace namespace, long nowNanos) {
     if (TrashEviction.isTrashEmpty(state, namespace.id())) {
       return Optional.empty();
     }
-    long gone = last(state, Counter.Kind.TRASH_GONE, namespace.id());
+    long trimmed = counterValue(state, Counter.Kind.TRASH_TRIMMED, namespace.id());
     long before = nowNanos - namespace.trashSeconds() * NANOS_PER_SECOND;
-    List<TrashedInode> oldest = state.scan(TrashedInode.after(namespace.id(), gone), 1);
+    List<TrashedInode> oldest = state.scan(TrashedInode.after(namespace.id(), trimmed), 1);
     long witness =
         oldest.stream()
             .filter(row -> row.removedNanos() > nowNanos)
-            .flatMap(row -> firstOfThePast(state, row, nowNanos).stream())
+            .flatMap(row -> firstNotFutureDated(state, row, nowNanos).stream())
             .filter(row -> row.removedNanos() < before)
             .mapToLong(TrashedInode::number)
             .findFirst()
@@ -64,23 +65,23 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
         oldest.isEmpty()
             || witness > 0
             || oldest.get(0).removedNanos() < before
-            || oldest.get(0).number() - gone > MAX_HOLES;
+            || oldest.get(0).number() - trimmed > MAX_GAP;
     return due
-        ? Optional.of(new ExpireTrash(nowNanos, namespace.id(), before, ROWS, witness))
+        ? Optional.of(new ExpireTrash(nowNanos, namespace.id(), before, ENTRIES_PER_STEP, witness))
         : Optional.empty();
   }
 
   /// Binary-searches for the first entry after a run of future-dated ones. If there are several
   /// such runs, the result may follow a later one.
-  private static Optional<TrashedInode> firstOfThePast(
-      StateReader state, TrashedInode ahead, long nowNanos) {
+  private static Optional<TrashedInode> firstNotFutureDated(
+      StateReader state, TrashedInode futureDated, long nowNanos) {
     Optional<TrashedInode> past = Optional.empty();
-    long low = ahead.number();
-    long high = last(state, Counter.Kind.TRASH, ahead.namespace());
+    long low = futureDated.number();
+    long high = counterValue(state, Counter.Kind.TRASH, futureDated.namespace());
     while (low < high) {
       long middle = low + (high - low) / 2;
       Optional<TrashedInode> found =
-          state.scan(TrashedInode.after(ahead.namespace(), middle), 1).stream().findFirst();
+          state.scan(TrashedInode.after(futureDated.namespace(), middle), 1).stream().findFirst();
       if (found.isPresent() && found.get().removedNanos() > nowNanos) {
         low = found.get().number();
       } else {
@@ -92,45 +93,47 @@ public record ExpireTrash(long nowNanos, int namespace, long beforeNanos, int ma
   }
 
   @Override
-  public Outcome decide(Overlay state) {
-    boolean enough =
+  public Outcome execute(Overlay state) {
+    boolean hasHeadroom =
         state
             .get(Namespace.key(namespace))
-            .filter(row -> TrashEviction.lacking(state, row))
+            .filter(row -> TrashEviction.needsEviction(state, row))
             .isEmpty();
-    long gone = last(state, Counter.Kind.TRASH_GONE, namespace);
+    long trimmed = counterValue(state, Counter.Kind.TRASH_TRIMMED, namespace);
     Trash trash = new Trash(state, nowNanos);
-    List<TrashedInode> oldest = state.scan(TrashedInode.after(namespace, gone), maxRows);
-    boolean all = oldest.size() < maxRows;
-    boolean emptied = all && oldest.stream().allMatch(this::over);
-    if (TrashEviction.noted(state, namespace) && (enough || emptied)) {
-      TrashEviction.forget(state, namespace);
+    List<TrashedInode> oldest = state.scan(TrashedInode.after(namespace, trimmed), maxRows);
+    boolean reachedEnd = oldest.size() < maxRows;
+    boolean emptied = reachedEnd && oldest.stream().allMatch(this::isExpired);
+    if (TrashEviction.hasShortfall(state, namespace) && (hasHeadroom || emptied)) {
+      TrashEviction.clearShortfall(state, namespace);
     }
     for (TrashedInode row : oldest) {
-      if (!over(row)) {
-        return went(state, gone, row.number() - 1, 0);
+      if (!isExpired(row)) {
+        return advanceTrimPosition(state, trimmed, row.number() - 1, 0);
       }
       trash.discard(row);
     }
     long through =
-        all ? last(state, Counter.Kind.TRASH, namespace) : oldest.get(oldest.size() - 1).number();
-    return went(state, gone, through, all ? 0 : 1);
+        reachedEnd
+            ? counterValue(state, Counter.Kind.TRASH, namespace)
+            : oldest.get(oldest.size() - 1).number();
+    return advanceTrimPosition(state, trimmed, through, reachedEnd ? 0 : 1);
   }
 
-  private boolean over(TrashedInode row) {
+  private boolean isExpired(TrashedInode row) {
     return row.removedNanos() < beforeNanos
         || (row.removedNanos() > nowNanos && row.number() < witness);
   }
 
   /// Advances the trim position, so that later scans skip the deleted rows.
-  private Outcome went(Overlay state, long gone, long through, long more) {
-    if (through > gone) {
-      state.put(new Counter(Counter.Kind.TRASH_GONE, namespace, through));
+  private Outcome advanceTrimPosition(Overlay state, long trimmed, long through, long more) {
+    if (through > trimmed) {
+      state.put(new Counter(Counter.Kind.TRASH_TRIMMED, namespace, through));
     }
     return Outcome.done(more);
   }
 
-  private static long last(StateReader state, Counter.Kind kind, int namespace) {
-    return state.get(Counter.key(kind, namespace)).map(Counter::last).orElse(0L);
+  private static long counterValue(StateReader state, Counter.Kind kind, int namespace) {
+    return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
   }
 }

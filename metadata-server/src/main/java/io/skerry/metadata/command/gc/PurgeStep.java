@@ -27,14 +27,14 @@ public record PurgeStep(long nowNanos, int maxRows, Start start) implements Comm
 
   /// Maximum number of open inodes skipped per step. The submitter skips further ones through
   /// `start`.
-  private static final int MAX_HELD = 64;
+  private static final int MAX_SKIPPED = 64;
 
   /// Estimated rows changed per extent: the extent and its chunk, garbage, missing-replica and key
   /// rows.
-  private static final int ROWS_OF_EXTENT = 4;
+  private static final int ROWS_PER_EXTENT = 4;
 
   /// Minimum rows changed per directory entry: the dentry and its inode.
-  private static final int ROWS_OF_ENTRY = 2;
+  private static final int ROWS_PER_ENTRY = 2;
 
   /// A resume hint. Anything before it is left for a later step.
   ///
@@ -45,25 +45,25 @@ public record PurgeStep(long nowNanos, int maxRows, Start start) implements Comm
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     int budget = Math.max(maxRows, MIN_ROWS);
-    int held = 0;
-    RowRange<DetachedInode> rest = DetachedInode.from(start.sequence());
+    int skipped = 0;
+    RowRange<DetachedInode> remaining = DetachedInode.from(start.sequence());
     while (true) {
-      List<DetachedInode> page = state.scan(rest, PAGE);
+      List<DetachedInode> page = state.scan(remaining, PAGE);
       if (page.isEmpty()) {
         return Outcome.done(0L);
       }
       for (DetachedInode detached : page) {
-        if (state.size() >= budget || held > MAX_HELD) {
+        if (state.size() >= budget || skipped > MAX_SKIPPED) {
           return Outcome.done(1L);
         }
-        if (state.holds().held(detached.namespace(), detached.inode())) {
-          held++;
+        if (state.leases().isLeased(detached.namespace(), detached.inode())) {
+          skipped++;
         } else if (!purge(state, detached, budget - state.size())) {
           return Outcome.done(1L);
         }
-        rest = rest.after(detached.key());
+        remaining = remaining.after(detached.key());
       }
     }
   }
@@ -75,7 +75,7 @@ public record PurgeStep(long nowNanos, int maxRows, Start start) implements Comm
     Optional<Inode> inode = state.get(Inode.key(detached.namespace(), detached.inode()));
     boolean done = inode.isEmpty() || purge(state, detached, inode.get(), budget);
     if (done) {
-      inode.ifPresent(new Inodes(state, nowNanos)::drop);
+      inode.ifPresent(new Inodes(state, nowNanos)::delete);
       state.delete(detached.key());
     }
     return done;
@@ -84,14 +84,14 @@ public record PurgeStep(long nowNanos, int maxRows, Start start) implements Comm
   private boolean purge(Overlay state, DetachedInode detached, Inode inode, int budget) {
     return switch (inode.type()) {
       case REGULAR ->
-          new FileContent(state, new Inodes(state, nowNanos).forgetKey(inode), nowNanos)
-              .purge(Math.max(1, budget / ROWS_OF_EXTENT));
-      case DIRECTORY -> empty(state, inode, first(detached, inode), budget);
+          new FileContent(state, new Inodes(state, nowNanos).releaseKey(inode), nowNanos)
+              .purge(Math.max(1, budget / ROWS_PER_EXTENT));
+      case DIRECTORY -> purgeEntries(state, inode, entryRange(detached, inode), budget);
       case SYMBOLIC_LINK, FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE -> true;
     };
   }
 
-  private RowRange<Dentry> first(DetachedInode detached, Inode directory) {
+  private RowRange<Dentry> entryRange(DetachedInode detached, Inode directory) {
     return start
         .entry()
         .filter(name -> detached.sequence() == start.sequence())
@@ -101,16 +101,16 @@ public record PurgeStep(long nowNanos, int maxRows, Start start) implements Comm
 
   /// Unlinks a directory's entries. Non-empty subdirectories and large files are detached and
   /// purged separately.
-  private boolean empty(Overlay state, Inode directory, RowRange<Dentry> from, int budget) {
-    int limit = Math.max(1, budget / ROWS_OF_ENTRY);
+  private boolean purgeEntries(Overlay state, Inode directory, RowRange<Dentry> from, int budget) {
+    int limit = Math.max(1, budget / ROWS_PER_ENTRY);
     int rows = state.size();
     PathWalk walk = new PathWalk(state, Caller.SERVICE);
     Dentries entries = new Dentries(state, nowNanos);
     Inodes inodes = new Inodes(state, nowNanos);
     long left = directory.children();
     List<Dentry> names = state.scan(from, limit);
-    state.fetch(names.stream().map(Dentry::key).toList());
-    state.fetch(names.stream().map(it -> Inode.key(it.namespace(), it.child())).toList());
+    state.prefetch(names.stream().map(Dentry::key).toList());
+    state.prefetch(names.stream().map(it -> Inode.key(it.namespace(), it.child())).toList());
     for (Dentry entry : names) {
       if (state.size() - rows >= budget) {
         return false;

@@ -16,10 +16,10 @@ import java.util.List;
 public record QuotaScanStep(int namespace, int maxRows) implements Command {
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     List<QuotaScan> next = state.scan(QuotaScan.of(namespace), maxRows);
     if (next.isEmpty()) {
-      state.delete(Counter.key(Counter.Kind.RECOUNTED, namespace));
+      state.delete(Counter.key(Counter.Kind.QUOTA_SCAN_DIRECTORY, namespace));
       return Outcome.done(0L);
     }
     QuotaScanWalk walk =

@@ -12,9 +12,9 @@ import io.skerry.metadata.state.Overlay;
 /// @param through sequence number of the last event to delete
 public record TrimFeed(int namespace, long through) implements Command {
   @Override
-  public Outcome decide(Overlay state) {
-    long trimmed = last(state, Counter.Kind.FEED_TRIMMED);
-    long end = Math.min(through, last(state, Counter.Kind.FEED));
+  public Outcome execute(Overlay state) {
+    long trimmed = counterValue(state, Counter.Kind.FEED_TRIMMED);
+    long end = Math.min(through, counterValue(state, Counter.Kind.FEED));
     if (end <= trimmed) {
       return Outcome.done(trimmed);
     }
@@ -23,7 +23,7 @@ public record TrimFeed(int namespace, long through) implements Command {
     return Outcome.done(end);
   }
 
-  private long last(Overlay state, Counter.Kind kind) {
-    return state.get(Counter.key(kind, namespace)).map(Counter::last).orElse(0L);
+  private long counterValue(Overlay state, Counter.Kind kind) {
+    return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
   }
 }

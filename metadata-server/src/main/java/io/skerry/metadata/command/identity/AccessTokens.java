@@ -11,16 +11,16 @@ import java.time.Duration;
 /// Logic shared by the access token commands.
 public final class AccessTokens {
   /// Maximum lifetime of a certificate issued for an access token.
-  public static final Duration MAX_CERTIFICATE_LIFE = Duration.ofHours(1);
+  public static final Duration MAX_CERTIFICATE_TTL = Duration.ofHours(1);
 
   /// Includes a margin for clock skew and for the one-second precision of certificate expiry.
-  private static final Duration REMEMBERED = MAX_CERTIFICATE_LIFE.plusMinutes(10);
+  private static final Duration REVOCATION_RETENTION = MAX_CERTIFICATE_TTL.plusMinutes(10);
 
   private static final int MAX_SWEPT = 100;
 
   private AccessTokens() {}
 
-  static void requireOwn(Caller caller, int uid) throws RejectedException {
+  static void requireOwnerOrAdmin(Caller caller, int uid) throws RejectedException {
     if (caller.uid() != uid && !caller.superuser()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED, caller.principal() + " may not manage other users' tokens");
@@ -31,7 +31,7 @@ public final class AccessTokens {
   static void revoke(Overlay state, AccessToken token, long nowMillis) {
     state.delete(token.key());
     for (RevokedToken old : state.scan(RevokedToken.all(), MAX_SWEPT)) {
-      if (old.atMillis() + REMEMBERED.toMillis() > nowMillis) {
+      if (old.atMillis() + REVOCATION_RETENTION.toMillis() > nowMillis) {
         break;
       }
       state.delete(old.key());

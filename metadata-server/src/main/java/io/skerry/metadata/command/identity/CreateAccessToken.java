@@ -20,34 +20,38 @@ public record CreateAccessToken(Caller caller, String user, AccessToken token) i
   private static final int MAX_NOTE_LENGTH = 200;
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    AccessTokens.requireOwn(caller, token.uid());
-    boolean known = state.get(User.key(user)).filter(row -> row.uid() == token.uid()).isPresent();
-    if (!known) {
+  public Outcome execute(Overlay state) throws RejectedException {
+    AccessTokens.requireOwnerOrAdmin(caller, token.uid());
+    boolean userExists =
+        state.get(User.key(user)).filter(row -> row.uid() == token.uid()).isPresent();
+    if (!userExists) {
       throw new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + user);
     }
     if (token.hash().length() != HASH_LENGTH
         || token.note().length() > MAX_NOTE_LENGTH
-        || !token.alive(token.createdAtMillis())) {
+        || !token.isValidAt(token.createdAtMillis())) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "An access token needs a positive TTL, and its note is limited to " + MAX_NOTE_LENGTH + " characters");
+          "An access token needs a positive TTL, and its note is limited to "
+              + MAX_NOTE_LENGTH
+              + " characters");
     }
-    int alive = 0;
+    int valid = 0;
     for (AccessToken other : state.scan(AccessToken.of(token.uid(), ""), 2 * MAX_TOKENS)) {
-      if (other.alive(token.createdAtMillis())) {
-        alive++;
+      if (other.isValidAt(token.createdAtMillis())) {
+        valid++;
       } else {
         state.delete(other.key());
       }
     }
-    if (alive >= MAX_TOKENS) {
+    if (valid >= MAX_TOKENS) {
       throw new RejectedException(
           ErrorCode.QUOTA_EXCEEDED,
           user
               + " has "
-              + alive
-              + " access tokens, which is the limit; revoke some (see skerry token list) or use a shorter TTL");
+              + valid
+              + " access tokens, which is the limit; revoke some (see skerry token list) or use a"
+              + " shorter TTL");
     }
     state.put(token);
     return Outcome.done();

@@ -21,36 +21,41 @@ import java.util.Optional;
 /// Stores a new join token under the SHA-256 hash of its secret.
 @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
 public record CreateToken(
-    Caller caller, byte[] hash, Role role, String name, Node.Place place, long expiresAtMillis)
+    Caller caller,
+    byte[] hash,
+    Role role,
+    String name,
+    Node.Location location,
+    long expiresAtMillis)
     implements Command {
   private static final int HASH_BYTES = 32;
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     AccountName.requireAccount(name);
     if (hash.length != HASH_BYTES) {
       throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "A token hash must be 32 bytes long");
     }
     if (role == Role.METADATA
-        && state.get(Peer.key(name)).filter(peer -> !peer.present()).isPresent()) {
+        && state.get(Peer.key(name)).filter(peer -> !peer.isMember()).isPresent()) {
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS,
           "Metadata server " + name + " was removed; its name cannot be reused");
     }
-    if (role.server()) {
-      requireOneRole(state);
+    if (role.isServer()) {
+      requireNameUnusedByOtherRoles(state);
     }
-    if (!role.server() && state.get(User.key(name)).isEmpty()) {
+    if (!role.isServer() && state.get(User.key(name)).isEmpty()) {
       throw new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + name);
     }
-    state.put(new Token(hash, role, name, place, expiresAtMillis, Optional.empty()));
+    state.put(new Token(hash, role, name, location, expiresAtMillis, Optional.empty()));
     return Outcome.done();
   }
 
   /// If two servers shared a name, only one could register, and its row would hide the other's
   /// certificate from `health` and `node revoke`.
-  private void requireOneRole(Overlay state) throws RejectedException {
+  private void requireNameUnusedByOtherRoles(Overlay state) throws RejectedException {
     Optional<Node> node =
         state.scan(Node.all(), Integer.MAX_VALUE).stream()
             .filter(it -> it.name().equals(name))
@@ -60,13 +65,13 @@ public record CreateToken(
           ErrorCode.ALREADY_EXISTS, "Another node is already named " + name);
     }
     if (node.isEmpty() && role != Role.METADATA) {
-      RegisterNode.requireNoServer(state, name);
+      RegisterNode.requireNotPeerName(state, name);
     }
     List<Token> others =
         state.scan(Token.all(), Integer.MAX_VALUE).stream()
             .filter(token -> token.name().equals(name) && token.role() != role)
             .toList();
-    if (!RevokeUnregisteredNode.among(state, others).isEmpty()) {
+    if (!RevokeUnregisteredNode.unregisteredTokens(state, others).isEmpty()) {
       throw new RejectedException(
           ErrorCode.ALREADY_EXISTS,
           "%s already has a join token for another role; choose another name, or run skerry node revoke %s"

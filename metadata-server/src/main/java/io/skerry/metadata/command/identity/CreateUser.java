@@ -19,7 +19,7 @@ import java.util.List;
 public record CreateUser(Caller caller, String name, int uid, List<String> groups)
     implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     AccountName.requireAccount(name);
     if (state.get(User.key(name)).isPresent()) {
@@ -30,9 +30,9 @@ public record CreateUser(Caller caller, String name, int uid, List<String> group
           ErrorCode.ALREADY_EXISTS,
           "Group " + name + " already exists; a new user needs that name for its primary group");
     }
-    List<Integer> supplementary = SetUserGroups.numbers(state, groups);
-    int newUid = PosixIds.uid(state, uid);
-    int gid = PosixIds.gidLike(state, newUid);
+    List<Integer> supplementary = SetUserGroups.resolveGids(state, groups);
+    int newUid = PosixIds.allocateUid(state, uid);
+    int gid = PosixIds.allocatePrimaryGid(state, newUid);
     state.put(new User(name, newUid, gid, supplementary));
     state.put(new UserGroup(name, gid));
     return Outcome.done((long) newUid, (long) gid);

@@ -15,13 +15,13 @@ import io.skerry.proto.types.ErrorCode;
 /// @param gid 0 to assign the next free gid
 public record CreateUserGroup(Caller caller, String name, int gid) implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     AccountName.requireAccount(name);
     if (state.get(UserGroup.key(name)).isPresent()) {
       throw new RejectedException(ErrorCode.ALREADY_EXISTS, "Group " + name + " already exists");
     }
-    int newGid = PosixIds.gid(state, gid);
+    int newGid = PosixIds.allocateGid(state, gid);
     state.put(new UserGroup(name, newGid));
     return Outcome.done((long) newGid);
   }

@@ -14,20 +14,20 @@ import java.util.TreeSet;
 final class PosixIds {
   private PosixIds() {}
 
-  static int uid(Overlay state, int wanted) throws RejectedException {
+  static int allocateUid(Overlay state, int requested) throws RejectedException {
     Set<Integer> taken = new TreeSet<>();
     state.scan(User.all(), Integer.MAX_VALUE).forEach(user -> taken.add(user.uid()));
-    return free(state, Counter.Kind.UID, taken, wanted);
+    return allocate(state, Counter.Kind.UID, taken, requested);
   }
 
-  static int gid(Overlay state, int wanted) throws RejectedException {
-    return free(state, Counter.Kind.GID, gids(state), wanted);
+  static int allocateGid(Overlay state, int requested) throws RejectedException {
+    return allocate(state, Counter.Kind.GID, gids(state), requested);
   }
 
   /// Allocates a gid, by convention equal to the uid if that is free.
-  static int gidLike(Overlay state, int uid) throws RejectedException {
+  static int allocatePrimaryGid(Overlay state, int uid) throws RejectedException {
     Set<Integer> taken = gids(state);
-    return taken.contains(uid) ? free(state, Counter.Kind.GID, taken, 0) : uid;
+    return taken.contains(uid) ? allocate(state, Counter.Kind.GID, taken, 0) : uid;
   }
 
   private static Set<Integer> gids(Overlay state) {
@@ -36,16 +36,17 @@ final class PosixIds {
     return taken;
   }
 
-  private static int free(Overlay state, Counter.Kind kind, Set<Integer> taken, int wanted)
+  private static int allocate(Overlay state, Counter.Kind kind, Set<Integer> taken, int requested)
       throws RejectedException {
-    if (wanted < 0) {
+    if (requested < 0) {
       throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "IDs must not be negative");
     }
-    if (wanted > 0) {
-      if (taken.contains(wanted)) {
-        throw new RejectedException(ErrorCode.ALREADY_EXISTS, "ID " + wanted + " is already in use");
+    if (requested > 0) {
+      if (taken.contains(requested)) {
+        throw new RejectedException(
+            ErrorCode.ALREADY_EXISTS, "ID " + requested + " is already in use");
       }
-      return wanted;
+      return requested;
     }
     int next = (int) state.next(kind, 0);
     while (taken.contains(next)) {

@@ -22,28 +22,29 @@ public record RedeemToken(byte[] hash, byte[] applicant, long nowMillis) impleme
   private static final int MAX_SWEPT = 100;
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Optional<Token> token =
-        state.get(Token.key(hash)).filter(row -> row.openTo(applicant, nowMillis));
+        state.get(Token.key(hash)).filter(row -> row.isRedeemableBy(applicant, nowMillis));
     if (token.isEmpty()) {
       throw new RejectedException(
-          ErrorCode.TOKEN_REFUSED, "The join token is unknown, already used or expired; ask an administrator for a new one");
+          ErrorCode.TOKEN_REFUSED,
+          "The join token is unknown, already used or expired; ask an administrator for a new one");
     }
     if (token.get().use().isPresent()) {
       return Outcome.done();
     }
     state.put(token.get().usedBy(new Token.Use(applicant, nowMillis)));
-    sweep(state, state.scan(Token.all().after(token.get().key()), MAX_SWEPT));
+    deleteExpired(state, state.scan(Token.all().after(token.get().key()), MAX_SWEPT));
     return Outcome.done();
   }
 
-  private void sweep(Overlay state, List<Token> tokens) {
+  private void deleteExpired(Overlay state, List<Token> tokens) {
     // A redeemed token is the only record that an unregistered server has a certificate.
-    List<Token> kept =
-        RevokeUnregisteredNode.among(
+    List<Token> retained =
+        RevokeUnregisteredNode.unregisteredTokens(
             state, tokens.stream().filter(it -> it.use().isPresent()).toList());
     for (Token other : tokens) {
-      if (other.expiresAtMillis() <= nowMillis && !kept.contains(other)) {
+      if (other.expiresAtMillis() <= nowMillis && !retained.contains(other)) {
         state.delete(other.key());
       }
     }

@@ -15,8 +15,8 @@ import java.util.List;
 public record RevokeAccessToken(long nowMillis, Caller caller, int uid, String id)
     implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    AccessTokens.requireOwn(caller, uid);
+  public Outcome execute(Overlay state) throws RejectedException {
+    AccessTokens.requireOwnerOrAdmin(caller, uid);
     List<AccessToken> found = state.scan(AccessToken.of(uid, id), 1);
     if (found.isEmpty()) {
       throw new RejectedException(ErrorCode.NOT_FOUND, "No such access token: " + id);

@@ -16,7 +16,7 @@ import io.skerry.proto.types.ErrorCode;
 /// milliseconds.
 public record RevokeUser(long nowMillis, Caller caller, String name) implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     User user =
         state
@@ -25,18 +25,19 @@ public record RevokeUser(long nowMillis, Caller caller, String name) implements 
     if (caller.principal().endsWith("/" + name)) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "You cannot revoke your own credentials; create a token for another administrator and run the command as that user");
+          "You cannot revoke your own credentials; create a token for another administrator and run"
+              + " the command as that user");
     }
-    long moment = Math.max(nowMillis, user.revokedAtMillis());
-    state.put(user.revokedAt(moment));
+    long revokedAtMillis = Math.max(nowMillis, user.revokedAtMillis());
+    state.put(user.revokedAt(revokedAtMillis));
     for (Token token : state.scan(Token.all(), Integer.MAX_VALUE)) {
-      if (!token.role().server() && token.name().equals(name)) {
+      if (!token.role().isServer() && token.name().equals(name)) {
         state.delete(token.key());
       }
     }
     for (AccessToken token : state.scan(AccessToken.of(user.uid(), ""), Integer.MAX_VALUE)) {
       state.delete(token.key());
     }
-    return Outcome.done(moment);
+    return Outcome.done(revokedAtMillis);
   }
 }

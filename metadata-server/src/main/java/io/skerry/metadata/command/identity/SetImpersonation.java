@@ -12,7 +12,7 @@ import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
 /// Sets the uids that a user may impersonate in file operations, as a multi-user mount does (ADR
-/// 0031).
+/// 0007).
 ///
 /// @param ranges replaces the previous ranges; empty disables impersonation
 public record SetImpersonation(Caller caller, String name, List<IdRange> ranges)
@@ -24,7 +24,7 @@ public record SetImpersonation(Caller caller, String name, List<IdRange> ranges)
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     User user =
         state
@@ -38,7 +38,7 @@ public record SetImpersonation(Caller caller, String name, List<IdRange> ranges)
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT, "The initial administrator (uid 0) cannot be impersonated");
     }
-    state.put(user.actingFor(ranges));
+    state.put(user.withImpersonatedUids(ranges));
     return Outcome.done();
   }
 }

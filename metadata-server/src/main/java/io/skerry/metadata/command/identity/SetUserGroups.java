@@ -23,26 +23,27 @@ public record SetUserGroups(Caller caller, String name, List<String> groups) imp
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     User user =
         state
             .get(User.key(name))
             .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such user: " + name));
-    state.put(user.inGroups(numbers(state, groups)));
+    state.put(user.withGroups(resolveGids(state, groups)));
     return Outcome.done();
   }
 
   /// Resolves user group names to gids, dropping duplicates.
-  static List<Integer> numbers(Overlay state, List<String> groups) throws RejectedException {
-    List<Integer> numbers = new ArrayList<>();
+  static List<Integer> resolveGids(Overlay state, List<String> groups) throws RejectedException {
+    List<Integer> gids = new ArrayList<>();
     for (String group : new LinkedHashSet<>(groups)) {
       UserGroup row =
           state
               .get(UserGroup.key(group))
-              .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such group: " + group));
-      numbers.add(row.gid());
+              .orElseThrow(
+                  () -> new RejectedException(ErrorCode.NOT_FOUND, "No such group: " + group));
+      gids.add(row.gid());
     }
-    return numbers;
+    return gids;
   }
 }

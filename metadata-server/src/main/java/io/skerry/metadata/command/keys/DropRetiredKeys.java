@@ -11,10 +11,10 @@ import io.skerry.metadata.state.RejectedException;
 /// @param version the key version that now wraps all file keys
 public record DropRetiredKeys(int namespace, int version) implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     long dropped = 0;
     for (RetiredKey key : state.scan(RetiredKey.of(namespace), Integer.MAX_VALUE)) {
-      if (key.version() < version && !key.destroyed()) {
+      if (key.version() < version && !key.isDestroyed()) {
         state.delete(key.key());
         dropped++;
       }

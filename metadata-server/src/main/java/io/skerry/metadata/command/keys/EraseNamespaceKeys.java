@@ -19,12 +19,13 @@ import io.skerry.proto.types.ErrorCode;
 public record EraseNamespaceKeys(Caller caller, String name, String confirmation)
     implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    Namespace namespace = Namespaces.named(state, name);
+    Namespace namespace = Namespaces.requireByName(state, name);
     if (!confirmation.equals(name)) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "Erasing " + name + " must be confirmed by repeating the namespace name");
+          ErrorCode.INVALID_ARGUMENT,
+          "Erasing " + name + " must be confirmed by repeating the namespace name");
     }
     for (RetiredKey key : state.scan(RetiredKey.of(namespace.id()), Integer.MAX_VALUE)) {
       state.put(new RetiredKey(key.namespace(), key.version(), new byte[0]));

@@ -25,17 +25,18 @@ import java.util.stream.IntStream;
 /// @param last whether this is the final page
 /// @param keys the keys that needed rewrapping
 public record RewrapFileKeys(
-    int namespace, int version, long through, boolean last, List<Anew> keys) implements Command {
+    int namespace, int version, long through, boolean last, List<RewrappedKey> keys)
+    implements Command {
   /// A file key wrapped by the current namespace key.
   @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
-  public record Anew(long id, byte[] wrapped) {}
+  public record RewrappedKey(long id, byte[] wrapped) {}
 
   public RewrapFileKeys {
     keys = List.copyOf(keys);
   }
 
   /// Returns whether no file key depends on a retired namespace key.
-  public static boolean done(StateReader state, Namespace namespace) {
+  public static boolean isComplete(StateReader state, Namespace namespace) {
     return FileKeys.oldestKeyVersion(state, namespace.id()) >= namespace.keyVersion();
   }
 
@@ -48,44 +49,45 @@ public record RewrapFileKeys(
       StateReader state,
       Namespace namespace,
       int maxKeys,
-      Function<FileKey, Optional<byte[]>> anew) {
+      Function<FileKey, Optional<byte[]>> rewrap) {
     int id = namespace.id();
     int version = namespace.keyVersion();
-    if (done(state, namespace)
+    if (isComplete(state, namespace)
         || state.get(namespace.key()).filter(row -> row.keyVersion() == version).isEmpty()) {
       return Optional.empty();
     }
-    long through = count(state, Counter.Kind.KEYS_REWRAPPED, id);
+    long through = counterValue(state, Counter.Kind.KEYS_REWRAPPED, id);
     List<FileKey> page = state.scan(FileKey.of(id).after(FileKey.key(id, through)), maxKeys);
-    List<Anew> keys = new ArrayList<>();
+    List<RewrappedKey> keys = new ArrayList<>();
     for (FileKey key : page) {
       if (key.wrapped().version() < version) {
-        anew.apply(key).ifPresent(wrapped -> keys.add(new Anew(key.id(), wrapped)));
+        rewrap.apply(key).ifPresent(wrapped -> keys.add(new RewrappedKey(key.id(), wrapped)));
       }
     }
     long last = page.isEmpty() ? through : page.get(page.size() - 1).id();
     return Optional.of(new RewrapFileKeys(id, version, last, page.size() < maxKeys, keys));
   }
 
-  private static long count(StateReader state, Counter.Kind kind, int namespace) {
-    return state.get(Counter.key(kind, namespace)).map(Counter::last).orElse(0L);
+  private static long counterValue(StateReader state, Counter.Kind kind, int namespace) {
+    return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    Optional<Namespace> present = state.get(Namespace.key(namespace));
-    if (present.filter(row -> row.keyVersion() == version && !row.erased()).isEmpty()) {
+  public Outcome execute(Overlay state) throws RejectedException {
+    Optional<Namespace> current = state.get(Namespace.key(namespace));
+    if (current.filter(row -> row.keyVersion() == version && !row.isErased()).isEmpty()) {
       return Outcome.done(0L);
     }
-    for (Anew anew : keys) {
+    for (RewrappedKey rewrapped : keys) {
       state
-          .get(FileKey.key(namespace, anew.id()))
+          .get(FileKey.key(namespace, rewrapped.id()))
           .filter(row -> row.wrapped().version() < version)
-          .ifPresent(row -> state.put(row.withWrapped(new WrappedKey(version, anew.wrapped()))));
+          .ifPresent(
+              row -> state.put(row.withWrapped(new WrappedKey(version, rewrapped.wrapped()))));
     }
     if (last) {
       state.delete(Counter.key(Counter.Kind.KEYS_REWRAPPED, namespace));
-      state.put(new Counter(Counter.Kind.KEYS_UNDER, namespace, version));
+      state.put(new Counter(Counter.Kind.OLDEST_KEY_VERSION, namespace, version));
     } else {
       state.put(new Counter(Counter.Kind.KEYS_REWRAPPED, namespace, through));
     }
@@ -94,12 +96,14 @@ public record RewrapFileKeys(
 
   /// Returns whether the root group lacks a key version that the data group may still need, which
   /// is possible if their snapshots were taken at different times.
-  public static boolean lacksKey(StateReader root, StateReader data, Namespace namespace) {
-    return !lackedKeys(root, data, namespace).isEmpty();
+  public static boolean hasMissingVersions(
+      StateReader root, StateReader data, Namespace namespace) {
+    return !missingVersions(root, data, namespace).isEmpty();
   }
 
   /// Returns the key versions that the data group may need and the root group lacks.
-  public static List<Integer> lackedKeys(StateReader root, StateReader data, Namespace namespace) {
+  public static List<Integer> missingVersions(
+      StateReader root, StateReader data, Namespace namespace) {
     return IntStream.range(FileKeys.oldestKeyVersion(data, namespace.id()), namespace.keyVersion())
         .filter(version -> root.get(RetiredKey.key(namespace.id(), version)).isEmpty())
         .boxed()

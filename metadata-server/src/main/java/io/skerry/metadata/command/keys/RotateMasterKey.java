@@ -22,7 +22,7 @@ import java.util.TreeMap;
 /// Outcome: the new key version.
 ///
 /// @param secrets every wrapped secret in the root group
-public record RotateMasterKey(Caller caller, ActiveMasterKey to, List<Rewrapped> secrets)
+public record RotateMasterKey(Caller caller, ActiveMasterKey newKey, List<Rewrapped> secrets)
     implements Command {
   /// One secret, wrapped by the old and by the new master key.
   @SuppressWarnings("ArrayRecordComponent") // passed through; commands are never compared
@@ -33,36 +33,37 @@ public record RotateMasterKey(Caller caller, ActiveMasterKey to, List<Rewrapped>
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    if (to.version() != MasterKeys.version(state) + 1) {
+    if (newKey.version() != MasterKeys.version(state) + 1) {
       throw retry();
     }
-    SortedMap<byte[], byte[]> anew = new TreeMap<>(Arrays::compare);
-    secrets.forEach(secret -> anew.put(secret.before(), secret.after()));
-    for (Secret.Kind kind : List.of(Secret.Kind.AUTHORITY_KEY, Secret.Kind.MAC)) {
+    SortedMap<byte[], byte[]> replacements = new TreeMap<>(Arrays::compare);
+    secrets.forEach(secret -> replacements.put(secret.before(), secret.after()));
+    for (Secret.Kind kind : List.of(Secret.Kind.CA_KEY, Secret.Kind.MAC)) {
       for (Secret row : state.scan(Secret.of(kind), Integer.MAX_VALUE)) {
-        state.put(new Secret(kind, row.version(), after(anew, row.wrapped())));
+        state.put(new Secret(kind, row.version(), after(replacements, row.wrapped())));
       }
     }
     for (Namespace row : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
-      if (!row.erased()) {
-        state.put(row.withKey(after(anew, row.wrappedKey()), row.keyVersion()));
+      if (!row.isErased()) {
+        state.put(row.withKey(after(replacements, row.wrappedKey()), row.keyVersion()));
       }
     }
     for (RetiredKey row : state.scan(RetiredKey.all(), Integer.MAX_VALUE)) {
-      if (!row.destroyed()) {
-        state.put(new RetiredKey(row.namespace(), row.version(), after(anew, row.wrapped())));
+      if (!row.isDestroyed()) {
+        state.put(
+            new RetiredKey(row.namespace(), row.version(), after(replacements, row.wrapped())));
       }
     }
-    state.put(to);
+    state.put(newKey);
     MapVersions.bump(state);
-    return Outcome.done((long) to.version());
+    return Outcome.done((long) newKey.version());
   }
 
-  private static byte[] after(SortedMap<byte[], byte[]> anew, byte[] before)
+  private static byte[] after(SortedMap<byte[], byte[]> replacements, byte[] before)
       throws RejectedException {
-    byte[] after = anew.get(before);
+    byte[] after = replacements.get(before);
     if (after == null) {
       throw retry(); // this key was added after the secrets were rewrapped
     }

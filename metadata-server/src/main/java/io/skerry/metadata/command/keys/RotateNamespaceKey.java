@@ -18,27 +18,29 @@ import io.skerry.proto.types.ErrorCode;
 /// Outcome: the namespace ID.
 ///
 /// @param newKey the new key, wrapped by the master key
-public record RotateNamespaceKey(Caller caller, String name, WrappedKey fresh) implements Command {
+public record RotateNamespaceKey(Caller caller, String name, WrappedKey newKey) implements Command {
   /// Keeps rotations from outpacing the rewrapping of file keys.
-  static final int MAX_FORMER = 8;
+  static final int MAX_RETIRED = 8;
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
-    MasterKeys.require(state, fresh);
-    Namespace namespace = Namespaces.named(state, name);
-    long former =
+    MasterKeys.requireCurrent(state, newKey);
+    Namespace namespace = Namespaces.requireByName(state, name);
+    long retired =
         state.scan(RetiredKey.of(namespace.id()), Integer.MAX_VALUE).stream()
-            .filter(key -> !key.destroyed())
+            .filter(key -> !key.isDestroyed())
             .count();
-    if (former >= MAX_FORMER) {
+    if (retired >= MAX_RETIRED) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "File keys still depend on " + former + " retired key versions; wait for rewrapping to finish, see skerry key list");
+          "File keys still depend on "
+              + retired
+              + " retired key versions; wait for rewrapping to finish, see skerry key list");
     }
     int version = namespace.keyVersion();
     state.put(new RetiredKey(namespace.id(), version, namespace.wrappedKey()));
-    state.put(namespace.withKey(fresh.bytes(), version + 1));
+    state.put(namespace.withKey(newKey.bytes(), version + 1));
     MapVersions.bump(state);
     return Outcome.done((long) namespace.id());
   }

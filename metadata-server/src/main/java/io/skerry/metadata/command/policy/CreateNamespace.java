@@ -38,7 +38,7 @@ public record CreateNamespace(
     int mode,
     Namespace.Policy policy,
     WrappedKey wrappedKey,
-    Optional<VoterLiveness> founders)
+    Optional<VoterLiveness> dedicatedGroup)
     implements Command {
   private static final int MODE_DEFAULT = 0755;
   public static final int REPLICAS_DEFAULT = 3;
@@ -51,31 +51,32 @@ public record CreateNamespace(
   public static final int INLINE_BY_DEFAULT = -1;
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     AccountName.requireNamespace(name);
-    MasterKeys.require(state, wrappedKey);
+    MasterKeys.requireCurrent(state, wrappedKey);
     for (Namespace other : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
       if (other.name().equals(name)) {
-        throw new RejectedException(ErrorCode.ALREADY_EXISTS, "Namespace " + name + " already exists");
+        throw new RejectedException(
+            ErrorCode.ALREADY_EXISTS, "Namespace " + name + " already exists");
       }
     }
-    ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
+    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
     int uid = owner.isEmpty() ? caller.uid() : user(state).uid();
     int gid = gid(state);
-    Namespace.Policy complete = complete();
-    if (!complete.sites().anywhere()) {
-      SiteRules.requireArrived(state, complete.sites());
+    Namespace.Policy effective = effectivePolicy();
+    if (!effective.sites().isUnconstrained()) {
+      SiteRules.requireMigrationComplete(state, effective.sites());
     }
-    SiteRules.requireNodes(state, complete.sites(), "replica");
-    SiteRules.requireKept(state, complete);
+    SiteRules.requireNodes(state, effective.sites(), "replica");
+    SiteRules.requireCompatiblePolicy(state, effective);
     int id = (int) state.next(Counter.Kind.NAMESPACE, 0);
     int dataGroup =
-        founders.isPresent()
-            ? MetadataGroups.found(state, founders.get())
+        dedicatedGroup.isPresent()
+            ? MetadataGroups.create(state, dedicatedGroup.get())
             : 1 + (id - 1) % cluster.dataGroups();
     int bits = mode == 0 ? MODE_DEFAULT : mode & Permissions.MAX_MODE;
-    state.put(new Namespace(id, name, uid, gid, bits, dataGroup, complete, wrappedKey.bytes(), 1));
+    state.put(new Namespace(id, name, uid, gid, bits, dataGroup, effective, wrappedKey.bytes(), 1));
     MapVersions.bump(state);
     return Outcome.done((long) id);
   }
@@ -97,16 +98,19 @@ public record CreateNamespace(
   }
 
   /// Fills in defaults and validates the policy.
-  private Namespace.Policy complete() throws RejectedException {
+  private Namespace.Policy effectivePolicy() throws RejectedException {
     SiteReplicas sites = policy.sites();
     int replicas = replicas();
     int minReplicas =
         policy.minReplicas() == 0 ? Math.min(MIN_REPLICAS_DEFAULT, replicas) : policy.minReplicas();
     int blockBytes =
-        policy.blockBytes() == 0 ? BlockLayout.BLOCK_BYTES_DEFAULT : policy.blockBytes();
+        policy.blockBytes() == 0 ? BlockLayout.DEFAULT_BLOCK_BYTES : policy.blockBytes();
     int chunkBytes = policy.chunkBytes() == 0 ? CHUNK_BYTES_DEFAULT : policy.chunkBytes();
     if (replicas < 1 || replicas > MAX_REPLICAS || minReplicas < 1 || minReplicas > replicas) {
-      throw invalid("replicas must be between 1 and " + MAX_REPLICAS + ", and min-replicas between 1 and replicas");
+      throw invalid(
+          "replicas must be between 1 and "
+              + MAX_REPLICAS
+              + ", and min-replicas between 1 and replicas");
     }
     if (blockBytes < BlockLayout.MIN_BLOCK_BYTES
         || blockBytes > BlockLayout.MAX_BLOCK_BYTES
@@ -118,10 +122,10 @@ public record CreateNamespace(
         || chunkBytes % blockBytes != 0) {
       throw invalid("the chunk size must be a multiple of the block size and at most 64 MiB");
     }
-    int usualInline = sites.anywhere() ? INLINE_BYTES_DEFAULT : 0;
+    int defaultInline = sites.isUnconstrained() ? INLINE_BYTES_DEFAULT : 0;
     int inline =
         policy.inlineBytes() == INLINE_BY_DEFAULT
-            ? usualInline
+            ? defaultInline
             : UpdateNamespace.validInlineThreshold(policy.inlineBytes());
     return new Namespace.Policy(
         replicas,
@@ -130,19 +134,23 @@ public record CreateNamespace(
         chunkBytes,
         inline,
         policy.compression(),
-        policy.coding(),
+        policy.erasureRule(),
         sites);
   }
 
   private int replicas() throws RejectedException {
-    if (policy.sites().anywhere()) {
+    if (policy.sites().isUnconstrained()) {
       return policy.replicas() == 0 ? REPLICAS_DEFAULT : policy.replicas();
     }
-    int bound = policy.sites().ofReplicas().size();
-    if (policy.replicas() != 0 && policy.replicas() != bound) {
-      throw invalid("the site constraint specifies " + bound + " replicas in total, not " + policy.replicas());
+    int implied = policy.sites().replicaSites().size();
+    if (policy.replicas() != 0 && policy.replicas() != implied) {
+      throw invalid(
+          "the site constraint specifies "
+              + implied
+              + " replicas in total, not "
+              + policy.replicas());
     }
-    return bound;
+    return implied;
   }
 
   private static RejectedException invalid(String rule) {

@@ -28,27 +28,31 @@ public record GrantRole(Caller caller, String name, String grantee, NamespaceRol
   private static final int MAX_GRANTS = 256;
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    Namespace namespace = Namespaces.named(state, name);
+  public Outcome execute(Overlay state) throws RejectedException {
+    Namespace namespace = Namespaces.requireByName(state, name);
     Permissions.requireRole(caller, namespace, NamespaceRole.OWNER);
-    Roles changed = changed(state, namespace);
+    Roles changed = updatedRoles(state, namespace);
     if (changed.users().size() + changed.groups().size() > MAX_GRANTS) {
-      throw invalid("A namespace is limited to " + MAX_GRANTS + " grants; grant roles to groups instead of users");
+      throw invalid(
+          "A namespace is limited to "
+              + MAX_GRANTS
+              + " grants; grant roles to groups instead of users");
     }
-    return Namespaces.change(state, namespace.withRoles(changed));
+    return Namespaces.update(state, namespace.withRoles(changed));
   }
 
-  private Roles changed(Overlay state, Namespace namespace) throws RejectedException {
+  private Roles updatedRoles(Overlay state, Namespace namespace) throws RejectedException {
     if (grantee.equals(EVERYBODY)) {
       if (role == NamespaceRole.OWNER) {
         throw invalid("The owner role can be granted only to a user or group");
       }
-      return namespace.roles().withEverybody(role);
+      return namespace.roles().withDefaultRole(role);
     }
     if (grantee.startsWith(USER)) {
       User user = state.get(User.key(account(USER))).orElseThrow(this::unknown);
       if (user.uid() == namespace.uid()) {
-        throw invalid("Cannot change the role of " + user.name() + ", the namespace's permanent owner");
+        throw invalid(
+            "Cannot change the role of " + user.name() + ", the namespace's permanent owner");
       }
       return namespace.roles().withUser(user.uid(), role);
     }

@@ -49,14 +49,14 @@ final class ReplicationChange {
   private Namespace patched(Namespace namespace) throws RejectedException {
     Namespace.Policy policy = namespace.policy();
     SiteReplicas sites = update.sites().orElse(policy.sites());
-    if (sites.anywhere() != policy.sites().anywhere()) {
+    if (sites.isUnconstrained() != policy.sites().isUnconstrained()) {
       throw invalid(
           ("Namespace %s has sites=%s, and a site constraint cannot be added or removed; copy the"
                   + " data to a new namespace")
               .formatted(namespace.name(), policy.sites()));
     }
     int replicas = replicas(namespace, sites);
-    boolean raised = sites.anywhere() && replicas > policy.replicas();
+    boolean raised = sites.isUnconstrained() && replicas > policy.replicas();
     int defaultQuorum =
         Math.max(policy.minReplicas(), raised ? CreateNamespace.MIN_REPLICAS_DEFAULT : 1);
     int quorum = update.minReplicas().orElse(defaultQuorum);
@@ -68,18 +68,19 @@ final class ReplicationChange {
     if (raised || quorum > policy.minReplicas()) {
       requireRunningNodes(raised ? replicas : quorum);
     }
-    return sites.anywhere()
+    return sites.isUnconstrained()
         ? namespace.withReplicas(replicas, quorum)
         : namespace.withSites(sites, quorum);
   }
 
   private int replicas(Namespace namespace, SiteReplicas sites) throws RejectedException {
-    int implied = sites.anywhere() ? namespace.policy().replicas() : sites.ofReplicas().size();
+    int implied =
+        sites.isUnconstrained() ? namespace.policy().replicas() : sites.replicaSites().size();
     int replicas = update.replicas().orElse(implied);
     if (replicas < 1 || replicas > CreateNamespace.MAX_REPLICAS) {
       throw invalid("The replica count must be 1 to " + CreateNamespace.MAX_REPLICAS);
     }
-    if (!sites.anywhere() && replicas != implied) {
+    if (!sites.isUnconstrained() && replicas != implied) {
       throw invalid(
           "The site constraint %s determines the replica count of namespace %s; set sites instead"
               .formatted(sites, namespace.name()));
@@ -93,7 +94,7 @@ final class ReplicationChange {
   }
 
   private void requireRunningNodes(int replicas) throws RejectedException {
-    long up = state.clusterMap().nodes().stream().filter(it -> it.takesData() && it.up()).count();
+    long up = state.clusterMap().nodes().stream().filter(it -> it.acceptsData() && it.up()).count();
     if (up < replicas) {
       throw invalid(
           "%d replicas need %d running storage nodes, but the cluster has %d; add nodes first"
@@ -107,7 +108,7 @@ final class ReplicationChange {
     // between the old and the new count must grow.
     IntPredicate grows = count -> count >= lowest && count < replicas;
     List<Namespace> affected =
-        SiteRules.boundTo(state, SiteReplicas.ANYWHERE).stream()
+        SiteRules.namespacesWith(state, SiteReplicas.ANYWHERE).stream()
             .filter(it -> grows.test(it.policy().replicas()))
             .toList();
     if (!namespaces.containsAll(affected)) {
@@ -116,7 +117,7 @@ final class ReplicationChange {
               + names(affected));
     }
     for (PlacementGroup group : state.scan(PlacementGroup.all(), Integer.MAX_VALUE)) {
-      if (!group.striped() && group.sites().anywhere() && grows.test(group.replicas())) {
+      if (!group.isStriped() && group.sites().isUnconstrained() && grows.test(group.replicas())) {
         state.put(group.withReplicas(replicas));
       }
     }
@@ -124,14 +125,14 @@ final class ReplicationChange {
 
   private void moveTo(SiteReplicas sites) throws RejectedException {
     SiteReplicas before = namespaces.getFirst().policy().sites();
-    List<Namespace> affected = SiteRules.boundTo(state, before);
+    List<Namespace> affected = SiteRules.namespacesWith(state, before);
     if (!affected.containsAll(namespaces) || !namespaces.containsAll(affected)) {
       throw invalid(
           "Namespaces at %s move together; name exactly these: %s"
               .formatted(before, names(affected)));
     }
     SiteRules.requireNodes(state, sites, "replica");
-    if (!SiteRules.boundTo(state, sites).isEmpty()) {
+    if (!SiteRules.namespacesWith(state, sites).isEmpty()) {
       throw invalid("Another namespace has sites=" + sites + "; placement groups cannot be merged");
     }
     moveGroups(before, sites);
@@ -140,20 +141,21 @@ final class ReplicationChange {
   private void moveGroups(SiteReplicas before, SiteReplicas sites) throws RejectedException {
     List<PlacementGroup> groups =
         state.scan(PlacementGroup.all(), Integer.MAX_VALUE).stream()
-            .filter(group -> group.sitesOfContents().equals(before))
+            .filter(group -> group.dataSites().equals(before))
             .toList();
     for (SiteErasureCoding old :
-        groups.stream().flatMap(group -> group.bound().stream()).distinct().toList()) {
+        groups.stream().flatMap(group -> group.stripeConstraint().stream()).distinct().toList()) {
       SiteRules.requireNodes(
-          state, new SiteErasureCoding(old.coding(), sites).shares(), "shard");
+          state, new SiteErasureCoding(old.scheme(), sites).shardsPerSite(), "shard");
     }
     groups.stream()
-        .filter(group -> !group.striped())
+        .filter(group -> !group.isStriped())
         .forEach(group -> state.put(group.movedTo(sites)));
     for (List<PlacementGroup> stripe : Stripes.of(groups)) {
       SiteErasureCoding next =
-          new SiteErasureCoding(stripe.getFirst().bound().orElseThrow().coding(), sites);
-      Stripes.movedTo(stripe, next, node -> SiteRules.siteOf(state, node)).forEach(state::put);
+          new SiteErasureCoding(stripe.getFirst().stripeConstraint().orElseThrow().scheme(), sites);
+      Stripes.reassignSites(stripe, next, node -> SiteRules.siteOf(state, node))
+          .forEach(state::put);
     }
   }
 

@@ -3,7 +3,7 @@ package io.skerry.metadata.command.policy;
 import io.skerry.metadata.command.Command;
 import io.skerry.metadata.model.MetadataGroup;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Namespace.CodingRule;
+import io.skerry.metadata.model.Namespace.ErasureRule;
 import io.skerry.metadata.model.Peer;
 import io.skerry.metadata.rules.cluster.MapVersions;
 import io.skerry.metadata.rules.cluster.MetadataGroups;
@@ -45,14 +45,14 @@ public record UpdateNamespace(
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Permissions.requireSuperuser(caller);
     if (names.isEmpty()) {
       throw invalid("Specify a namespace");
     }
     List<Namespace> namespaces = new ArrayList<>();
     for (String name : names) {
-      namespaces.add(Namespaces.named(state, name));
+      namespaces.add(Namespaces.requireByName(state, name));
     }
     for (Namespace namespace : new ReplicationChange(state, namespaces, update).apply()) {
       if (update.voters().isPresent()) {
@@ -62,7 +62,7 @@ public record UpdateNamespace(
         requireVoterAt(state, namespace, update.leaderSite().orElseThrow());
       }
       Namespace updated = patched(namespace);
-      SiteRules.requireKept(state, updated.policy());
+      SiteRules.requireCompatiblePolicy(state, updated.policy());
       state.put(updated);
     }
     MapVersions.bump(state);
@@ -86,8 +86,8 @@ public record UpdateNamespace(
         .withInlineBytes(
             validInlineThreshold(update.inlineThreshold().orElse(policy.inlineBytes())))
         .withCompression(update.compression().orElse(policy.compression()))
-        .withCoding(erasureCoding(policy))
-        .withHomeSite(update.leaderSite().orElse(namespace.homeSite()));
+        .withErasureRule(erasureCoding(policy))
+        .withLeaderSite(update.leaderSite().orElse(namespace.leaderSite()));
   }
 
   static int validInlineThreshold(int bytes) throws RejectedException {
@@ -97,29 +97,29 @@ public record UpdateNamespace(
     return bytes;
   }
 
-  private Optional<CodingRule> erasureCoding(Namespace.Policy policy) throws RejectedException {
-    Optional<CodingRule> current =
-        update.disableErasureCoding() ? Optional.empty() : policy.coding();
+  private Optional<ErasureRule> erasureCoding(Namespace.Policy policy) throws RejectedException {
+    Optional<ErasureRule> current =
+        update.disableErasureCoding() ? Optional.empty() : policy.erasureRule();
     long defaultAge = NamespaceUpdate.DEFAULT_ERASURE_CODING_AFTER.toSeconds();
-    long currentAge = current.map(CodingRule::afterSeconds).orElse(defaultAge);
+    long currentAge = current.map(ErasureRule::afterSeconds).orElse(defaultAge);
     long age = update.erasureCodingAfter().map(Duration::toSeconds).orElse(currentAge);
     if (age < 0) {
       throw invalid("erasure-coding-after must not be negative");
     }
     Optional<ErasureScheme> scheme =
-        update.erasureCoding().or(() -> current.map(CodingRule::coding));
+        update.erasureCoding().or(() -> current.map(ErasureRule::scheme));
     if (scheme.isEmpty() && age != defaultAge) {
       throw invalid("erasure-coding-after requires erasure coding; also set erasure-coding=rs-K-M");
     }
     if (update.erasureCoding().isPresent()) {
       requireEncodable(policy, update.erasureCoding().get());
     }
-    return scheme.map(it -> new CodingRule(it, age));
+    return scheme.map(it -> new ErasureRule(it, age));
   }
 
   private static void requireEncodable(Namespace.Policy policy, ErasureScheme scheme)
       throws RejectedException {
-    if (!scheme.suits(policy.chunkBytes(), policy.blockBytes())) {
+    if (!scheme.canEncode(policy.chunkBytes(), policy.blockBytes())) {
       throw invalid(
           ("Chunks of %d bytes in blocks of %d cannot be erasure-coded: %s needs chunks of at"
                   + " least %d bytes and %d blocks, and blocks below 1 MiB")
@@ -143,14 +143,14 @@ public record UpdateNamespace(
               .formatted(MIN_VOTERS, VoterLiveness.MAX_VOTERS));
     }
     for (String voter : voters) {
-      if (!VoterLiveness.require(state, voter).wanted() || !liveness.up().contains(voter)) {
+      if (!VoterLiveness.requirePeer(state, voter).isActive() || !liveness.up().contains(voter)) {
         throw new RejectedException(
             ErrorCode.NOT_PERMITTED, "Metadata server " + voter + " is down or being removed");
       }
     }
     MetadataGroup group = MetadataGroups.of(state, namespace);
     if (!voters.equals(group.voters())) {
-      state.put(new MetadataGroup(group.number(), group.founders(), voters));
+      state.put(new MetadataGroup(group.number(), group.initialVoters(), voters));
     }
   }
 
@@ -158,9 +158,9 @@ public record UpdateNamespace(
       throws RejectedException {
     List<Peer> voters =
         state.scan(Peer.all(), Integer.MAX_VALUE).stream()
-            .filter(MetadataGroups.of(state, namespace)::votes)
+            .filter(MetadataGroups.of(state, namespace)::isVoter)
             .toList();
-    if (voters.stream().noneMatch(peer -> peer.place().site().equals(site))) {
+    if (voters.stream().noneMatch(peer -> peer.location().site().equals(site))) {
       List<String> sites = voters.stream().map(UpdateNamespace::siteOf).distinct().toList();
       throw invalid(
           "Site %s has no voting metadata server; voters are at: %s"
@@ -170,7 +170,7 @@ public record UpdateNamespace(
 
   /// The site of an initial member is unknown until its first heartbeat.
   private static String siteOf(Peer peer) {
-    String site = peer.place().site();
+    String site = peer.location().site();
     return site.isEmpty() ? "unknown (" + peer.name() + " has not reported yet)" : site;
   }
 

@@ -33,18 +33,18 @@ public record AddPlacementGroups(List<List<Integer>> memberships, SiteReplicas s
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    if (SiteRules.givenUp(state, sites)) {
+  public Outcome execute(Overlay state) throws RejectedException {
+    if (SiteRules.isUnused(state, sites)) {
       return Outcome.done();
     }
     List<Long> ids = new ArrayList<>();
     for (List<Integer> members : memberships) {
       requireStorageNodes(state, members);
-      if (obsolete(state, members.size())) {
+      if (isObsolete(state, members.size())) {
         continue;
       }
       int id = (int) state.next(Counter.Kind.PLACEMENT_GROUP, 0);
-      state.put(new PlacementGroup(id, 1, members).at(sites));
+      state.put(new PlacementGroup(id, 1, members).constrainedTo(sites));
       ids.add((long) id);
     }
     if (!ids.isEmpty()) {
@@ -54,8 +54,8 @@ public record AddPlacementGroups(List<List<Integer>> memberships, SiteReplicas s
   }
 
   /// Whether groups of this size were planned just before [UpdateNamespace] made them unnecessary.
-  private boolean obsolete(Overlay state, int size) {
-    List<Namespace> users = SiteRules.boundTo(state, sites);
+  private boolean isObsolete(Overlay state, int size) {
+    List<Namespace> users = SiteRules.namespacesWith(state, sites);
     return size < CreateNamespace.REPLICAS_DEFAULT
         && !users.isEmpty()
         && users.stream().allMatch(namespace -> namespace.policy().replicas() > size);
@@ -63,17 +63,17 @@ public record AddPlacementGroups(List<List<Integer>> memberships, SiteReplicas s
 
   public static void requireStorageNodes(Overlay state, List<Integer> members)
       throws RejectedException {
-    boolean fit =
+    boolean valid =
         !members.isEmpty()
             && new TreeSet<>(members).size() == members.size()
             && members.stream().allMatch(node -> isStorageNode(state, node));
-    if (!fit) {
+    if (!valid) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT, members + " are not distinct serving storage nodes");
     }
   }
 
   private static boolean isStorageNode(Overlay state, int node) {
-    return state.get(Node.key(node)).filter(Node::takesData).isPresent();
+    return state.get(Node.key(node)).filter(Node::acceptsData).isPresent();
   }
 }

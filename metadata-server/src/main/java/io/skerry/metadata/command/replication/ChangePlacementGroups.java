@@ -24,10 +24,10 @@ public record ChangePlacementGroups(List<PlacementGroup> changed) implements Com
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     List<Long> ids =
         changed.stream()
-            .filter(next -> fits(state, next))
+            .filter(next -> isValidChange(state, next))
             .peek(state::put)
             .map(next -> (long) next.id())
             .toList();
@@ -37,42 +37,44 @@ public record ChangePlacementGroups(List<PlacementGroup> changed) implements Com
     return new Outcome.Done(ids, List.of());
   }
 
-  private static boolean fits(Overlay state, PlacementGroup next) {
-    Optional<PlacementGroup> known = state.get(PlacementGroup.key(next.id()));
-    return known.isPresent()
-        && known.get().epoch() + 1 == next.epoch()
-        && known.get().replicas() == next.replicas()
-        && known.get().stripe() == next.stripe()
-        && known.get().sites().equals(next.sites())
-        && known.get().bound().equals(next.bound())
+  private static boolean isValidChange(Overlay state, PlacementGroup next) {
+    Optional<PlacementGroup> current = state.get(PlacementGroup.key(next.id()));
+    return current.isPresent()
+        && current.get().epoch() + 1 == next.epoch()
+        && current.get().replicas() == next.replicas()
+        && current.get().stripe() == next.stripe()
+        && current.get().sites().equals(next.sites())
+        && current.get().stripeConstraint().equals(next.stripeConstraint())
         && new TreeSet<>(next.nodes()).size() == next.members().size()
-        && next.members().stream().allMatch(member -> mayBecome(state, known.get(), member))
-        && known.get().members().stream().allMatch(member -> mayGo(next, member));
+        && next.members().stream()
+            .allMatch(member -> isValidTransition(state, current.get(), member))
+        && current.get().members().stream().allMatch(member -> isRetainedOrSurplus(next, member));
   }
 
-  private static boolean mayBecome(Overlay state, PlacementGroup group, Member next) {
-    Optional<Member> known = group.member(next.node());
-    if (known.isEmpty()) {
-      return next.state() == State.FILLING
+  private static boolean isValidTransition(Overlay state, PlacementGroup group, Member next) {
+    Optional<Member> current = group.member(next.node());
+    if (current.isEmpty()) {
+      return next.state() == State.BACKFILLING
           && state
               .get(Node.key(next.node()))
-              .filter(node -> node.takesData() && group.sites().allows(node.place().site()))
+              .filter(node -> node.acceptsData() && group.sites().allows(node.location().site()))
               .isPresent();
     }
-    if (known.get().equals(next)) {
+    if (current.get().equals(next)) {
       return true;
     }
     return switch (next.state()) {
-      case FULL -> known.get().state() == State.FILLING;
-      case FILLING -> !known.get().writes();
-      case LEAVING -> known.get().writes();
-      case MOVING -> known.get().state() == State.FULL;
-      case SURPLUS -> known.get().state() == State.LEAVING || known.get().state() == State.MOVING;
+      case FULL -> current.get().state() == State.BACKFILLING;
+      case BACKFILLING -> !current.get().acceptsWrites();
+      case LEAVING -> current.get().acceptsWrites();
+      case MOVING -> current.get().state() == State.FULL;
+      case SURPLUS ->
+          current.get().state() == State.LEAVING || current.get().state() == State.MOVING;
     };
   }
 
   /// Only surplus members may be dropped.
-  private static boolean mayGo(PlacementGroup next, Member member) {
+  private static boolean isRetainedOrSurplus(PlacementGroup next, Member member) {
     return member.state() == State.SURPLUS || next.member(member.node()).isPresent();
   }
 }

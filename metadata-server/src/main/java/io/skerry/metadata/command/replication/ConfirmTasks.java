@@ -19,19 +19,19 @@ import java.util.Optional;
 public record ConfirmTasks(int node, List<ChunkId> deleted, List<ChunkReceipt> fetched)
     implements Command {
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     long rows = 0;
     for (ChunkId chunk : deleted) {
       rows += GarbageRows.confirm(state, chunk, node) ? 1 : 0;
     }
     for (ChunkReceipt receipt : fetched) {
-      rows += confirmCopy(state, receipt) ? 1 : 0;
+      rows += confirmReplica(state, receipt) ? 1 : 0;
     }
     return Outcome.done(rows);
   }
 
   /// Clears a missing replica only if the receipt matches the committed chunk exactly.
-  private boolean confirmCopy(Overlay state, ChunkReceipt receipt) {
+  private boolean confirmReplica(Overlay state, ChunkReceipt receipt) {
     Optional<Chunk> chunk = state.get(Chunk.key(receipt.chunk()));
     boolean same =
         receipt.node() == node

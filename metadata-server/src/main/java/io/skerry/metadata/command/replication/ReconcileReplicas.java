@@ -22,69 +22,73 @@ import java.util.Optional;
 /// @param unknown chunks on the node whose IDs this metadata group issued, but that were neither
 ///   committed nor allocated in some applied state; IDs are never reused, so that is permanent
 public record ReconcileReplicas(
-    long nowMillis, int node, int pg, List<ChunkId> lacking, List<ChunkId> unknown)
+    long nowMillis, int node, int pg, List<ChunkId> missing, List<ChunkId> unknown)
     implements Command {
   /// Maximum number of chunks per list and command.
   public static final int MAX_CHUNKS = 256;
 
   public ReconcileReplicas {
-    lacking = List.copyOf(lacking);
+    missing = List.copyOf(missing);
     unknown = List.copyOf(unknown);
   }
 
   @Override
-  public Outcome decide(Overlay state) {
-    if (state.get(Node.key(node)).filter(row -> row.duty() != Node.Duty.REMOVED).isEmpty()) {
+  public Outcome execute(Overlay state) {
+    if (state
+        .get(Node.key(node))
+        .filter(row -> row.adminState() != Node.AdminState.REMOVED)
+        .isEmpty()) {
       return Outcome.done(0L, 0L);
     }
     long missingReplicas =
-        lacking.stream()
+        missing.stream()
             .limit(MAX_CHUNKS)
-            .filter(id -> ReplaceCorruptReplicas.owe(state, node, pg, id))
+            .filter(id -> ReplaceCorruptReplicas.markForReplacement(state, node, pg, id))
             .count();
     long garbage = unknown.stream().limit(MAX_CHUNKS).filter(id -> discard(state, id)).count();
     return Outcome.done(missingReplicas, garbage);
   }
 
   private boolean discard(Overlay state, ChunkId id) {
-    Optional<Garbage> known = state.get(Garbage.key(id));
-    if (known.filter(row -> row.pg() != pg || row.nodes().contains(node)).isPresent()) {
+    Optional<Garbage> existing = state.get(Garbage.key(id));
+    if (existing.filter(row -> row.pg() != pg || row.nodes().contains(node)).isPresent()) {
       return false;
     }
     Optional<Chunk> chunk = state.get(Chunk.key(id));
-    if (chunk.isPresent() ? !spare(state, chunk.get()) : !issued(state, id)) {
+    if (chunk.isPresent() ? !isRedundant(state, chunk.get()) : !isCollectable(state, id)) {
       return false;
     }
-    long wait = chunk.isPresent() ? state.holds().lifeMillis() : 0;
-    long notBefore = Math.max(known.map(Garbage::notBeforeMillis).orElse(0L), nowMillis + wait);
-    state.put(new Garbage(id, pg, notBefore, SweepStep.others(state, id, node)));
+    long wait = chunk.isPresent() ? state.leases().ttlMillis() : 0;
+    long notBefore = Math.max(existing.map(Garbage::notBeforeMillis).orElse(0L), nowMillis + wait);
+    state.put(new Garbage(id, pg, notBefore, SweepStep.deletersIncluding(state, id, node)));
     return true;
   }
 
   /// Returns whether the chunk needs no replicas, or the node has left the placement group and
   /// enough members store it.
-  private boolean spare(Overlay state, Chunk chunk) {
-    if (chunk.placeless()) {
+  private boolean isRedundant(Overlay state, Chunk chunk) {
+    if (chunk.hasNoReplicas()) {
       // After a restore, the operator may still switch to an earlier backup that needs the
       // replicas.
-      boolean kept = ErasureCodedChunks.keptForBackup(chunk) && !issued(state, chunk.id());
-      return chunk.inline() || (!kept && ErasureCodedChunks.whole(state, chunk));
+      boolean retained =
+          ErasureCodedChunks.hasBackupReplicas(chunk) && !isCollectable(state, chunk.id());
+      return chunk.isInline() || (!retained && ErasureCodedChunks.allShardsAvailable(state, chunk));
     }
     Optional<PlacementGroup> group = state.get(PlacementGroup.key(pg));
     return chunk.pg() == pg
         && group.isPresent()
         && group.get().member(node).isEmpty()
-        && SweepStep.enoughOthers(state, group.get(), chunk.id());
+        && SweepStep.hasEnoughReplicas(state, group.get(), chunk.id());
   }
 
   /// Returns whether this incarnation issued the ID. IDs of older incarnations qualify only after
   /// an administrator has finalized the restore.
-  private static boolean issued(Overlay state, ChunkId id) {
-    ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
+  private static boolean isCollectable(Overlay state, ChunkId id) {
+    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
     if (id.incarnation() < cluster.incarnation()) {
-      return cluster.older() == ClusterIdentity.Older.MAY_GO;
+      return cluster.orphanPolicy() == ClusterIdentity.OrphanPolicy.DELETE;
     }
-    long last = state.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::last).orElse(0L);
+    long last = state.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::value).orElse(0L);
     return id.incarnation() == cluster.incarnation()
         && id.low() != 0
         && Long.compareUnsigned(id.low(), last) <= 0;

@@ -14,47 +14,47 @@ import java.util.List;
 /// Schedules the replacement of replicas that a storage node found corrupt. They stop counting as
 /// good, but the node discards one only after fetching a complete good replica, so a false report
 /// costs at most an unnecessary transfer. Outcome: the number of missing replicas added.
-public record ReplaceCorruptReplicas(int node, List<Copy> replicas) implements Command {
+public record ReplaceCorruptReplicas(int node, List<Replica> replicas) implements Command {
   /// Maximum number of replicas per command.
   public static final int MAX_REPLICAS = 256;
 
   /// A replica as reported by a node.
-  public record Copy(int pg, ChunkId chunk) {}
+  public record Replica(int pg, ChunkId chunk) {}
 
   public ReplaceCorruptReplicas {
     replicas = List.copyOf(replicas);
   }
 
   @Override
-  public Outcome decide(Overlay state) {
+  public Outcome execute(Overlay state) {
     return Outcome.done(
         replicas.stream()
             .limit(MAX_REPLICAS)
-            .filter(copy -> owe(state, node, copy.pg(), copy.chunk()))
+            .filter(replica -> markForReplacement(state, node, replica.pg(), replica.chunk()))
             .count());
   }
 
   /// Records a missing replica with the `replace` flag, and returns whether that changed anything.
-  static boolean owe(Overlay state, int node, int pg, ChunkId chunk) {
-    boolean wanted = wanted(state, node, new Copy(pg, chunk));
-    if (wanted) {
+  static boolean markForReplacement(Overlay state, int node, int pg, ChunkId chunk) {
+    boolean needed = needsMarking(state, node, new Replica(pg, chunk));
+    if (needed) {
       state.put(new MissingReplica(node, pg, chunk, true));
     }
-    return wanted;
+    return needed;
   }
 
   /// Returns whether the node should store the replica and it is not yet marked for replacement.
   /// This includes leaving members, because they serve as repair sources.
-  public static boolean wanted(StateReader state, int node, Copy copy) {
-    int pg = copy.pg();
-    return state.get(Chunk.key(copy.chunk())).filter(row -> row.pg() == pg).isPresent()
+  public static boolean needsMarking(StateReader state, int node, Replica replica) {
+    int pg = replica.pg();
+    return state.get(Chunk.key(replica.chunk())).filter(row -> row.pg() == pg).isPresent()
         && state
             .get(PlacementGroup.key(pg))
             .flatMap(group -> group.member(node))
             .filter(member -> member.state() != State.SURPLUS)
             .isPresent()
         && state
-            .get(MissingReplica.key(node, pg, copy.chunk()))
+            .get(MissingReplica.key(node, pg, replica.chunk()))
             .filter(MissingReplica::replace)
             .isEmpty();
   }

@@ -44,11 +44,11 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
 
   /// In order of decreasing urgency.
   private enum Urgency {
-    COPIES_MISSING,
-    ROOM_TO_FREE,
+    REPLICAS_MISSING,
+    SPACE_TO_FREE,
     /// Too few members are healthy to delete any replica. The sweep can still finish if the
     /// placement group has no chunks.
-    HELD_UP
+    BLOCKED
   }
 
   /// A sweep and the member state that it serves.
@@ -59,40 +59,40 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
   }
 
   /// Returns whether any sweep is unfinished or obsolete.
-  public static boolean due(List<PlacementGroup> groups, List<Sweep> sweeps) {
-    long wanted = 0;
+  public static boolean isDue(List<PlacementGroup> groups, List<Sweep> sweeps) {
+    long expected = 0;
     for (PlacementGroup group : groups) {
       for (Member member : group.members()) {
-        if (swept(member)) {
-          wanted++;
+        if (needsSweep(member)) {
+          expected++;
           boolean done =
               sweeps.stream()
                   .anyMatch(
-                      sweep -> sweep.pg() == group.id() && sweep.isOf(member) && sweep.done());
+                      sweep -> sweep.pg() == group.id() && sweep.appliesTo(member) && sweep.done());
           if (!done) {
             return true;
           }
         }
       }
     }
-    return sweeps.size() > wanted;
+    return sweeps.size() > expected;
   }
 
   /// Returns the sweeps of backfilling members whose node has at least `maxMissingReplicas` to
   /// fetch, an eighth of them in that placement group. The second condition keeps one stalled
   /// placement group from blocking the others.
   public static List<RowKey<Sweep>> busy(StateReader state, int maxMissingReplicas) {
-    int ofGroup = Math.ceilDiv(maxMissingReplicas, BUSY_PARTS);
+    int perGroup = Math.ceilDiv(maxMissingReplicas, BUSY_PARTS);
     Map<Integer, Boolean> nodes = new TreeMap<>();
     List<RowKey<Sweep>> busy = new ArrayList<>();
     for (PlacementGroup group : state.scan(PlacementGroup.all(), Integer.MAX_VALUE)) {
-      for (int node : group.in(State.FILLING)) {
+      for (int node : group.in(State.BACKFILLING)) {
         if (nodes.computeIfAbsent(
                 node,
                 id ->
                     state.scan(MissingReplica.of(id), maxMissingReplicas).size()
                         == maxMissingReplicas)
-            && state.scan(MissingReplica.of(node, group.id()), ofGroup).size() == ofGroup) {
+            && state.scan(MissingReplica.of(node, group.id()), perGroup).size() == perGroup) {
           busy.add(Sweep.key(group.id(), node));
         }
       }
@@ -100,8 +100,8 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
     return busy;
   }
 
-  private static boolean swept(Member member) {
-    return member.state() == State.FILLING || member.state() == State.SURPLUS;
+  private static boolean needsSweep(Member member) {
+    return member.state() == State.BACKFILLING || member.state() == State.SURPLUS;
   }
 
   public SweepStep {
@@ -109,41 +109,43 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
   }
 
   @Override
-  public Outcome decide(Overlay state) {
+  public Outcome execute(Overlay state) {
     List<Job> jobs = jobs(state);
     if (jobs.isEmpty()) {
       return Outcome.done(0L);
     }
-    ChunkId behind = jobs.getFirst().sweep().behind();
-    jobs.removeIf(job -> job.sweep().behind().compareTo(behind) < 0); // they would skip chunks
-    List<Chunk> chunks = state.scan(Chunk.all().after(Chunk.key(behind)), maxChunks);
+    ChunkId cursor = jobs.getFirst().sweep().cursor();
+    jobs.removeIf(job -> job.sweep().cursor().compareTo(cursor) < 0); // they would skip chunks
+    List<Chunk> chunks = state.scan(Chunk.all().after(Chunk.key(cursor)), maxChunks);
     Map<Integer, List<Job>> byGroup = new TreeMap<>();
     jobs.forEach(
         job -> byGroup.computeIfAbsent(job.group().id(), any -> new ArrayList<>()).add(job));
     int rows = state.size();
-    boolean cut = false;
-    ChunkId last = behind;
+    boolean truncated = false;
+    ChunkId last = cursor;
     for (Chunk chunk : chunks) {
       if (state.size() - rows >= MAX_ROWS) {
-        cut = true;
+        truncated = true;
         break;
       }
       last = chunk.id();
       Optional.ofNullable(byGroup.get(chunk.pg()))
           .ifPresent(
-              its -> its.replaceAll(job -> concerns(job, chunk) ? look(state, job, chunk) : job));
+              groupJobs ->
+                  groupJobs.replaceAll(
+                      job -> appliesTo(job, chunk) ? processChunk(state, job, chunk) : job));
     }
-    boolean end = !cut && chunks.size() < maxChunks;
+    boolean end = !truncated && chunks.size() < maxChunks;
     for (Job job : byGroup.values().stream().flatMap(List::stream).toList()) {
       if (end) {
-        state.put(job.sweep().ended());
-      } else if (job.sweep().behind().compareTo(last) < 0) {
-        state.put(job.sweep().at(last));
+        state.put(job.sweep().finishPass());
+      } else if (job.sweep().cursor().compareTo(last) < 0) {
+        state.put(job.sweep().withCursor(last));
       } else if (state.get(job.sweep().key()).isEmpty()) {
         state.put(job.sweep());
       }
     }
-    return Outcome.done(end || jobs.getFirst().urgency() == Urgency.HELD_UP ? 0L : 1L);
+    return Outcome.done(end || jobs.getFirst().urgency() == Urgency.BLOCKED ? 0L : 1L);
   }
 
   /// Returns the unfinished sweeps, ordered by urgency and then by cursor. Deletes the sweeps of
@@ -154,13 +156,13 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
     List<Job> jobs = new ArrayList<>();
     for (PlacementGroup group : groups) {
       for (Member member : group.members()) {
-        if (swept(member)) {
+        if (needsSweep(member)) {
           Sweep sweep =
               state
                   .get(Sweep.key(group.id(), member.node()))
-                  .filter(known -> known.isOf(member))
+                  .filter(stored -> stored.appliesTo(member))
                   .orElseGet(() -> Sweep.begin(group.id(), member.node(), member.since()));
-          boolean waits = member.state() == State.FILLING && waiting.contains(sweep.key());
+          boolean waits = member.state() == State.BACKFILLING && waiting.contains(sweep.key());
           if (!sweep.done() && !waits) {
             jobs.add(new Job(sweep, group, member.state(), urgency(state, group, member)));
           }
@@ -170,35 +172,35 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
     for (Sweep sweep : state.scan(Sweep.all(), Integer.MAX_VALUE)) {
       Optional<Member> member =
           state.get(PlacementGroup.key(sweep.pg())).flatMap(group -> group.member(sweep.node()));
-      if (member.filter(now -> swept(now) && sweep.isOf(now)).isEmpty()) {
+      if (member.filter(current -> needsSweep(current) && sweep.appliesTo(current)).isEmpty()) {
         state.delete(sweep.key());
       }
     }
-    jobs.sort(Comparator.comparing(Job::urgency).thenComparing(job -> job.sweep().behind()));
+    jobs.sort(Comparator.comparing(Job::urgency).thenComparing(job -> job.sweep().cursor()));
     return jobs;
   }
 
   private static Urgency urgency(StateReader state, PlacementGroup group, Member member) {
-    if (member.state() == State.FILLING) {
-      return Urgency.COPIES_MISSING;
+    if (member.state() == State.BACKFILLING) {
+      return Urgency.REPLICAS_MISSING;
     }
-    return group.striped() || vouching(state, group).count() >= group.replicas()
-        ? Urgency.ROOM_TO_FREE
-        : Urgency.HELD_UP;
+    return group.isStriped() || healthyMembers(state, group).count() >= group.replicas()
+        ? Urgency.SPACE_TO_FREE
+        : Urgency.BLOCKED;
   }
 
-  private static boolean concerns(Job job, Chunk chunk) {
+  private static boolean appliesTo(Job job, Chunk chunk) {
     // Commits since the member started backfilling already account for it.
-    boolean before = job.state() != State.FILLING || chunk.epoch() < job.sweep().since();
-    return before && job.sweep().behind().compareTo(chunk.id()) < 0;
+    boolean before = job.state() != State.BACKFILLING || chunk.epoch() < job.sweep().since();
+    return before && job.sweep().cursor().compareTo(chunk.id()) < 0;
   }
 
-  private Job look(Overlay state, Job job, Chunk chunk) {
+  private Job processChunk(Overlay state, Job job, Chunk chunk) {
     int node = job.sweep().node();
     MissingReplica missingReplica = new MissingReplica(node, chunk.pg(), chunk.id());
-    boolean owed = state.get(missingReplica.key()).isPresent();
-    if (job.state() == State.FILLING) {
-      if (!owed) {
+    boolean missing = state.get(missingReplica.key()).isPresent();
+    if (job.state() == State.BACKFILLING) {
+      if (!missing) {
         state.put(missingReplica);
       }
       // The member may have been surplus before. Cancel any pending deletion of a chunk that it
@@ -209,47 +211,48 @@ public record SweepStep(long nowMillis, int maxChunks, List<RowKey<Sweep>> busy)
     // Later commits did not rely on this member, and under load some of them always have a missing
     // replica, so they must not block the sweep. NodeTasks still delays their deletion until enough
     // other members store them.
-    boolean countedOn = chunk.epoch() < job.sweep().since();
-    if (countedOn && !enoughOthers(state, job.group(), chunk.id())) {
-      return job.with(job.sweep().withRest());
+    boolean reliedOn = chunk.epoch() < job.sweep().since();
+    if (reliedOn && !hasEnoughReplicas(state, job.group(), chunk.id())) {
+      return job.with(job.sweep().withRetry());
     }
-    if (owed) {
+    if (missing) {
       state.delete(missingReplica.key());
     }
     if (state.get(Garbage.key(chunk.id())).filter(row -> row.nodes().contains(node)).isPresent()) {
       // already scheduled; rescheduling on every pass would postpone the deletion forever
-      return job; 
+      return job;
     }
-    long notBefore = nowMillis + state.holds().lifeMillis();
-    state.put(new Garbage(chunk.id(), chunk.pg(), notBefore, others(state, chunk.id(), node)));
+    long notBefore = nowMillis + state.leases().ttlMillis();
+    state.put(
+        new Garbage(chunk.id(), chunk.pg(), notBefore, deletersIncluding(state, chunk.id(), node)));
     return job;
   }
 
   /// Returns whether the target number of full members are up and store the chunk. Shards are not
   /// replicated, so for a shard, all shards of its parent must be available.
-  public static boolean enoughOthers(StateReader state, PlacementGroup group, ChunkId chunk) {
-    if (group.striped()) {
+  public static boolean hasEnoughReplicas(StateReader state, PlacementGroup group, ChunkId chunk) {
+    if (group.isStriped()) {
       return state
           .get(Chunk.key(chunk))
           .flatMap(Chunk::partOf)
-          .flatMap(of -> state.get(Chunk.key(of)))
-          .filter(whole -> ErasureCodedChunks.whole(state, whole))
+          .flatMap(parentId -> state.get(Chunk.key(parentId)))
+          .filter(parent -> ErasureCodedChunks.allShardsAvailable(state, parent))
           .isPresent();
     }
-    return vouching(state, group)
+    return healthyMembers(state, group)
             .filter(node -> state.get(MissingReplica.key(node, group.id(), chunk)).isEmpty())
             .count()
         >= group.replicas();
   }
 
-  private static Stream<Integer> vouching(StateReader state, PlacementGroup group) {
-    return group.full().stream()
+  private static Stream<Integer> healthyMembers(StateReader state, PlacementGroup group) {
+    return group.fullNodes().stream()
         .filter(node -> state.get(Node.key(node)).filter(Node::up).isPresent())
         .filter(node -> !ErasureCodedChunks.mayLackChunks(state, group.id(), node));
   }
 
   /// Returns the nodes already scheduled to delete the chunk, plus `node`.
-  static List<Integer> others(Overlay state, ChunkId chunk, int node) {
+  static List<Integer> deletersIncluding(Overlay state, ChunkId chunk, int node) {
     List<Integer> nodes =
         new ArrayList<>(state.get(Garbage.key(chunk)).map(Garbage::nodes).orElse(List.of()));
     if (!nodes.contains(node)) {

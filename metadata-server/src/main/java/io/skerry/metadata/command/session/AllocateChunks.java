@@ -20,21 +20,21 @@ import java.util.List;
 ///
 /// @param wrappedKeys new file keys, wrapped by the namespace key
 public record AllocateChunks(
-    Caller caller, int namespace, AllocationRequest demand, List<WrappedKey> wrappedKeys)
+    Caller caller, int namespace, AllocationRequest request, List<WrappedKey> wrappedKeys)
     implements Command {
   public AllocateChunks {
     wrappedKeys = List.copyOf(wrappedKeys);
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
-    ChunkAllocation.requireSession(state, caller, demand.session());
-    List<ChunkId> chunks = new ChunkAllocation(state, caller).allocate(namespace, demand);
+  public Outcome execute(Overlay state) throws RejectedException {
+    ChunkAllocation.requireSession(state, caller, request.session());
+    List<ChunkId> chunks = new ChunkAllocation(state, caller).allocate(namespace, request);
     List<Long> keys = new ArrayList<>(wrappedKeys.size());
     for (WrappedKey wrapped : wrappedKeys) {
       long key = state.next(Counter.Kind.FILE_KEY, namespace);
       FileKeys.add(state, namespace, key, wrapped);
-      state.put(Allocation.fileKey(demand.session(), namespace, key));
+      state.put(Allocation.fileKey(request.session(), namespace, key));
       keys.add(key);
     }
     return new Outcome.Done(keys, chunks);

@@ -10,7 +10,7 @@ import io.skerry.metadata.state.RejectedException;
 import java.util.List;
 
 /// Records the placement groups whose leaving members must wait for this session's commits (ADR
-/// 0104).
+/// 0017).
 ///
 /// @param groups replaces the previous list
 public record AwaitSession(Caller caller, long session, List<Integer> groups) implements Command {
@@ -19,7 +19,7 @@ public record AwaitSession(Caller caller, long session, List<Integer> groups) im
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     ChunkAllocation.requireSession(state, caller, session);
     state.put(state.get(Session.key(session)).orElseThrow().withAwaitedIn(groups));
     return new Outcome.Done(List.of(), List.of());

@@ -23,16 +23,16 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
   private static final String ENDED = "";
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     Optional<Session> row = state.get(Session.key(session));
     if (row.isPresent() && !mayEnd(row.get())) {
       throw new RejectedException(ErrorCode.NOT_PERMITTED, "The session belongs to another user");
     }
-    int rows = endLocks(state) ? MAX_ROWS : endAllocations(state);
+    int rows = releaseLocks(state) ? MAX_ROWS : releaseAllocations(state);
     if (rows < MAX_ROWS) {
       // Earlier outcomes are already deleted, and scanning from 0 would traverse their tombstones.
-      long first = row.map(Session::answeredBelow).orElse(0L);
-      rows += endOutcomes(state, first, MAX_ROWS - rows);
+      long first = row.map(Session::acknowledgedBelow).orElse(0L);
+      rows += deleteOutcomes(state, first, MAX_ROWS - rows);
     }
     boolean remaining = rows >= MAX_ROWS;
     if (row.isPresent()) {
@@ -55,19 +55,19 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
   /// Releases a batch of locks. A step that releases any does nothing else.
   ///
   /// @return whether any locks were released
-  private boolean endLocks(Overlay state) {
+  private boolean releaseLocks(Overlay state) {
     int rows = 0;
     int locks = 0;
-    for (LockFence holding : state.scan(LockFence.of(session), MAX_ROWS / 2)) {
-      if (rows + holding.locks() + 2 > MAX_ROWS) {
+    for (LockFence fence : state.scan(LockFence.of(session), MAX_ROWS / 2)) {
+      if (rows + fence.locks() + 2 > MAX_ROWS) {
         break;
       }
-      state.delete(holding.key());
+      state.delete(fence.key());
       state
-          .scan(Lock.of(holding.namespace(), holding.inode(), session), Integer.MAX_VALUE)
+          .scan(Lock.of(fence.namespace(), fence.inode(), session), Integer.MAX_VALUE)
           .forEach(lock -> state.delete(lock.key()));
-      rows += holding.locks() + 1;
-      locks += holding.locks();
+      rows += fence.locks() + 1;
+      locks += fence.locks();
     }
     if (locks > 0) {
       Session row = state.get(Session.key(session)).orElseThrow();
@@ -76,7 +76,7 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
     return locks > 0;
   }
 
-  private int endAllocations(Overlay state) {
+  private int releaseAllocations(Overlay state) {
     int rows = 0;
     for (Allocation allocation : state.scan(Allocation.of(session), MAX_ROWS / 2)) {
       ReleaseAllocations.release(state, allocation, nowMillis);
@@ -85,7 +85,7 @@ public record EndSession(Caller caller, long session, long nowMillis) implements
     return rows;
   }
 
-  private int endOutcomes(Overlay state, long first, int limit) {
+  private int deleteOutcomes(Overlay state, long first, int limit) {
     List<OutcomeRecord> outcomes = state.scan(OutcomeRecord.from(session, first), limit);
     outcomes.forEach(outcome -> state.delete(outcome.key()));
     return outcomes.size();

@@ -18,7 +18,7 @@ public record OpenSession(Caller caller, long nowMillis, boolean delegations) im
   }
 
   @Override
-  public Outcome decide(Overlay state) throws RejectedException {
+  public Outcome execute(Overlay state) throws RejectedException {
     long id = state.next(Counter.Kind.SESSION, 0);
     state.put(new Session(id, caller.sessionOwner(), 0, nowMillis, delegations));
     return Outcome.done(id);

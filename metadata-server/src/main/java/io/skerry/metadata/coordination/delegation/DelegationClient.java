@@ -6,4 +6,4 @@ package io.skerry.metadata.coordination.delegation;
 /// @param principal the identity whose certificate opened the session
 /// @param channel delivers recalls to the client
 public record DelegationClient(
-    int namespace, long session, String principal, RecallChannel holder) {}
+    int namespace, long session, String principal, RecallChannel channel) {}

@@ -24,11 +24,11 @@ import java.util.zip.CRC32C;
 ///
 /// @param invalidationKey an inode ID or name hash, with the kind in the top two bits; opaque to
 ///   clients
-public record DelegationKey(int namespace, long mark) {
+public record DelegationKey(int namespace, long invalidationKey) {
   private static final int NO_NAMESPACE = -1;
   private static final int BYTES = Integer.BYTES + Long.BYTES;
   private static final long NO_INODE = 0;
-  private static final long WAY = 1L << 62;
+  private static final long TRAVERSAL = 1L << 62;
   private static final long NAME = 1L << 63;
 
   /// Returns the key of the inode or namespace that a row belongs to, if any.
@@ -37,20 +37,20 @@ public record DelegationKey(int namespace, long mark) {
   }
 
   /// Returns the traversal key of a directory.
-  static DelegationKey way(RowKey<Inode> directory) {
-    return of(directory).orElseThrow().asWay();
+  static DelegationKey traversal(RowKey<Inode> directory) {
+    return of(directory).orElseThrow().asTraversal();
   }
 
-  DelegationKey asWay() {
-    return new DelegationKey(namespace, mark | WAY);
+  DelegationKey asTraversal() {
+    return new DelegationKey(namespace, invalidationKey | TRAVERSAL);
   }
 
   DelegationKey asSiblings() {
-    return new DelegationKey(namespace, mark | WAY | NAME);
+    return new DelegationKey(namespace, invalidationKey | TRAVERSAL | NAME);
   }
 
   boolean siblings() {
-    return (mark & (WAY | NAME)) == (WAY | NAME);
+    return (invalidationKey & (TRAVERSAL | NAME)) == (TRAVERSAL | NAME);
   }
 
   /// Returns the siblings key of the parent directory if the changed row adds a directory entry.
@@ -66,32 +66,33 @@ public record DelegationKey(int namespace, long mark) {
     digest.update(entry.bytes());
     DelegationKey directory = of(entry).orElseThrow();
     return new DelegationKey(
-        directory.namespace, NAME | ((digest.getValue() << 30) ^ (directory.mark & ~WAY)));
+        directory.namespace,
+        NAME | ((digest.getValue() << 30) ^ (directory.invalidationKey & ~TRAVERSAL)));
   }
 
   /// Returns whether the key covers only part of an inode.
-  boolean partial() {
-    return mark >>> 62 != 0;
+  boolean isPartial() {
+    return invalidationKey >>> 62 != 0;
   }
 
   /// Returns the keys that a command's changes invalidate.
   ///
   /// @param changed the command's changes, overlaid on the previous state
-  static Set<DelegationKey> touched(Overlay changed) {
-    Set<DelegationKey> touched = new LinkedHashSet<>();
+  static Set<DelegationKey> invalidatedBy(Overlay changed) {
+    Set<DelegationKey> invalidated = new LinkedHashSet<>();
     for (RowKey<?> key : changed.keys()) {
-      of(key).ifPresent(touched::add);
+      of(key).ifPresent(invalidated::add);
       if (key.table() == Table.DENTRY) {
-        touched.add(name(key));
+        invalidated.add(name(key));
         // A listing delegates each child's inode instead of its name, which halves the grants.
-        if (changed.before(key).orElse(null) instanceof Dentry former) {
-          touched.add(new DelegationKey(former.namespace(), former.child().value()));
+        if (changed.before(key).orElse(null) instanceof Dentry previous) {
+          invalidated.add(new DelegationKey(previous.namespace(), previous.child().value()));
         }
-        siblings(key, changed).ifPresent(touched::add);
+        siblings(key, changed).ifPresent(invalidated::add);
       }
     }
-    changed.changedWays().forEach(key -> touched.add(way(key)));
-    return touched;
+    changed.traversalChanges().forEach(key -> invalidated.add(traversal(key)));
+    return invalidated;
   }
 
   /// Returns a pseudo-key that tracks an in-flight session removal. It is never granted.
@@ -120,12 +121,12 @@ public record DelegationKey(int namespace, long mark) {
     if (table == Table.NAMESPACE && bytes.length == Integer.BYTES) {
       return Optional.of(new DelegationKey(ByteBuffer.wrap(bytes).getInt(), NO_INODE));
     }
-    boolean under =
+    boolean keyedByInode =
         table == Table.INODE
             || table == Table.DENTRY
             || table == Table.EXTENT
             || table == Table.EXTENDED_ATTRIBUTE;
-    if (!under || bytes.length < BYTES) {
+    if (!keyedByInode || bytes.length < BYTES) {
       return Optional.empty();
     }
     ByteBuffer key = ByteBuffer.wrap(bytes);

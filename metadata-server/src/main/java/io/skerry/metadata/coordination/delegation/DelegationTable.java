@@ -25,17 +25,17 @@ public final class DelegationTable {
   public static final Duration LEASE = Duration.ofMillis(600);
 
   /// How long metadata must remain unchanged before it is delegated again.
-  static final Duration REST = Duration.ofSeconds(1);
+  static final Duration COOLDOWN = Duration.ofSeconds(1);
 
   static final int MAX_LEASES = 10_000;
-  static final int MAX_HELD = 250_000;
+  static final int MAX_KEYS_PER_LEASE = 250_000;
 
   private static final int TERM_SHIFT = 32;
 
   private final LongSupplier nanoClock;
 
   /// Notifies clients and resumes commands outside the table's lock.
-  private final Executor outside;
+  private final Executor callbackExecutor;
 
   private final RecentChanges changes;
   private final Map<Long, Lease> leases = new HashMap<>();
@@ -45,8 +45,8 @@ public final class DelegationTable {
   private final Set<RecallWait> waits = new LinkedHashSet<>();
   private boolean open;
   private long epoch;
-  private int unseenFlights;
-  private long quietUntilNanos;
+  private int untrackedBatches;
+  private long graceUntilNanos;
   private long lastLease;
   private long lastRecall;
   private long granted;
@@ -54,40 +54,40 @@ public final class DelegationTable {
 
   /// @param callbackExecutor runs client notifications and resumed commands
   /// @param heapBytes the server's heap size, which bounds the number of grants
-  public DelegationTable(LongSupplier nanoClock, Executor outside, long heapBytes) {
+  public DelegationTable(LongSupplier nanoClock, Executor callbackExecutor, long heapBytes) {
     this.grants = new GrantIndex(heapBytes);
     this.nanoClock = nanoClock;
-    this.outside = outside;
+    this.callbackExecutor = callbackExecutor;
     long now = nanoClock.getAsLong();
-    this.changes = new RecentChanges(REST.toNanos(), now);
-    this.quietUntilNanos = now;
+    this.changes = new RecentChanges(COOLDOWN.toNanos(), now);
+    this.graceUntilNanos = now;
   }
 
   /// Starts granting delegations when this replica becomes leader.
   ///
   /// @param gracePeriod how long leases from an earlier leader may remain valid. Changes to
   ///   cacheable metadata are blocked until then.
-  public synchronized void lead(long term, Duration quiet) {
-    cease();
+  public synchronized void onLeaderStart(long term, Duration gracePeriod) {
+    onLeaderStop();
     long now = nanoClock.getAsLong();
     if (lastLease >>> TERM_SHIFT == term) {
-      changes.forget(now); // failed transfer: in-flight batches may still commit
+      changes.discardCompleted(now); // failed transfer: in-flight batches may still commit
     } else {
       epoch++;
-      unseenFlights = 0;
-      changes.restart(now);
+      untrackedBatches = 0;
+      changes.reset(now);
       lastLease = term << TERM_SHIFT;
     }
-    quietUntilNanos = now + quiet.toNanos();
+    graceUntilNanos = now + gracePeriod.toNanos();
     open = true;
   }
 
   /// Stops granting and resumes all parked commands when this replica loses leadership. Existing
   /// grants remain valid until their leases expire and must still be honored, because a batch that
   /// has already started may accept more commands and commit.
-  public synchronized void cease() {
+  public synchronized void onLeaderStop() {
     open = false;
-    leases.values().forEach(lease -> quietUntilNanos = lease.endOr(quietUntilNanos));
+    leases.values().forEach(lease -> graceUntilNanos = lease.laterOfExpiryAnd(graceUntilNanos));
     grants.clear(leases.values());
     List.copyOf(leases.values()).forEach(this::drop);
     List.copyOf(waits).forEach(this::finish);
@@ -98,11 +98,11 @@ public final class DelegationTable {
   /// afterwards that the session has not been removed in the meantime.
   ///
   /// @return the lease ID, or empty if no lease can be granted now
-  public synchronized OptionalLong begin(DelegationClient client) {
+  public synchronized OptionalLong startLease(DelegationClient client) {
     long now = nanoClock.getAsLong();
     Lease earlier = bySession.get(client.session());
     if (earlier != null) {
-      if (!earlier.over(now)) {
+      if (!earlier.isExpired(now)) {
         return OptionalLong.empty();
       }
       drop(earlier);
@@ -110,83 +110,83 @@ public final class DelegationTable {
     if (leases.size() >= MAX_LEASES) {
       sweep();
     }
-    boolean ending = changes.inFlight(DelegationKey.ofSession(client.session()));
+    boolean ending = changes.isInFlight(DelegationKey.ofSession(client.session()));
     if (!open || ending || leases.size() >= MAX_LEASES) {
       return OptionalLong.empty();
     }
     if (leases.isEmpty()) {
-      changes.forget(now); // changes are not tracked while there are no leases
+      changes.discardCompleted(now); // changes are not tracked while there are no leases
     }
     Lease lease = new Lease(++lastLease, client, now + LEASE.toNanos());
-    leases.put(lease.number, lease);
+    leases.put(lease.id, lease);
     bySession.put(client.session(), lease);
-    return OptionalLong.of(lease.number);
+    return OptionalLong.of(lease.id);
   }
 
   /// The result of a lease renewal.
   public enum Renewal {
     RENEWED,
     /// Not renewed, because the client has not yet acknowledged a recall.
-    LATER,
+    RECALL_PENDING,
     /// The lease has expired or is unknown.
-    OVER
+    EXPIRED
   }
 
   /// Renews a lease. The caller must have verified this replica's leader lease after receiving the
   /// renewal request.
-  public synchronized Renewal renew(long number) {
+  public synchronized Renewal renew(long leaseId) {
     long now = nanoClock.getAsLong();
-    Lease lease = leases.get(number);
+    Lease lease = leases.get(leaseId);
     if (lease == null) {
-      return Renewal.OVER;
+      return Renewal.EXPIRED;
     }
-    if (lease.over(now)) {
+    if (lease.isExpired(now)) {
       drop(lease);
-      return Renewal.OVER;
+      return Renewal.EXPIRED;
     }
-    if (!lease.asked.isEmpty()) {
-      return Renewal.LATER;
+    if (!lease.pendingRecalls.isEmpty()) {
+      return Renewal.RECALL_PENDING;
     }
-    lease.endNanos = now + LEASE.toNanos();
+    lease.expiryNanos = now + LEASE.toNanos();
     return Renewal.RENEWED;
   }
 
   /// Ends a lease whose client has dropped its whole cache.
-  public synchronized void end(long number) {
-    Optional.ofNullable(leases.get(number)).ifPresent(this::drop);
+  public synchronized void endLease(long leaseId) {
+    Optional.ofNullable(leases.get(leaseId)).ifPresent(this::drop);
   }
 
-  public synchronized boolean owned(long number, String principal) {
-    Lease lease = leases.get(number);
+  public synchronized boolean isOwnedBy(long leaseId, String principal) {
+    Lease lease = leases.get(leaseId);
     return lease != null && lease.client.principal().equals(principal);
   }
 
   /// Releases keys that the client has evicted from its cache.
   ///
   /// @param grant a grant sequence number; keys granted again after it are not released
-  public synchronized void returned(long number, long grant, List<Long> marks) {
-    Lease lease = leases.get(number);
+  public synchronized void release(long leaseId, long grant, List<Long> invalidationKeys) {
+    Lease lease = leases.get(leaseId);
     if (lease == null) {
       return;
     }
-    for (long mark : marks) {
+    for (long mark : invalidationKeys) {
       grants.release(lease, new DelegationKey(lease.client.namespace(), mark), grant);
     }
   }
 
   /// Records that the client has invalidated the keys named in a recall.
-  public synchronized void givenBack(long number, long recall) {
-    Lease lease = leases.get(number);
-    Lease.Recall asked = lease == null ? null : lease.asked.remove(recall);
-    if (lease == null || asked == null) {
+  public synchronized void acknowledgeRecall(long leaseId, long recall) {
+    Lease lease = leases.get(leaseId);
+    Lease.Recall outstanding = lease == null ? null : lease.pendingRecalls.remove(recall);
+    if (lease == null || outstanding == null) {
       return;
     }
-    if (asked.subjects().isEmpty()) {
+    if (outstanding.keys().isEmpty()) {
       drop(lease);
     } else {
-      asked.subjects().forEach(subject -> grants.release(lease, subject));
+      outstanding.keys().forEach(key -> grants.release(lease, key));
     }
-    answered(asked.waiting(), lease);
+    onRecallResolved(outstanding.waiting(), lease);
   }
 
   /// Delegates the keys that a response depends on.
@@ -194,89 +194,91 @@ public final class DelegationTable {
   /// @param readNanos a timestamp taken before the rows were read
   /// @return the grant sequence number, or empty if nothing was granted
   public synchronized OptionalLong grant(
-      long number, String principal, Set<DelegationKey> subjects, long readNanos) {
+      long leaseId, String principal, Set<DelegationKey> keys, long readNanos) {
     long now = nanoClock.getAsLong();
-    Lease lease = leases.get(number);
-    if (lease == null || !lease.client.principal().equals(principal) || lease.over(now)) {
+    Lease lease = leases.get(leaseId);
+    if (lease == null || !lease.client.principal().equals(principal) || lease.isExpired(now)) {
       return OptionalLong.empty();
     }
-    int size = subjects.size();
-    boolean possible =
+    int size = keys.size();
+    boolean grantable =
         open
-            && unseenFlights == 0
-            && lease.held.size() + size <= MAX_HELD
-            && grants.fit(size)
-            && changes.atRest(subjects, readNanos, now)
-            && subjects.stream().noneMatch(awaited::containsKey)
-            && subjects.stream().allMatch(s -> s.namespace() == lease.client.namespace());
-    if (!possible) {
+            && untrackedBatches == 0
+            && lease.grantedKeys.size() + size <= MAX_KEYS_PER_LEASE
+            && grants.hasCapacityFor(size)
+            && changes.areStable(keys, readNanos, now)
+            && keys.stream().noneMatch(awaited::containsKey)
+            && keys.stream().allMatch(s -> s.namespace() == lease.client.namespace());
+    if (!grantable) {
       return OptionalLong.empty();
     }
     long grant = ++lease.grants;
-    grants.add(lease, subjects, grant);
+    grants.add(lease, keys, grant);
     granted++;
     return OptionalLong.of(grant);
   }
 
   /// Returns the keys that cannot be granted because of pending or recent changes.
-  public synchronized List<DelegationKey> changing(Set<DelegationKey> subjects, long readNanos) {
+  public synchronized List<DelegationKey> changingKeys(Set<DelegationKey> keys, long readNanos) {
     long now = nanoClock.getAsLong();
-    return subjects.stream()
-        .filter(one -> awaited.containsKey(one) || changes.busy(one, readNanos, now))
+    return keys.stream()
+        .filter(one -> awaited.containsKey(one) || changes.isChanging(one, readNanos, now))
         .toList();
   }
 
   /// Starts tracking the changes of one batch, from execution until they are applied.
-  public synchronized InFlightBatch flight() {
+  public synchronized InFlightBatch startBatch() {
     changes.sweep(nanoClock.getAsLong());
     return new InFlightBatch(this, epoch);
   }
 
-  synchronized boolean admits(InFlightBatch flight, Overlay changed) {
-    if (flight.epoch != epoch) {
+  synchronized boolean admits(InFlightBatch batch, Overlay changed) {
+    if (batch.epoch != epoch) {
       return true; // the batch belongs to an earlier term
     }
     long now = nanoClock.getAsLong();
     Set<DelegationKey> removed = DelegationKey.removedSessions(changed);
-    if (leases.isEmpty() && quietUntilNanos - now <= 0) {
-      if (!flight.unseen) {
-        flight.unseen = true;
-        unseenFlights++;
+    if (leases.isEmpty() && graceUntilNanos - now <= 0) {
+      if (!batch.untracked) {
+        batch.untracked = true;
+        untrackedBatches++;
       }
-      takeOff(flight, removed);
+      markInFlight(batch, removed);
       return true; // no delegations can exist
     }
-    Set<DelegationKey> subjects = DelegationKey.touched(changed);
-    Map<Lease, Set<DelegationKey>> wanted = holders(subjects, flight, changed, now);
+    Set<DelegationKey> keys = DelegationKey.invalidatedBy(changed);
+    Map<Lease, Set<DelegationKey>> toRecall = holders(keys, batch, changed, now);
     for (DelegationKey session : removed) {
-      Optional.ofNullable(bySession.get(session.mark())).ifPresent(it -> wanted.put(it, Set.of()));
+      Optional.ofNullable(bySession.get(session.invalidationKey()))
+          .ifPresent(it -> toRecall.put(it, Set.of()));
     }
-    boolean inGracePeriod = quietUntilNanos - now > 0 && !(subjects.isEmpty() && removed.isEmpty());
-    if (wanted.isEmpty() && !inGracePeriod) {
-      takeOff(flight, subjects);
-      takeOff(flight, removed);
+    boolean inGracePeriod = graceUntilNanos - now > 0 && !(keys.isEmpty() && removed.isEmpty());
+    if (toRecall.isEmpty() && !inGracePeriod) {
+      markInFlight(batch, keys);
+      markInFlight(batch, removed);
       return true;
     }
-    flight.blocked = Optional.of(new RecallWait(subjects, wanted, inGracePeriod ? quietUntilNanos : now));
+    batch.recallWait =
+        Optional.of(new RecallWait(keys, toRecall, inGracePeriod ? graceUntilNanos : now));
     return false;
   }
 
-  private void takeOff(InFlightBatch flight, Set<DelegationKey> subjects) {
-    subjects.forEach(subject -> flight.traces.add(changes.begins(subject)));
+  private void markInFlight(InFlightBatch batch, Set<DelegationKey> keys) {
+    keys.forEach(key -> batch.keyStates.add(changes.beginChange(key)));
   }
 
   private Map<Lease, Set<DelegationKey>> holders(
-      Set<DelegationKey> subjects, InFlightBatch flight, Overlay changed, long now) {
+      Set<DelegationKey> keys, InFlightBatch batch, Overlay changed, long now) {
     Map<Lease, Set<DelegationKey>> holders = new HashMap<>();
-    for (DelegationKey subject : subjects) {
-      for (Lease lease : grants.holders(subject)) {
-        if (!flight.foreseenBy(lease, subject, changed)) {
-          holders.computeIfAbsent(lease, any -> new HashSet<>()).add(subject);
+    for (DelegationKey key : keys) {
+      for (Lease lease : grants.holders(key)) {
+        if (!batch.isSelfInvalidatedBy(lease, key, changed)) {
+          holders.computeIfAbsent(lease, any -> new HashSet<>()).add(key);
         }
       }
     }
     for (Lease lease : List.copyOf(holders.keySet())) {
-      if (lease.over(now)) {
+      if (lease.isExpired(now)) {
         drop(lease);
         holders.remove(lease);
       }
@@ -284,72 +286,73 @@ public final class DelegationTable {
     return holders;
   }
 
-  private void ask(RecallWait wait, Lease lease, Set<DelegationKey> subjects) {
-    if (!leases.containsKey(lease.number)) {
+  private void sendRecall(RecallWait wait, Lease lease, Set<DelegationKey> keys) {
+    if (!leases.containsKey(lease.id)) {
       return; // the lease ended after the command was executed
     }
     long recallId = ++lastRecall;
-    lease.asked.put(recallId, new Lease.Recall(wait, subjects));
+    lease.pendingRecalls.put(recallId, new Lease.Recall(wait, keys));
     wait.pending.add(lease);
-    wait.endNanos = lease.endOr(wait.endNanos);
-    List<Long> marks = subjects.stream().map(DelegationKey::mark).sorted().toList();
-    outside.execute(() -> lease.client.holder().recall(recallId, marks));
+    wait.deadlineNanos = lease.laterOfExpiryAnd(wait.deadlineNanos);
+    List<Long> invalidationKeys =
+        keys.stream().map(DelegationKey::invalidationKey).sorted().toList();
+    callbackExecutor.execute(() -> lease.client.channel().recall(recallId, invalidationKeys));
   }
 
   /// Sends the recalls and resumes the command once none is outstanding, possibly immediately.
   /// Until then the affected keys are not granted to any client.
   public synchronized void park(RecallWait wait, Runnable resume) {
     wait.resume = Optional.of(resume);
-    wait.subjects.forEach(subject -> awaited.merge(subject, 1, Integer::sum));
+    wait.keys.forEach(key -> awaited.merge(key, 1, Integer::sum));
     waits.add(wait);
     waited++;
-    wait.wanted.forEach((lease, subjects) -> ask(wait, lease, subjects));
-    finishIfAnswered(wait);
+    wait.toRecall.forEach((lease, keys) -> sendRecall(wait, lease, keys));
+    finishIfResolved(wait);
   }
 
   /// Ends the expired leases among those that a command is waiting for.
   public synchronized void expire(RecallWait wait) {
     long now = nanoClock.getAsLong();
-    List.copyOf(wait.pending).stream().filter(lease -> lease.over(now)).forEach(this::drop);
-    finishIfAnswered(wait);
+    List.copyOf(wait.pending).stream().filter(lease -> lease.isExpired(now)).forEach(this::drop);
+    finishIfResolved(wait);
   }
 
   /// Ends all expired leases.
   public synchronized void sweep() {
     long now = nanoClock.getAsLong();
-    List.copyOf(leases.values()).stream().filter(lease -> lease.over(now)).forEach(this::drop);
+    List.copyOf(leases.values()).stream().filter(lease -> lease.isExpired(now)).forEach(this::drop);
   }
 
-  synchronized void applied(InFlightBatch flight) {
-    if (flight.epoch != epoch) {
+  synchronized void finishBatch(InFlightBatch batch) {
+    if (batch.epoch != epoch) {
       return;
     }
     long now = nanoClock.getAsLong();
-    flight.traces.forEach(trace -> trace.ends(now));
-    if (flight.unseen) {
-      unseenFlights--;
-      changes.forget(now);
+    batch.keyStates.forEach(trace -> trace.endChange(now));
+    if (batch.untracked) {
+      untrackedBatches--;
+      changes.discardCompleted(now);
     }
   }
 
   private void drop(Lease lease) {
-    if (leases.remove(lease.number) == null) {
+    if (leases.remove(lease.id) == null) {
       return;
     }
     bySession.remove(lease.client.session(), lease);
-    List.copyOf(lease.held.keySet()).forEach(subject -> grants.release(lease, subject));
-    outside.execute(lease.client.holder()::over);
-    List<Lease.Recall> asked = List.copyOf(lease.asked.values());
-    lease.asked.clear();
-    asked.forEach(recall -> answered(recall.waiting(), lease));
+    List.copyOf(lease.grantedKeys.keySet()).forEach(key -> grants.release(lease, key));
+    callbackExecutor.execute(lease.client.channel()::onLeaseEnded);
+    List<Lease.Recall> outstanding = List.copyOf(lease.pendingRecalls.values());
+    lease.pendingRecalls.clear();
+    outstanding.forEach(recall -> onRecallResolved(recall.waiting(), lease));
   }
 
-  private void answered(RecallWait wait, Lease lease) {
+  private void onRecallResolved(RecallWait wait, Lease lease) {
     wait.pending.remove(lease);
-    finishIfAnswered(wait);
+    finishIfResolved(wait);
   }
 
-  private void finishIfAnswered(RecallWait wait) {
+  private void finishIfResolved(RecallWait wait) {
     if (wait.pending.isEmpty() && wait.notBeforeNanos - nanoClock.getAsLong() <= 0) {
       finish(wait);
     }
@@ -360,11 +363,11 @@ public final class DelegationTable {
       return;
     }
     long now = nanoClock.getAsLong();
-    for (DelegationKey subject : wait.subjects) {
-      awaited.computeIfPresent(subject, (same, count) -> count == 1 ? null : count - 1);
-      changes.givenBack(subject, now);
+    for (DelegationKey key : wait.keys) {
+      awaited.computeIfPresent(key, (same, count) -> count == 1 ? null : count - 1);
+      changes.onRecalled(key, now);
     }
-    wait.resume.ifPresent(outside::execute);
+    wait.resume.ifPresent(callbackExecutor::execute);
   }
 
   /// Delegation metrics. Totals count from the start of this replica.
@@ -376,7 +379,7 @@ public final class DelegationTable {
   /// @param waited total number of commands parked
   /// @param recalls total number of recalls sent
   public record Counts(
-      int leases, int held, int waiting, long granted, long waited, long recalls) {}
+      int leases, int delegatedKeys, int waiting, long granted, long waited, long recalls) {}
 
   public synchronized Counts counts() {
     return new Counts(leases.size(), grants.total(), waits.size(), granted, waited, lastRecall);

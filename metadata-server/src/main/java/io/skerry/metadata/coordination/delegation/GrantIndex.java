@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /// Maps delegation keys to the leases that hold them. Guarded by the [DelegationTable] lock.
 final class GrantIndex {
   private static final int MAX_TOTAL = 2_000_000;
-  private static final int HEAP_PARTS = 8;
+  private static final int HEAP_DIVISOR = 8;
 
   /// Heap cost per key and lease in the worst case, which is exactly two holders.
   private static final int GRANT_BYTES = 192;
@@ -23,11 +23,11 @@ final class GrantIndex {
   private int total;
 
   GrantIndex(long heapBytes) {
-    this.maxTotal = Math.min(MAX_TOTAL, heapBytes / HEAP_PARTS / GRANT_BYTES);
+    this.maxTotal = Math.min(MAX_TOTAL, heapBytes / HEAP_DIVISOR / GRANT_BYTES);
   }
 
-  boolean fit(int subjects) {
-    return total + subjects <= maxTotal;
+  boolean hasCapacityFor(int keys) {
+    return total + keys <= maxTotal;
   }
 
   /// Returns the number of keys, summed over all leases.
@@ -35,38 +35,38 @@ final class GrantIndex {
     return total;
   }
 
-  Set<Lease> holders(DelegationKey subject) {
-    return holders.getOrDefault(subject, Set.of());
+  Set<Lease> holders(DelegationKey key) {
+    return holders.getOrDefault(key, Set.of());
   }
 
   /// @param grant the grant sequence number, boxed once and shared by all keys
-  void add(Lease lease, Set<DelegationKey> subjects, Long grant) {
-    for (DelegationKey subject : subjects) {
-      if (lease.held.put(subject, grant) == null) {
+  void add(Lease lease, Set<DelegationKey> keys, Long grant) {
+    for (DelegationKey key : keys) {
+      if (lease.grantedKeys.put(key, grant) == null) {
         total++;
-        holders.merge(subject, lease.alone, GrantIndex::joined);
+        holders.merge(key, lease.singleton, GrantIndex::union);
       }
     }
   }
 
-  private static Set<Lease> joined(Set<Lease> holders, Set<Lease> another) {
+  private static Set<Lease> union(Set<Lease> holders, Set<Lease> another) {
     Set<Lease> all = holders.size() == 1 ? new HashSet<>(holders) : holders;
     all.addAll(another);
     return all;
   }
 
   /// Releases a key unless it was granted again after the given grant.
-  void release(Lease lease, DelegationKey subject, long grant) {
-    Long last = lease.held.get(subject);
+  void release(Lease lease, DelegationKey key, long grant) {
+    Long last = lease.grantedKeys.get(key);
     if (last != null && last <= grant) {
-      release(lease, subject);
+      release(lease, key);
     }
   }
 
-  void release(Lease lease, DelegationKey subject) {
-    if (lease.held.remove(subject) != null) {
+  void release(Lease lease, DelegationKey key) {
+    if (lease.grantedKeys.remove(key) != null) {
       total--;
-      holders.computeIfPresent(subject, (_, all) -> without(all, lease));
+      holders.computeIfPresent(key, (_, all) -> without(all, lease));
     }
   }
 
@@ -75,12 +75,12 @@ final class GrantIndex {
       return null;
     }
     holders.remove(lease);
-    return holders.size() == 1 ? holders.iterator().next().alone : holders;
+    return holders.size() == 1 ? holders.iterator().next().singleton : holders;
   }
 
   /// Releases all keys of all leases. Faster than releasing them individually.
   void clear(Collection<Lease> all) {
-    all.forEach(lease -> lease.held.clear());
+    all.forEach(lease -> lease.grantedKeys.clear());
     holders.clear();
     total = 0;
   }

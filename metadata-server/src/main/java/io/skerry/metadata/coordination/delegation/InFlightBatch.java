@@ -13,13 +13,13 @@ import java.util.Optional;
 /// delegated during that time. Used by the commit loop thread.
 public final class InFlightBatch implements BatchAdmission {
   final long epoch;
-  final List<RecentChanges.Trace> traces = new ArrayList<>();
+  final List<RecentChanges.KeyState> keyStates = new ArrayList<>();
 
   /// Whether some changes were not recorded because no delegations could exist at the time.
-  boolean unseen;
+  boolean untracked;
 
-  Optional<RecallWait> blocked = Optional.empty();
-  private Optional<SelfInvalidatedName> foreseen = Optional.empty();
+  Optional<RecallWait> recallWait = Optional.empty();
+  private Optional<SelfInvalidatedName> selfInvalidated = Optional.empty();
   private final DelegationTable table;
 
   InFlightBatch(DelegationTable table, long epoch) {
@@ -28,20 +28,25 @@ public final class InFlightBatch implements BatchAdmission {
   }
 
   /// Sets the name that the sender of the next command has already invalidated in its own cache.
-  public void next(Optional<SelfInvalidatedName> name) {
-    foreseen = name;
+  public void beginCommand(Optional<SelfInvalidatedName> name) {
+    selfInvalidated = name;
   }
 
   /// Returns whether a siblings delegation needs no recall because its holder has self-invalidated
   /// the only name that the command adds. A symbolic link can cause a different name to be added.
-  boolean foreseenBy(Lease lease, DelegationKey subject, Overlay changed) {
-    if (!subject.siblings() || foreseen.filter(it -> it.lease() == lease.number).isEmpty()) {
+  boolean isSelfInvalidatedBy(Lease lease, DelegationKey delegationKey, Overlay changed) {
+    if (!delegationKey.siblings()
+        || selfInvalidated.filter(it -> it.lease() == lease.id).isEmpty()) {
       return false;
     }
     RowKey<?> name =
-        Dentry.key(subject.namespace(), foreseen.get().directory(), foreseen.get().name());
+        Dentry.key(
+            delegationKey.namespace(),
+            selfInvalidated.get().directory(),
+            selfInvalidated.get().name());
     return changed.keys().stream()
-        .filter(key -> DelegationKey.siblings(key, changed).filter(subject::equals).isPresent())
+        .filter(
+            key -> DelegationKey.siblings(key, changed).filter(delegationKey::equals).isPresent())
         .allMatch(name::equals);
   }
 
@@ -51,14 +56,14 @@ public final class InFlightBatch implements BatchAdmission {
   }
 
   /// Returns and clears the wait of the command that was just denied admission.
-  public RecallWait blocked() {
-    RecallWait wait = blocked.orElseThrow();
-    blocked = Optional.empty();
+  public RecallWait takeRecallWait() {
+    RecallWait wait = recallWait.orElseThrow();
+    recallWait = Optional.empty();
     return wait;
   }
 
   /// Must be called exactly once, when the batch has been applied locally or aborted.
-  public void over() {
-    table.applied(this);
+  public void finish() {
+    table.finishBatch(this);
   }
 }

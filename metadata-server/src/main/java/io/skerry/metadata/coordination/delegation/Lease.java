@@ -7,33 +7,33 @@ import java.util.Set;
 /// One session's delegation lease and the keys granted under it. Guarded by the [DelegationTable]
 /// lock.
 final class Lease {
-  final long number;
+  final long id;
   final DelegationClient client;
-  final Set<Lease> alone = Set.of(this);
+  final Set<Lease> singleton = Set.of(this);
 
   /// Maps each key to the sequence number of its latest grant.
-  final Map<DelegationKey, Long> held = new HashMap<>();
+  final Map<DelegationKey, Long> grantedKeys = new HashMap<>();
 
   /// Unacknowledged recalls by recall ID.
-  final Map<Long, Recall> asked = new HashMap<>();
+  final Map<Long, Recall> pendingRecalls = new HashMap<>();
 
-  long endNanos;
+  long expiryNanos;
   long grants;
 
   /// An outstanding recall. An empty key set recalls everything.
-  record Recall(RecallWait waiting, Set<DelegationKey> subjects) {}
+  record Recall(RecallWait waiting, Set<DelegationKey> keys) {}
 
-  Lease(long number, DelegationClient client, long endNanos) {
-    this.number = number;
+  Lease(long id, DelegationClient client, long expiryNanos) {
+    this.id = id;
     this.client = client;
-    this.endNanos = endNanos;
+    this.expiryNanos = expiryNanos;
   }
 
-  long endOr(long nanos) {
-    return endNanos - nanos > 0 ? endNanos : nanos;
+  long laterOfExpiryAnd(long nanos) {
+    return expiryNanos - nanos > 0 ? expiryNanos : nanos;
   }
 
-  boolean over(long nowNanos) {
-    return endNanos - nowNanos <= 0;
+  boolean isExpired(long nowNanos) {
+    return expiryNanos - nowNanos <= 0;
   }
 }

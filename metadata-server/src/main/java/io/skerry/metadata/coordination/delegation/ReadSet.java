@@ -18,33 +18,36 @@ import java.util.Set;
 /// any.
 public final class ReadSet implements StateReader {
   private final StateReader rows;
-  private final Set<DelegationKey> subjects = new LinkedHashSet<>();
+  private final Set<DelegationKey> dependencies = new LinkedHashSet<>();
 
   public ReadSet(StateReader rows) {
     this.rows = rows;
   }
 
   /// Returns the keys of everything read so far.
-  public Set<DelegationKey> subjects() {
-    return subjects;
+  public Set<DelegationKey> dependencies() {
+    return dependencies;
   }
 
   /// Returns the keys for a client that caches only the directory's location and traversal
   /// permissions. They remain valid when entries of the directory change.
-  public Set<DelegationKey> subjectsOfPlace(InodeId directory) {
-    Set<DelegationKey> place = new LinkedHashSet<>();
-    for (DelegationKey subject : subjects) {
-      place.add(subject.mark() == directory.value() ? subject.asWay() : subject);
+  public Set<DelegationKey> dentryDependencies(InodeId directory) {
+    Set<DelegationKey> narrowed = new LinkedHashSet<>();
+    for (DelegationKey dependency : dependencies) {
+      narrowed.add(
+          dependency.invalidationKey() == directory.value()
+              ? dependency.asTraversal()
+              : dependency);
     }
-    return place;
+    return narrowed;
   }
 
   /// Returns the keys of [#dentryDependencies] plus the directory's siblings key.
-  public Set<DelegationKey> subjectsOfSiblings(InodeId directory) {
-    Set<DelegationKey> all = subjectsOfPlace(directory);
-    subjects.stream()
-        .filter(subject -> subject.mark() == directory.value())
-        .forEach(subject -> all.add(subject.asSiblings()));
+  public Set<DelegationKey> siblingDependencies(InodeId directory) {
+    Set<DelegationKey> all = dentryDependencies(directory);
+    dependencies.stream()
+        .filter(dependency -> dependency.invalidationKey() == directory.value())
+        .forEach(dependency -> all.add(dependency.asSiblings()));
     return all;
   }
 
@@ -53,42 +56,44 @@ public final class ReadSet implements StateReader {
     Optional<R> row = rows.get(key);
     // A negative lookup depends on the whole directory.
     if (key.table() == Table.DENTRY && row.isPresent()) {
-      subjects.add(DelegationKey.name(key));
+      dependencies.add(DelegationKey.name(key));
     } else {
-      DelegationKey.of(key).ifPresent(subjects::add);
+      DelegationKey.of(key).ifPresent(dependencies::add);
     }
     return row;
   }
 
   @Override
-  public Optional<Inode> way(RowKey<Inode> directory) {
+  public Optional<Inode> getForTraversal(RowKey<Inode> directory) {
     Optional<Inode> row = rows.get(directory);
-    subjects.add(
-        row.isPresent() ? DelegationKey.way(directory) : DelegationKey.of(directory).orElseThrow());
-    return row.map(Inode::asWay);
+    dependencies.add(
+        row.isPresent()
+            ? DelegationKey.traversal(directory)
+            : DelegationKey.of(directory).orElseThrow());
+    return row.map(Inode::forTraversal);
   }
 
   @Override
   public <R extends Row> List<Optional<R>> getAll(List<RowKey<R>> keys) {
-    keys.forEach(key -> DelegationKey.of(key).ifPresent(subjects::add));
+    keys.forEach(key -> DelegationKey.of(key).ifPresent(dependencies::add));
     return rows.getAll(keys);
   }
 
   @Override
-  public boolean unchanged(ListingDependencies listed) {
-    if (!rows.unchanged(listed)) {
+  public boolean isUnchanged(ListingDependencies listed) {
+    if (!rows.isUnchanged(listed)) {
       return false;
     }
-    subjects.add(new DelegationKey(listed.namespace(), listed.directory().value()));
+    dependencies.add(new DelegationKey(listed.namespace(), listed.directory().value()));
     listed
         .children()
-        .forEach(id -> subjects.add(new DelegationKey(listed.namespace(), id.value())));
+        .forEach(id -> dependencies.add(new DelegationKey(listed.namespace(), id.value())));
     return true;
   }
 
   @Override
   public <R extends Row> List<R> scan(RowRange<R> range, int limit) {
-    DelegationKey.of(range.table(), range.prefix()).ifPresent(subjects::add);
+    DelegationKey.of(range.table(), range.prefix()).ifPresent(dependencies::add);
     return rows.scan(range, limit);
   }
 }

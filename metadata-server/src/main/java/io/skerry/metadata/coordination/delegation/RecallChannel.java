@@ -9,8 +9,8 @@ public interface RecallChannel {
   /// acknowledge.
   ///
   /// @param invalidationKeys the keys to recall, or an empty list to recall everything
-  void recall(long number, List<Long> inodes);
+  void recall(long recallId, List<Long> invalidationKeys);
 
   /// Notifies the client that its lease has ended and all its delegations are invalid.
-  void over();
+  void onLeaseEnded();
 }

@@ -8,30 +8,30 @@ import java.util.Set;
 /// The recalls that must complete before one command can proceed. Guarded by the [DelegationTable]
 /// lock.
 public final class RecallWait {
-  final Set<DelegationKey> subjects;
+  final Set<DelegationKey> keys;
   final Set<Lease> pending = new HashSet<>();
 
   /// The keys to recall from each lease if the command is parked. An empty set means all keys.
-  final Map<Lease, Set<DelegationKey>> wanted;
+  final Map<Lease, Set<DelegationKey>> toRecall;
 
   /// Earliest time to resume, even if all recalls have been acknowledged.
   long notBeforeNanos;
 
   /// The time by which all pending leases have expired.
-  long endNanos;
+  long deadlineNanos;
 
   Optional<Runnable> resume = Optional.empty();
 
   RecallWait(
-      Set<DelegationKey> subjects, Map<Lease, Set<DelegationKey>> wanted, long notBeforeNanos) {
-    this.subjects = subjects;
-    this.wanted = wanted;
+      Set<DelegationKey> keys, Map<Lease, Set<DelegationKey>> toRecall, long notBeforeNanos) {
+    this.keys = keys;
+    this.toRecall = toRecall;
     this.notBeforeNanos = notBeforeNanos;
-    this.endNanos = notBeforeNanos;
+    this.deadlineNanos = notBeforeNanos;
   }
 
   /// Returns when to call {@link DelegationTable#expire}. Valid once the command is parked.
-  public long endNanos() {
-    return endNanos;
+  public long deadlineNanos() {
+    return deadlineNanos;
   }
 }

@@ -31,38 +31,38 @@ public final class AntiEntropy implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(AntiEntropy.class);
 
   /// Rows indexed per batch, and (below) batches per step. The lock is released between batches.
-  private static final int ROWS = 8_192;
+  private static final int ROWS_PER_BATCH = 8_192;
 
-  private static final int TURNS = 8;
+  private static final int BATCHES_PER_STEP = 8;
 
   /// A heartbeat updates the index inline if at most this many changes are pending.
-  private static final int CHANGES_IN_HEARTBEAT = 4_096;
+  private static final int MAX_INLINE_CHANGES = 4_096;
 
-  private static final int MAX_FINDINGS = 64;
-  private static final int MAX_ROWS_NOTED = 10_000;
-  private static final long REST_NANOS = 30_000_000_000L;
+  private static final int MAX_PENDING_REPAIRS = 64;
+  private static final int MAX_RECORDED_ROWS = 10_000;
+  private static final long BACKOFF_NANOS = 30_000_000_000L;
 
   /// Time to compare every (placement group, node) pair twice, once the index is rebuilt after a
   /// pause.
   private static final long CATCH_UP_NANOS = 30_000_000_000L;
 
   private final GroupReplica replica;
-  private final RootGroupCache directory;
+  private final RootGroupCache rootCache;
   private final InstantSource clock;
   private final ChangedKeys changes = new ChangedKeys();
-  private final ChunkDigestIndex book = new ChunkDigestIndex();
-  private final Map<Integer, NodeVerifier> watches = new HashMap<>();
-  private final List<Decision> decisions = new ArrayList<>();
+  private final ChunkDigestIndex digestIndex = new ChunkDigestIndex();
+  private final Map<Integer, NodeVerifier> verifiers = new HashMap<>();
+  private final List<PendingRepair> pendingRepairs = new ArrayList<>();
   private Optional<View> view = Optional.empty();
-  private Optional<DigestSnapshot> picture = Optional.empty();
+  private Optional<DigestSnapshot> snapshot = Optional.empty();
 
   /// Pairs left unverified by an index overflow and not yet persisted.
   private List<Inconsistency> unverified = List.of();
 
   private long term;
-  private long number;
+  private long nextProbeId;
   private long compared;
-  private long restUntilNanos = System.nanoTime();
+  private long backoffUntilNanos = System.nanoTime();
   private boolean closed;
 
   /// Whether the index has not been rebuilt since the last pause. Remains set on a follower.
@@ -70,20 +70,20 @@ public final class AntiEntropy implements AutoCloseable {
 
   private volatile long caughtUpAtNanos = System.nanoTime();
 
-  private record Decision(int node, ChunkDifference finding) {}
+  private record PendingRepair(int node, ChunkDifference difference) {}
 
-  AntiEntropy(GroupReplica replica, RootGroupCache directory, InstantSource clock) {
+  AntiEntropy(GroupReplica replica, RootGroupCache rootCache, InstantSource clock) {
     this.replica = replica;
-    this.directory = directory;
+    this.rootCache = rootCache;
     this.clock = clock;
-    replica.onApplying(this::applying);
+    replica.onApplying(this::onApplying);
   }
 
   public int group() {
     return replica.group();
   }
 
-  private void applying(long index, List<EncodedChange> changed) {
+  private void onApplying(long index, List<EncodedChange> changed) {
     changes.add(index, changed);
   }
 
@@ -92,207 +92,214 @@ public final class AntiEntropy implements AutoCloseable {
   /// @param storedGroups the placement groups for which the node stores chunks
   /// @return the probes to send to the node next
   public synchronized List<DigestProbe> heartbeat(
-      int node, List<Integer> holds, List<DigestResult> responses) {
+      int node, List<Integer> storedGroups, List<DigestResult> responses) {
     long index = replica.appliedIndex();
-    if (changes.size() <= CHANGES_IN_HEARTBEAT) {
+    if (changes.size() <= MAX_INLINE_CHANGES) {
       advance(0);
     }
-    if (picture.isEmpty() || !book.counted()) {
+    if (snapshot.isEmpty() || !digestIndex.isIndexed()) {
       return List.of();
     }
-    DigestSnapshot now = picture.get();
-    NodeVerifier watch = watches.computeIfAbsent(node, id -> new NodeVerifier(id, () -> number++));
-    watch.heard(holds, responses, index);
-    judge(node, watch, now);
-    return watch.ask(now, System.nanoTime());
+    DigestSnapshot current = snapshot.get();
+    NodeVerifier verifier =
+        verifiers.computeIfAbsent(node, id -> new NodeVerifier(id, () -> nextProbeId++));
+    verifier.onHeartbeat(storedGroups, responses, index);
+    evaluate(node, verifier, current);
+    return verifier.nextProbes(current, System.nanoTime());
   }
 
   /// Records that a node's response exceeded the protocol limits.
-  public synchronized void malformed(int node, String what) {
-    NodeVerifier watch = watches.get(node);
-    if (watch != null) {
-      watch.malformed(what);
+  public synchronized void reportMalformed(int node, String reason) {
+    NodeVerifier verifier = verifiers.get(node);
+    if (verifier != null) {
+      verifier.reportMalformed(reason);
     }
   }
 
-  private void judge(int node, NodeVerifier watch, DigestSnapshot now) {
-    book.passTime(clock.millis());
-    long before = watch.compared();
-    for (ChunkDifference finding : watch.judge(now, System.nanoTime())) {
-      if (decisions.size() < MAX_FINDINGS) {
-        decisions.add(new Decision(node, finding));
+  private void evaluate(int node, NodeVerifier verifier, DigestSnapshot current) {
+    digestIndex.advanceTime(clock.millis());
+    long before = verifier.compared();
+    for (ChunkDifference difference : verifier.evaluate(current, System.nanoTime())) {
+      if (pendingRepairs.size() < MAX_PENDING_REPAIRS) {
+        pendingRepairs.add(new PendingRepair(node, difference));
       }
     }
-    compared += watch.compared() - before;
-    watch
-        .nonsense()
+    compared += verifier.compared() - before;
+    verifier
+        .takeViolation()
         .ifPresent(
-            what ->
+            reason ->
                 LOG.atError()
                     .addKeyValue("group", group())
                     .addKeyValue("node", node)
-                    .addKeyValue("reason", what)
+                    .addKeyValue("reason", reason)
                     .log("invalid digest response"));
   }
 
   /// Updates the index, continues building it, and proposes repairs for the differences found.
   public void step() throws InterruptedException, ExecutionException, TimeoutException {
-    for (int turn = 0; turn < TURNS; turn++) {
-      if (!turn()) {
+    for (int batch = 0; batch < BATCHES_PER_STEP; batch++) {
+      if (!indexBatch()) {
         break;
       }
     }
-    for (Decision decision : taken()) {
-      propose(decision);
+    for (PendingRepair repair : drainRepairs()) {
+      propose(repair);
     }
-    Optional<RecordInconsistencies> notes = notes();
-    if (notes.isPresent() && replica.leading()) {
-      ServiceCommands.submit(replica, notes.get());
+    Optional<RecordInconsistencies> update = inconsistencyUpdate();
+    if (update.isPresent() && replica.isLeader()) {
+      ServiceCommands.submit(replica, update.get());
     }
   }
 
   /// Returns whether more rows remain to be indexed.
-  private synchronized boolean turn() {
-    advance(ROWS);
-    interrupted = !closed && (paused() || (interrupted && !book.counted()));
+  private synchronized boolean indexBatch() {
+    advance(ROWS_PER_BATCH);
+    interrupted = !closed && (isPaused() || (interrupted && !digestIndex.isIndexed()));
     if (interrupted) {
       caughtUpAtNanos = System.nanoTime() + CATCH_UP_NANOS;
     }
-    picture.ifPresent(now -> watches.forEach((node, watch) -> judge(node, watch, now)));
-    return view.isPresent() && !book.counted();
+    snapshot.ifPresent(
+        current -> verifiers.forEach((node, verifier) -> evaluate(node, verifier, current)));
+    return view.isPresent() && !digestIndex.isIndexed();
   }
 
   private void advance(int rows) {
-    if (closed || paused() || !replica.leading() || System.nanoTime() - restUntilNanos < 0) {
-      rest();
+    if (closed || isPaused() || !replica.isLeader() || System.nanoTime() - backoffUntilNanos < 0) {
+      reset();
       return;
     }
-    if (replica.term() != term || !changes.complete()) {
-      rest();
+    if (replica.term() != term || !changes.isComplete()) {
+      reset();
       term = replica.term();
-      number = term << 32;
-      changes.begin();
+      nextProbeId = term << 32;
+      changes.start();
     }
-    long known = view.map(View::index).orElse(-1L);
-    if (book.counted() && known == replica.appliedIndex()) {
+    long viewIndex = view.map(View::index).orElse(-1L);
+    if (digestIndex.isIndexed() && viewIndex == replica.appliedIndex()) {
       return; // the snapshot is current
     }
-    View now = replica.appliedView();
-    if (now.index() < changes.since()) {
-      now.close(); // the view predates change tracking
+    View current = replica.appliedView();
+    if (current.index() < changes.since()) {
+      current.close(); // the view predates change tracking
       return;
     }
-    View before = view.orElse(now);
-    List<RowKey<?>> changed = changes.until(now.index());
-    if (!changes.complete()) {
-      now.close();
-      rest(); // the change buffer overflowed
+    View before = view.orElse(current);
+    List<RowKey<?>> changed = changes.drainUpTo(current.index());
+    if (!changes.isComplete()) {
+      current.close();
+      reset(); // the change buffer overflowed
       return;
     }
-    boolean room = book.step(before, now, changed, rows);
+    boolean withinLimit = digestIndex.step(before, current, changed, rows);
     view.ifPresent(View::close);
-    view = Optional.of(now);
-    picture = DigestSnapshot.of(now, book, now.index(), group());
-    if (!room) {
+    view = Optional.of(current);
+    snapshot = DigestSnapshot.of(current, digestIndex, current.index(), group());
+    if (!withinLimit) {
       unverified =
-          picture.map(it -> it.unverified(clock.millis(), MAX_ROWS_NOTED)).orElse(List.of());
-      restUntilNanos = System.nanoTime() + REST_NANOS;
-      LOG.atWarn().addKeyValue("group", group()).log("anti-entropy suspended: too many unsettled chunks");
-      rest();
+          snapshot.map(it -> it.unverified(clock.millis(), MAX_RECORDED_ROWS)).orElse(List.of());
+      backoffUntilNanos = System.nanoTime() + BACKOFF_NANOS;
+      LOG.atWarn()
+          .addKeyValue("group", group())
+          .log("anti-entropy suspended: too many unsettled chunks");
+      reset();
     }
   }
 
-  private boolean paused() {
-    return directory.paused(Job.COMPARE);
+  private boolean isPaused() {
+    return rootCache.isPaused(Job.ANTI_ENTROPY);
   }
 
   /// Returns whether a pause may have hidden a replica loss. While true, no replica of a live chunk
   /// may be deleted on the assumption that the other replicas exist (P6).
-  public boolean behind() {
-    return paused() || System.nanoTime() - caughtUpAtNanos < 0;
+  public boolean isBehind() {
+    return isPaused() || System.nanoTime() - caughtUpAtNanos < 0;
   }
 
   /// Discards the index and all comparison state.
-  private void rest() {
+  private void reset() {
     if (view.isEmpty() && term == 0) {
       return;
     }
-    changes.end();
+    changes.stop();
     view.ifPresent(View::close);
     view = Optional.empty();
-    picture = Optional.empty();
-    book.forget();
-    watches.clear();
-    decisions.clear();
+    snapshot = Optional.empty();
+    digestIndex.reset();
+    verifiers.clear();
+    pendingRepairs.clear();
     term = 0;
   }
 
-  private synchronized List<Decision> taken() {
-    List<Decision> taken = List.copyOf(decisions);
-    decisions.clear();
-    return taken;
+  private synchronized List<PendingRepair> drainRepairs() {
+    List<PendingRepair> drained = List.copyOf(pendingRepairs);
+    pendingRepairs.clear();
+    return drained;
   }
 
-  private void propose(Decision decision)
+  private void propose(PendingRepair repair)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (!replica.leading()) {
+    if (!replica.isLeader()) {
       return;
     }
-    ChunkDifference found = decision.finding();
+    ChunkDifference found = repair.difference();
     ReconcileReplicas command =
         new ReconcileReplicas(
-            clock.millis(), decision.node(), found.pg(), found.lacking(), found.unknown());
-    List<Long> made = ServiceCommands.submit(replica, command).ids();
+            clock.millis(), repair.node(), found.pg(), found.missing(), found.unexpected());
+    List<Long> counts = ServiceCommands.submit(replica, command).ids();
     LOG.atWarn()
         .addKeyValue("group", group())
-        .addKeyValue("node", decision.node())
+        .addKeyValue("node", repair.node())
         .addKeyValue("pg", found.pg())
-        .addKeyValue("toFetch", made.get(0))
-        .addKeyValue("toDelete", made.get(1))
+        .addKeyValue("toFetch", counts.get(0))
+        .addKeyValue("toDelete", counts.get(1))
         .log("storage node is inconsistent with metadata");
-    decided(decision);
+    onRepairCommitted(repair);
   }
 
-  private synchronized void decided(Decision decision) {
-    NodeVerifier watch = watches.get(decision.node());
-    if (watch != null) {
-      watch.decided(decision.finding());
+  private synchronized void onRepairCommitted(PendingRepair repair) {
+    NodeVerifier verifier = verifiers.get(repair.node());
+    if (verifier != null) {
+      verifier.onRepairCommitted(repair.difference());
     }
   }
 
-  private synchronized Optional<RecordInconsistencies> notes() {
+  private synchronized Optional<RecordInconsistencies> inconsistencyUpdate() {
     if (!unverified.isEmpty()) {
-      RecordInconsistencies notes = new RecordInconsistencies(unverified, List.of());
+      RecordInconsistencies update = new RecordInconsistencies(unverified, List.of());
       unverified = List.of();
-      return Optional.of(notes);
+      return Optional.of(update);
     }
-    if (picture.isEmpty() || !book.counted()) {
+    if (snapshot.isEmpty() || !digestIndex.isIndexed()) {
       return Optional.empty();
     }
-    DigestSnapshot now = picture.get();
-    List<Inconsistency> found = new ArrayList<>(now.unverified(clock.millis(), MAX_ROWS_NOTED));
-    List<RowKey<Inconsistency>> gone = new ArrayList<>();
-    watches.values().forEach(watch -> watch.note(now, clock.millis(), found, gone));
-    for (Inconsistency row : now.rows().scan(Inconsistency.all(), MAX_ROWS_NOTED)) {
-      if (NodeVerifier.over(now, row, Optional.ofNullable(watches.get(row.node())))) {
-        gone.add(row.key());
+    DigestSnapshot current = snapshot.get();
+    List<Inconsistency> found =
+        new ArrayList<>(current.unverified(clock.millis(), MAX_RECORDED_ROWS));
+    List<RowKey<Inconsistency>> resolved = new ArrayList<>();
+    verifiers
+        .values()
+        .forEach(verifier -> verifier.collectUpdates(current, clock.millis(), found, resolved));
+    for (Inconsistency row : current.rows().scan(Inconsistency.all(), MAX_RECORDED_ROWS)) {
+      if (NodeVerifier.isObsolete(current, row, Optional.ofNullable(verifiers.get(row.node())))) {
+        resolved.add(row.key());
       }
     }
-    return found.isEmpty() && gone.isEmpty()
+    return found.isEmpty() && resolved.isEmpty()
         ? Optional.empty()
-        : Optional.of(new RecordInconsistencies(found, gone));
+        : Optional.of(new RecordInconsistencies(found, resolved));
   }
 
   /// Returns the number of (placement group, node) pairs found inconsistent so far, or 0 on a
   /// follower.
   public synchronized long inconsistent() {
-    return watches.values().stream().mapToLong(NodeVerifier::inconsistent).sum();
+    return verifiers.values().stream().mapToLong(NodeVerifier::inconsistent).sum();
   }
 
   /// Returns the number of (placement group, live node) pairs recorded as unverified, or 0 on a
   /// follower.
   public synchronized long unverified() {
-    return picture.map(now -> now.notedUnverified(MAX_ROWS_NOTED)).orElse(0L);
+    return snapshot.map(current -> current.countUnverified(MAX_RECORDED_ROWS)).orElse(0L);
   }
 
   /// Returns the number of digest responses compared since the server started.
@@ -303,6 +310,6 @@ public final class AntiEntropy implements AutoCloseable {
   @Override
   public synchronized void close() {
     closed = true;
-    rest();
+    reset();
   }
 }

@@ -12,14 +12,14 @@ public final class AntiEntropyGroups implements AutoCloseable {
 
   private final Map<Integer, AntiEntropy> groups = new ConcurrentHashMap<>();
 
-  public AntiEntropyGroups(LocalGroups replicas, RootGroupCache directory, InstantSource clock) {
-    replicas.prepareData(
-        replica -> groups.put(replica.group(), new AntiEntropy(replica, directory, clock)));
+  public AntiEntropyGroups(LocalGroups replicas, RootGroupCache rootCache, InstantSource clock) {
+    replicas.addDataGroupInitializer(
+        replica -> groups.put(replica.group(), new AntiEntropy(replica, rootCache, clock)));
   }
 
   /// Returns empty for the root group, which has no chunks.
-  public Optional<AntiEntropy> group(int number) {
-    return Optional.ofNullable(groups.get(number));
+  public Optional<AntiEntropy> group(int groupId) {
+    return Optional.ofNullable(groups.get(groupId));
   }
 
   @Override

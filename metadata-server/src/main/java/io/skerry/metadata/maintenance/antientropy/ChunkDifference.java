@@ -7,9 +7,9 @@ import java.util.List;
 ///
 /// @param missing chunks that the node lacks or stores with a different digest
 /// @param unexpected chunks that are unreferenced or that the node should have deleted
-public record ChunkDifference(int pg, List<ChunkId> lacking, List<ChunkId> unknown) {
+public record ChunkDifference(int pg, List<ChunkId> missing, List<ChunkId> unexpected) {
   public ChunkDifference {
-    lacking = List.copyOf(lacking);
-    unknown = List.copyOf(unknown);
+    missing = List.copyOf(missing);
+    unexpected = List.copyOf(unexpected);
   }
 }

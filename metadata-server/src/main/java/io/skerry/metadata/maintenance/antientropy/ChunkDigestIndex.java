@@ -37,27 +37,27 @@ public final class ChunkDigestIndex {
   /// the most garbage is excluded until its backlog shrinks.
   private static final int MAX_UNSETTLED = 786_432;
 
-  private static final int KEYS_AT_ONCE = 1_024;
-  private static final int GARBAGE_FOLD = 1;
+  private static final int KEY_BATCH_SIZE = 1_024;
+  private static final int GARBAGE_INDEXER = 1;
 
   private final Map<Integer, ChunkDigest> totals = new HashMap<>();
   private final RemovalTracker removals = new RemovalTracker();
   private final Map<Integer, NavigableSet<ChunkId>> allocated = new HashMap<>();
-  private final Map<Deleting, NavigableSet<ChunkId>> garbage = new HashMap<>();
-  private final List<Fold<?>> folds = new ArrayList<>();
+  private final Map<GarbageKey, NavigableSet<ChunkId>> garbage = new HashMap<>();
+  private final List<TableIndexer<?>> indexers = new ArrayList<>();
   private final int maxUnsettled;
   private int unsettled;
 
   /// Number of garbage rows per node, including excluded nodes.
   private final Map<Integer, Long> toDelete = new TreeMap<>();
 
-  private final Set<Integer> leftOut = new TreeSet<>();
+  private final Set<Integer> excludedNodes = new TreeSet<>();
 
   /// Chunks removed during the current step.
-  private final List<Chunk> gone = new ArrayList<>();
+  private final List<Chunk> removedChunks = new ArrayList<>();
 
   /// Identifies one node's pending deletions in one placement group.
-  private record Deleting(int pg, int node) {}
+  private record GarbageKey(int pg, int node) {}
 
   public ChunkDigestIndex() {
     this(MAX_UNSETTLED);
@@ -65,21 +65,21 @@ public final class ChunkDigestIndex {
 
   ChunkDigestIndex(int maxUnsettled) {
     this.maxUnsettled = maxUnsettled;
-    forget();
+    reset();
   }
 
   /// Clears the index and restarts the initial scan.
-  public void forget() {
+  public void reset() {
     totals.clear();
     garbage.clear();
     allocated.clear();
     unsettled = 0;
     toDelete.clear();
-    leftOut.clear();
-    folds.clear();
-    folds.add(new Fold<>(Chunk.all(), this::add, this::remove));
-    folds.add(new Fold<>(Garbage.all(), this::add, this::remove));
-    folds.add(new Fold<>(Allocation.all(), this::add, this::remove));
+    excludedNodes.clear();
+    indexers.clear();
+    indexers.add(new TableIndexer<>(Chunk.all(), this::add, this::remove));
+    indexers.add(new TableIndexer<>(Garbage.all(), this::add, this::remove));
+    indexers.add(new TableIndexer<>(Allocation.all(), this::add, this::remove));
   }
 
   /// Advances the index to a later state and continues the initial scan.
@@ -89,30 +89,30 @@ public final class ChunkDigestIndex {
   /// @param maxRows maximum number of rows to scan
   /// @return false if the unsettled IDs exceed the limit
   public boolean step(
-      StateReader before, StateReader now, Collection<RowKey<?>> changed, int maxRows) {
-    Set<RowKey<?>> once = new LinkedHashSet<>(changed); // apply each row only once
-    folds.forEach(fold -> fold.change(before, now, once));
-    gone.forEach(chunk -> removals.add(chunk.pg(), now.get(Garbage.key(chunk.id()))));
-    gone.clear();
-    int left = maxRows;
-    for (Fold<?> fold : folds) {
-      left -= fold.count(now, left);
+      StateReader before, StateReader current, Collection<RowKey<?>> changed, int maxRows) {
+    Set<RowKey<?>> distinct = new LinkedHashSet<>(changed); // apply each row only once
+    indexers.forEach(indexer -> indexer.applyChanges(before, current, distinct));
+    removedChunks.forEach(chunk -> removals.add(chunk.pg(), current.get(Garbage.key(chunk.id()))));
+    removedChunks.clear();
+    int remaining = maxRows;
+    for (TableIndexer<?> indexer : indexers) {
+      remaining -= indexer.scan(current, remaining);
     }
-    makeRoom();
-    if (counted()) {
-      leftOut.stream().filter(this::fits).findFirst().ifPresent(this::takeBack);
+    excludeLargestBacklogs();
+    if (isIndexed()) {
+      excludedNodes.stream().filter(this::fits).findFirst().ifPresent(this::readmit);
     }
     return unsettled <= maxUnsettled;
   }
 
-  private void makeRoom() {
+  private void excludeLargestBacklogs() {
     while (unsettled > maxUnsettled && !garbage.isEmpty()) {
-      int most =
+      int largest =
           Collections.max(
-              garbage.keySet().stream().map(Deleting::node).toList(),
+              garbage.keySet().stream().map(GarbageKey::node).toList(),
               Comparator.comparingLong(this::toDelete));
-      leftOut.add(most);
-      drop(of -> of.node() == most);
+      excludedNodes.add(largest);
+      drop(key -> key.node() == largest);
     }
   }
 
@@ -125,33 +125,33 @@ public final class ChunkDigestIndex {
   }
 
   /// The garbage IDs of an excluded node were discarded, so the garbage table must be rescanned.
-  private void takeBack(int node) {
-    leftOut.remove(node);
+  private void readmit(int node) {
+    excludedNodes.remove(node);
     drop(any -> true);
     toDelete.clear();
-    folds.set(GARBAGE_FOLD, new Fold<>(Garbage.all(), this::add, this::remove));
+    indexers.set(GARBAGE_INDEXER, new TableIndexer<>(Garbage.all(), this::add, this::remove));
   }
 
-  private void drop(Predicate<Deleting> which) {
-    for (Deleting of : garbage.keySet().stream().filter(which).toList()) {
-      unsettled -= ids(garbage, of).size();
-      garbage.remove(of);
+  private void drop(Predicate<GarbageKey> filter) {
+    for (GarbageKey key : garbage.keySet().stream().filter(filter).toList()) {
+      unsettled -= ids(garbage, key).size();
+      garbage.remove(key);
     }
   }
 
   /// Returns whether the node's unsettled IDs are unknown, in which case it must not be probed.
-  public boolean leftOut(int node) {
-    return leftOut.contains(node) || unsettled > maxUnsettled;
+  public boolean isExcluded(int node) {
+    return excludedNodes.contains(node) || unsettled > maxUnsettled;
   }
 
   /// Advances the clock by which deletions become due. Call before evaluating responses.
-  public void passTime(long nowMillis) {
-    removals.passTime(nowMillis);
+  public void advanceTime(long nowMillis) {
+    removals.advanceTime(nowMillis);
   }
 
   /// Returns whether the initial scan has finished.
-  public boolean counted() {
-    return folds.stream().allMatch(fold -> fold.done);
+  public boolean isIndexed() {
+    return indexers.stream().allMatch(indexer -> indexer.done);
   }
 
   /// Returns the digest of a placement group's committed chunks.
@@ -164,14 +164,14 @@ public final class ChunkDigestIndex {
   }
 
   /// Returns whether the chunk is allocated and may still be committed.
-  public boolean open(ChunkId chunk) {
+  public boolean isAllocated(ChunkId chunk) {
     return allocated.values().stream().anyMatch(ids -> ids.contains(chunk));
   }
 
   /// Returns a lower bound on the node's unsettled chunks. The true count is at most twice as
   /// large.
   public int unsettled(int pg, int node) {
-    return Math.max(ids(allocated, pg).size(), ids(garbage, new Deleting(pg, node)).size());
+    return Math.max(ids(allocated, pg).size(), ids(garbage, new GarbageKey(pg, node)).size());
   }
 
   /// Returns the node's unsettled IDs in the range from `from` (inclusive) to `to` (exclusive).
@@ -179,26 +179,26 @@ public final class ChunkDigestIndex {
   /// @param max limit for allocated and for garbage IDs, each; the lowest IDs are returned
   public List<ChunkId> unsettled(int pg, int node, ChunkId from, ChunkId to, int max) {
     List<ChunkId> ids = new ArrayList<>();
-    lowest(ids(allocated, pg), from, to, max, ids);
-    lowest(ids(garbage, new Deleting(pg, node)), from, to, max, ids);
+    collectLowest(ids(allocated, pg), from, to, max, ids);
+    collectLowest(ids(garbage, new GarbageKey(pg, node)), from, to, max, ids);
     return ids;
   }
 
   /// Visits only the IDs it collects. Avoids `size()` on a subset view, which takes linear time.
-  private static void lowest(
+  private static void collectLowest(
       NavigableSet<ChunkId> all, ChunkId from, ChunkId to, int max, List<ChunkId> ids) {
-    int left = max;
+    int remaining = max;
     for (ChunkId id : all.tailSet(from, true)) {
-      if (left == 0 || id.compareTo(to) >= 0) {
+      if (remaining == 0 || id.compareTo(to) >= 0) {
         return;
       }
       ids.add(id);
-      left--;
+      remaining--;
     }
   }
 
-  private static <K> NavigableSet<ChunkId> ids(Map<K, NavigableSet<ChunkId>> rows, K of) {
-    return rows.getOrDefault(of, Collections.emptyNavigableSet());
+  private static <K> NavigableSet<ChunkId> ids(Map<K, NavigableSet<ChunkId>> rows, K key) {
+    return rows.getOrDefault(key, Collections.emptyNavigableSet());
   }
 
   private void add(Chunk row) {
@@ -207,16 +207,16 @@ public final class ChunkDigestIndex {
 
   private void remove(Chunk row) {
     totals.merge(row.pg(), ChunkDigest.EMPTY.minus(row.digest()), ChunkDigest::plus);
-    if (!row.placeless()) {
-      gone.add(row);
+    if (!row.hasNoReplicas()) {
+      removedChunks.add(row);
     }
   }
 
   private void add(Garbage row) {
     for (int node : row.nodes()) {
       toDelete.merge(node, 1L, Long::sum);
-      if (!leftOut.contains(node)) {
-        put(garbage, new Deleting(row.pg(), node), row.chunk());
+      if (!excludedNodes.contains(node)) {
+        addId(garbage, new GarbageKey(row.pg(), node), row.chunk());
       }
     }
   }
@@ -224,109 +224,109 @@ public final class ChunkDigestIndex {
   private void remove(Garbage row) {
     for (int node : row.nodes()) {
       toDelete.merge(node, -1L, Long::sum);
-      take(garbage, new Deleting(row.pg(), node), row.chunk());
+      removeId(garbage, new GarbageKey(row.pg(), node), row.chunk());
     }
   }
 
   private void add(Allocation row) {
     if (row.isChunk()) {
-      put(allocated, row.pg(), row.chunk());
+      addId(allocated, row.pg(), row.chunk());
     }
   }
 
   private void remove(Allocation row) {
     if (row.isChunk()) {
-      take(allocated, row.pg(), row.chunk());
+      removeId(allocated, row.pg(), row.chunk());
     }
   }
 
-  private <K> void put(Map<K, NavigableSet<ChunkId>> rows, K of, ChunkId chunk) {
-    if (rows.computeIfAbsent(of, any -> new TreeSet<>()).add(chunk)) {
+  private <K> void addId(Map<K, NavigableSet<ChunkId>> rows, K key, ChunkId chunk) {
+    if (rows.computeIfAbsent(key, any -> new TreeSet<>()).add(chunk)) {
       unsettled++;
     }
   }
 
-  private <K> void take(Map<K, NavigableSet<ChunkId>> rows, K of, ChunkId chunk) {
-    NavigableSet<ChunkId> ids = rows.get(of);
+  private <K> void removeId(Map<K, NavigableSet<ChunkId>> rows, K key, ChunkId chunk) {
+    NavigableSet<ChunkId> ids = rows.get(key);
     if (ids != null && ids.remove(chunk)) {
       unsettled--;
       if (ids.isEmpty()) {
-        rows.remove(of);
+        rows.remove(key);
       }
     }
   }
 
   /// Indexes one table incrementally. Changes are applied only to rows that the scan has already
   /// passed.
-  private static final class Fold<R extends Row> {
+  private static final class TableIndexer<R extends Row> {
     private final Table table;
     private final Consumer<R> add;
     private final Consumer<R> remove;
-    private RowRange<R> rest;
-    private Optional<RowKey<R>> behind = Optional.empty();
+    private RowRange<R> unscanned;
+    private Optional<RowKey<R>> lastScanned = Optional.empty();
     private boolean done;
 
-    Fold(RowRange<R> all, Consumer<R> add, Consumer<R> remove) {
+    TableIndexer(RowRange<R> all, Consumer<R> add, Consumer<R> remove) {
       this.table = all.table();
-      this.rest = all;
+      this.unscanned = all;
       this.add = add;
       this.remove = remove;
     }
 
-    void change(StateReader before, StateReader now, Collection<RowKey<?>> changed) {
+    void applyChanges(StateReader before, StateReader current, Collection<RowKey<?>> changed) {
       List<RowKey<R>> keys = new ArrayList<>();
       for (RowKey<?> key : changed) {
-        if (key.table() == table && counted(key)) {
+        if (key.table() == table && isIndexed(key)) {
           keys.add(new RowKey<>(table, key.bytes()));
         }
-        if (keys.size() == KEYS_AT_ONCE) {
-          apply(before, now, keys);
+        if (keys.size() == KEY_BATCH_SIZE) {
+          apply(before, current, keys);
           keys.clear();
         }
       }
-      apply(before, now, keys);
+      apply(before, current, keys);
     }
 
-    private boolean counted(RowKey<?> key) {
-      return done || behind.filter(last -> key.compareTo(last) <= 0).isPresent();
+    private boolean isIndexed(RowKey<?> key) {
+      return done || lastScanned.filter(last -> key.compareTo(last) <= 0).isPresent();
     }
 
-    private void apply(StateReader before, StateReader now, List<RowKey<R>> keys) {
+    private void apply(StateReader before, StateReader current, List<RowKey<R>> keys) {
       List<Optional<R>> old = before.getAll(keys);
-      List<Optional<R>> fresh = now.getAll(keys);
+      List<Optional<R>> updated = current.getAll(keys);
       for (int i = 0; i < keys.size(); i++) {
-        if (!sameDigest(old.get(i), fresh.get(i))) {
+        if (!sameDigest(old.get(i), updated.get(i))) {
           old.get(i).ifPresent(remove);
-          fresh.get(i).ifPresent(add);
+          updated.get(i).ifPresent(add);
         }
       }
     }
 
     /// Returns whether the change affects only fields outside the digest, such as live bytes.
-    private boolean sameDigest(Optional<R> old, Optional<R> fresh) {
+    private boolean sameDigest(Optional<R> old, Optional<R> updated) {
       return old.isPresent()
-          && fresh.isPresent()
+          && updated.isPresent()
           && old.get() instanceof Chunk one
-          && fresh.get() instanceof Chunk other
+          && updated.get() instanceof Chunk other
           && one.pg() == other.pg()
           && one.length() == other.length()
           && one.checksum() == other.checksum();
     }
 
     /// Scans up to `max` more rows and returns the number read.
-    int count(StateReader now, int max) {
+    int scan(StateReader current, int max) {
       if (done || max <= 0) {
         return 0;
       }
-      List<R> page = now.scan(rest, max);
+      List<R> page = current.scan(unscanned, max);
       page.forEach(add);
       if (page.size() < max) {
         done = true;
       } else {
         R last = page.get(page.size() - 1);
         RowKey<R> key = new RowKey<>(table, last.key().bytes());
-        behind = Optional.of(key);
-        rest = rest.after(key);
+        lastScanned = Optional.of(key);
+        unscanned = unscanned.after(key);
       }
       return page.size();
     }

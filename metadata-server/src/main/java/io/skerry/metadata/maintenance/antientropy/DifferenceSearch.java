@@ -21,26 +21,26 @@ final class DifferenceSearch {
   private static final int MAX_CHUNKS = 1_024;
 
   /// A window with at most this many chunks is listed.
-  private static final int MAX_NAMED = 128;
+  private static final int MAX_LISTED = 128;
 
   private final int node;
   private final int pg;
   private ChunkId from = DigestProbe.FIRST;
   private Optional<Window> window = Optional.empty();
-  private boolean ended;
+  private boolean finished;
 
   /// An ID range and the chunks that the node must store in it.
   ///
   /// @param last whether this is the final window
   private record Window(
-      long number,
+      long probeId,
       ChunkId to,
       NavigableMap<ChunkId, Chunk> expected,
-      List<ChunkId> except,
+      List<ChunkId> excluded,
       boolean last,
-      ExpectedChunks as) {
-    boolean named() {
-      return expected.size() <= MAX_NAMED;
+      ExpectedChunks baseline) {
+    boolean shouldList() {
+      return expected.size() <= MAX_LISTED;
     }
   }
 
@@ -50,55 +50,70 @@ final class DifferenceSearch {
   }
 
   /// Returns whether the whole ID space has been searched.
-  boolean ended() {
-    return ended;
+  boolean isFinished() {
+    return finished;
   }
 
   /// Discards the outstanding probe.
-  void forget() {
+  void cancelProbe() {
     window = Optional.empty();
   }
 
-  DigestProbe ask(DigestSnapshot now, NavigableSet<ChunkId> kept, long number) {
+  DigestProbe nextProbe(DigestSnapshot snapshot, NavigableSet<ChunkId> retained, long probeId) {
     Window next =
-        window.map(open -> renumbered(open, number)).orElseGet(() -> open(now, kept, number));
+        window
+            .map(current -> withProbeId(current, probeId))
+            .orElseGet(() -> openWindow(snapshot, retained, probeId));
     window = Optional.of(next);
-    return new DigestProbe(number, pg, from, next.to(), false, next.named(), next.except());
+    return new DigestProbe(probeId, pg, from, next.to(), false, next.shouldList(), next.excluded());
   }
 
-  private static Window renumbered(Window open, long number) {
-    return new Window(number, open.to(), open.expected(), open.except(), open.last(), open.as());
+  private static Window withProbeId(Window current, long probeId) {
+    return new Window(
+        probeId,
+        current.to(),
+        current.expected(),
+        current.excluded(),
+        current.last(),
+        current.baseline());
   }
 
-  private Window open(DigestSnapshot now, NavigableSet<ChunkId> kept, long number) {
-    ChunkId to = now.bound();
+  private Window openWindow(DigestSnapshot snapshot, NavigableSet<ChunkId> retained, long probeId) {
+    ChunkId to = snapshot.bound();
     NavigableMap<ChunkId, Chunk> expected = new TreeMap<>();
-    if (now.role(node, pg) == DigestSnapshot.Role.FULL) {
-      List<Chunk> rows = now.rows().scan(Chunk.from(from), MAX_ROWS);
+    if (snapshot.role(node, pg) == DigestSnapshot.Role.FULL) {
+      List<Chunk> rows = snapshot.rows().scan(Chunk.from(from), MAX_ROWS);
       expected = ExpectedChunks.byId(rows, pg);
       if (rows.size() == MAX_ROWS) {
         to = rows.get(MAX_ROWS - 1).id();
       }
       if (expected.size() > MAX_CHUNKS) {
-        to = least(to, new ArrayList<>(expected.keySet()).get(MAX_CHUNKS));
+        to = min(to, new ArrayList<>(expected.keySet()).get(MAX_CHUNKS));
       }
     }
-    List<ChunkId> except =
+    List<ChunkId> excluded =
         ExpectedChunks.unsettled(
-            now, node, pg, new ExpectedChunks.Range(from, to, DigestProbe.MAX_EXCEPT), kept);
-    if (except.size() > DigestProbe.MAX_EXCEPT) {
-      to = except.get(DigestProbe.MAX_EXCEPT);
-      except = except.subList(0, DigestProbe.MAX_EXCEPT);
+            snapshot,
+            node,
+            pg,
+            new ExpectedChunks.Range(from, to, DigestProbe.MAX_EXCLUDED),
+            retained);
+    if (excluded.size() > DigestProbe.MAX_EXCLUDED) {
+      to = excluded.get(DigestProbe.MAX_EXCLUDED);
+      excluded = excluded.subList(0, DigestProbe.MAX_EXCLUDED);
     }
     NavigableMap<ChunkId, Chunk> inside = new TreeMap<>(expected.headMap(to, false));
-    except.forEach(inside::remove);
-    ExpectedChunks as =
+    excluded.forEach(inside::remove);
+    ExpectedChunks baseline =
         new ExpectedChunks(
-            ChunkDigest.EMPTY, List.of(), now.book().removals().count(pg), now.epoch(pg));
-    return new Window(number, to, inside, except, to.equals(now.bound()), as);
+            ChunkDigest.EMPTY,
+            List.of(),
+            snapshot.digestIndex().removals().count(pg),
+            snapshot.epoch(pg));
+    return new Window(probeId, to, inside, excluded, to.equals(snapshot.bound()), baseline);
   }
 
-  private static ChunkId least(ChunkId one, ChunkId other) {
+  private static ChunkId min(ChunkId one, ChunkId other) {
     return one.compareTo(other) < 0 ? one : other;
   }
 
@@ -106,45 +121,45 @@ final class DifferenceSearch {
   ///
   /// @return the differences in the window, once they are known
   /// @throws InvalidDigestReplyException if a correct node could not have sent the response
-  Optional<ChunkDifference> take(DigestSnapshot now, DigestResult response)
+  Optional<ChunkDifference> onResponse(DigestSnapshot snapshot, DigestResult response)
       throws InvalidDigestReplyException {
-    Optional<Window> asked = window.filter(open -> open.number() == response.number());
-    if (asked.isEmpty()) {
+    Optional<Window> matching = window.filter(current -> current.probeId() == response.probeId());
+    if (matching.isEmpty()) {
       return Optional.empty();
     }
-    Window open = asked.get();
-    ChunkId to = response.until().orElse(open.to());
-    if (to.compareTo(from) <= 0 || to.compareTo(open.to()) > 0) {
+    Window current = matching.get();
+    ChunkId to = response.until().orElse(current.to());
+    if (to.compareTo(from) <= 0 || to.compareTo(current.to()) > 0) {
       throw new InvalidDigestReplyException("response covers IDs outside the requested range");
     }
-    NavigableMap<ChunkId, Chunk> expected = open.expected().headMap(to, false);
+    NavigableMap<ChunkId, Chunk> expected = current.expected().headMap(to, false);
     ChunkDigest digest =
         expected.values().stream().map(Chunk::digest).reduce(ChunkDigest.EMPTY, ChunkDigest::plus);
-    boolean whole = response.until().isEmpty();
+    boolean complete = response.until().isEmpty();
     if (digest.equals(response.digest())) {
-      pass(open, to, whole);
+      advance(current, to, complete);
       return Optional.empty();
     }
-    if (!open.as().stillHolds(now, pg)) {
+    if (!current.baseline().isStillValid(snapshot, pg)) {
       window = Optional.empty();
       return Optional.empty();
     }
-    if (!open.named()) {
-      halve(open, expected, to);
+    if (!current.shouldList()) {
+      bisect(current, expected, to);
       return Optional.empty();
     }
-    ChunkDifference finding = compare(expected, response, to);
-    pass(open, to, whole);
-    return Optional.of(finding);
+    ChunkDifference difference = compare(expected, response, to);
+    advance(current, to, complete);
+    return Optional.of(difference);
   }
 
-  private void pass(Window open, ChunkId to, boolean whole) {
+  private void advance(Window current, ChunkId to, boolean complete) {
     from = to;
     window = Optional.empty();
-    ended = open.last() && whole;
+    finished = current.last() && complete;
   }
 
-  private void halve(Window open, NavigableMap<ChunkId, Chunk> expected, ChunkId to) {
+  private void bisect(Window current, NavigableMap<ChunkId, Chunk> expected, ChunkId to) {
     List<ChunkId> ids = new ArrayList<>(expected.keySet());
     ChunkId middle = ids.size() < 2 ? to : ids.get(ids.size() / 2);
     window =
@@ -153,33 +168,34 @@ final class DifferenceSearch {
                 0,
                 middle,
                 new TreeMap<>(expected.headMap(middle, false)),
-                open.except().stream().filter(id -> id.compareTo(middle) < 0).toList(),
-                open.last() && middle.equals(open.to()),
-                open.as()));
+                current.excluded().stream().filter(id -> id.compareTo(middle) < 0).toList(),
+                current.last() && middle.equals(current.to()),
+                current.baseline()));
   }
 
   private ChunkDifference compare(
       NavigableMap<ChunkId, Chunk> expected, DigestResult response, ChunkId to)
       throws InvalidDigestReplyException {
-    NavigableMap<ChunkId, DigestResult.Held> held = new TreeMap<>();
+    NavigableMap<ChunkId, DigestResult.StoredChunk> stored = new TreeMap<>();
     ChunkDigest digest = ChunkDigest.EMPTY;
-    for (DigestResult.Held chunk : response.chunks()) {
+    for (DigestResult.StoredChunk chunk : response.chunks()) {
       boolean inside = chunk.chunk().compareTo(from) >= 0 && chunk.chunk().compareTo(to) < 0;
-      if (!inside || held.put(chunk.chunk(), chunk) != null) {
-        throw new InvalidDigestReplyException("response lists duplicate chunks or chunks outside the requested range");
+      if (!inside || stored.put(chunk.chunk(), chunk) != null) {
+        throw new InvalidDigestReplyException(
+            "response lists duplicate chunks or chunks outside the requested range");
       }
       digest = digest.plus(chunk.digest());
     }
     if (!digest.equals(response.digest())) {
       throw new InvalidDigestReplyException("digest does not match the listed chunks");
     }
-    List<ChunkId> lacking = new ArrayList<>();
+    List<ChunkId> missing = new ArrayList<>();
     for (Chunk chunk : expected.values()) {
-      DigestResult.Held there = held.remove(chunk.id());
-      if (there == null || !there.digest().equals(chunk.digest())) {
-        lacking.add(chunk.id());
+      DigestResult.StoredChunk actual = stored.remove(chunk.id());
+      if (actual == null || !actual.digest().equals(chunk.digest())) {
+        missing.add(chunk.id());
       }
     }
-    return new ChunkDifference(pg, lacking, List.copyOf(held.keySet()));
+    return new ChunkDifference(pg, missing, List.copyOf(stored.keySet()));
   }
 }

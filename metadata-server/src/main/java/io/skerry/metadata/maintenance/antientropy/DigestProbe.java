@@ -12,23 +12,23 @@ import java.util.List;
 /// @param list whether the response must also list the chunks
 /// @param excluded IDs to omit because the node may or may not store them
 public record DigestProbe(
-    long number,
+    long id,
     int pg,
     ChunkId from,
     ChunkId to,
     boolean whole,
     boolean list,
-    List<ChunkId> except) {
+    List<ChunkId> excluded) {
   /// Maximum number of excluded IDs in a regular probe.
-  public static final int MAX_EXCEPT = 1_024;
+  public static final int MAX_EXCLUDED = 1_024;
 
   /// Maximum number of excluded IDs in a large probe, which is expensive for both sides and rare.
-  static final int MAX_LARGE_EXCEPT = 8_192;
+  static final int MAX_LARGE_EXCLUDED = 8_192;
 
   /// The lowest possible chunk ID.
   static final ChunkId FIRST = new ChunkId(0, 0);
 
   public DigestProbe {
-    except = List.copyOf(except);
+    excluded = List.copyOf(excluded);
   }
 }

@@ -10,7 +10,7 @@ import java.util.Optional;
 /// @param chunks the individual chunks, if requested
 /// @param until exclusive end of the range covered, if the response was truncated
 public record DigestResult(
-    long number, ChunkDigest digest, List<Held> chunks, Optional<ChunkId> until) {
+    long probeId, ChunkDigest digest, List<StoredChunk> chunks, Optional<ChunkId> until) {
   /// Maximum number of chunks listed in one response.
   public static final int MAX_LISTED = 512;
 
@@ -19,7 +19,7 @@ public record DigestResult(
   }
 
   /// A chunk as stored on the node.
-  public record Held(ChunkId chunk, int length, int checksum) {
+  public record StoredChunk(ChunkId chunk, int length, int checksum) {
     ChunkDigest digest() {
       return ChunkDigest.of(chunk, length, checksum);
     }

@@ -19,23 +19,23 @@ import java.util.TreeMap;
 /// @param bound lowest chunk ID that has not been allocated yet
 public record DigestSnapshot(
     StateReader rows,
-    ChunkDigestIndex book,
+    ChunkDigestIndex digestIndex,
     long index,
     ChunkId bound,
     Map<Integer, PlacementGroup> placementGroups) {
 
   /// Returns a snapshot, or empty if the group has not imported the cluster identity yet.
   public static Optional<DigestSnapshot> of(
-      StateReader rows, ChunkDigestIndex book, long index, int group) {
-    Optional<ClusterIdentity> cluster = rows.get(ClusterIdentity.only());
+      StateReader rows, ChunkDigestIndex digestIndex, long index, int group) {
+    Optional<ClusterIdentity> cluster = rows.get(ClusterIdentity.singletonKey());
     if (cluster.isEmpty()) {
       return Optional.empty();
     }
-    long last = rows.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::last).orElse(0L);
+    long last = rows.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::value).orElse(0L);
     Map<Integer, PlacementGroup> groups = new TreeMap<>();
     rows.scan(PlacementGroup.all(), Integer.MAX_VALUE).forEach(row -> groups.put(row.id(), row));
     ChunkId bound = ChunkId.of(cluster.get().incarnation(), group, last + 1);
-    return Optional.of(new DigestSnapshot(rows, book, index, bound, groups));
+    return Optional.of(new DigestSnapshot(rows, digestIndex, index, bound, groups));
   }
 
   /// Returns new "unverified" rows for the full members that the digest index excludes. Existing
@@ -44,8 +44,8 @@ public record DigestSnapshot(
     return placementGroups.values().stream()
         .flatMap(
             group ->
-                group.full().stream()
-                    .filter(book::leftOut)
+                group.fullNodes().stream()
+                    .filter(digestIndex::isExcluded)
                     .map(node -> Inconsistency.unverified(group.id(), node, nowMillis)))
         .filter(row -> rows.get(row.key()).isEmpty())
         .limit(max)
@@ -53,7 +53,7 @@ public record DigestSnapshot(
   }
 
   /// Counts the rows that mark a live node as unverified, scanning at most `max` rows.
-  public long notedUnverified(int max) {
+  public long countUnverified(int max) {
     return rows.scan(Inconsistency.all(), max).stream()
         .filter(Inconsistency::isUnverified)
         .filter(row -> rows.get(Node.key(row.node())).filter(Node::up).isPresent())
@@ -61,15 +61,15 @@ public record DigestSnapshot(
   }
 
   /// Returns whether unreferenced chunks from earlier incarnations may be deleted.
-  boolean olderMayGo() {
-    return rows.get(ClusterIdentity.only())
-        .filter(cluster -> cluster.older() == ClusterIdentity.Older.MAY_GO)
+  boolean canDeleteOldIncarnations() {
+    return rows.get(ClusterIdentity.singletonKey())
+        .filter(cluster -> cluster.orphanPolicy() == ClusterIdentity.OrphanPolicy.DELETE)
         .isPresent();
   }
 
   /// Returns the placement groups in which the node is a full member, so that its expected chunks
   /// are known exactly.
-  List<Integer> fullOf(int node) {
+  List<Integer> fullMemberships(int node) {
     List<Integer> full = new ArrayList<>();
     for (PlacementGroup group : placementGroups.values()) {
       if (role(node, group.id()) == Role.FULL) {
@@ -86,14 +86,14 @@ public record DigestSnapshot(
     /// Joining or leaving, so its set of chunks is in flux.
     MOVING,
     /// Should store no chunks.
-    STRANGER
+    NON_MEMBER
   }
 
   Role role(int node, int pg) {
     PlacementGroup group = placementGroups.get(pg);
     Optional<PlacementGroup.Member> member = group == null ? Optional.empty() : group.member(node);
     if (member.isEmpty()) {
-      return Role.STRANGER;
+      return Role.NON_MEMBER;
     }
     return member.get().state() == PlacementGroup.State.FULL ? Role.FULL : Role.MOVING;
   }

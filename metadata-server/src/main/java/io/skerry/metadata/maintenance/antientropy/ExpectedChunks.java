@@ -18,50 +18,57 @@ import java.util.TreeSet;
 /// @param excluded IDs that the node may or may not store
 /// @param removals the placement group's removal count when the probe was created
 /// @param epoch the placement group's epoch when the probe was created
-record ExpectedChunks(ChunkDigest digest, List<ChunkId> except, long removals, int epoch) {
+record ExpectedChunks(ChunkDigest digest, List<ChunkId> excluded, long removals, int epoch) {
   /// Covers all IDs allocated so far. Returns empty if too many are unsettled.
-  static Optional<ExpectedChunks> whole(
-      DigestSnapshot now, int node, int pg, NavigableSet<ChunkId> kept, int maxExcept) {
-    if (now.book().unsettled(pg, node) > maxExcept) {
+  static Optional<ExpectedChunks> forAllIds(
+      DigestSnapshot snapshot, int node, int pg, NavigableSet<ChunkId> retained, int maxExcluded) {
+    if (snapshot.digestIndex().unsettled(pg, node) > maxExcluded) {
       return Optional.empty();
     }
-    List<ChunkId> except =
-        unsettled(now, node, pg, new Range(DigestProbe.FIRST, now.bound(), maxExcept), kept);
-    if (except.size() > maxExcept) {
+    List<ChunkId> excluded =
+        unsettled(
+            snapshot,
+            node,
+            pg,
+            new Range(DigestProbe.FIRST, snapshot.bound(), maxExcluded),
+            retained);
+    if (excluded.size() > maxExcluded) {
       return Optional.empty();
     }
     ChunkDigest digest = ChunkDigest.EMPTY;
-    if (now.role(node, pg) == DigestSnapshot.Role.FULL) {
-      digest = now.book().total(pg);
-      List<RowKey<Chunk>> keys = except.stream().map(Chunk::key).toList();
-      for (Optional<Chunk> chunk : now.rows().getAll(keys)) {
+    if (snapshot.role(node, pg) == DigestSnapshot.Role.FULL) {
+      digest = snapshot.digestIndex().total(pg);
+      List<RowKey<Chunk>> keys = excluded.stream().map(Chunk::key).toList();
+      for (Optional<Chunk> chunk : snapshot.rows().getAll(keys)) {
         if (chunk.filter(row -> row.pg() == pg).isPresent()) {
           digest = digest.minus(chunk.get().digest());
         }
       }
     }
     return Optional.of(
-        new ExpectedChunks(digest, except, now.book().removals().count(pg), now.epoch(pg)));
+        new ExpectedChunks(
+            digest, excluded, snapshot.digestIndex().removals().count(pg), snapshot.epoch(pg)));
   }
 
   /// Returns whether every chunk expected at probe time must still be on the node.
-  boolean stillHolds(DigestSnapshot now, int pg) {
-    return !now.book().removals().deletableAfter(pg, removals) && epoch == now.epoch(pg);
+  boolean isStillValid(DigestSnapshot snapshot, int pg) {
+    return !snapshot.digestIndex().removals().deletableAfter(pg, removals)
+        && epoch == snapshot.epoch(pg);
   }
 
   /// A half-open ID range and the number of IDs that a probe may exclude from it.
-  record Range(ChunkId from, ChunkId to, int maxExcept) {}
+  record Range(ChunkId from, ChunkId to, int maxExcluded) {}
 
   /// Returns the sorted IDs to exclude from the range. A result one longer than the limit signals
   /// overflow.
   static List<ChunkId> unsettled(
-      DigestSnapshot now, int node, int pg, Range range, NavigableSet<ChunkId> kept) {
+      DigestSnapshot snapshot, int node, int pg, Range range, NavigableSet<ChunkId> retained) {
     ChunkId from = range.from();
     ChunkId to = range.to();
-    int max = range.maxExcept() + 1;
-    TreeSet<ChunkId> ids = new TreeSet<>(kept.subSet(from, to));
-    ids.addAll(now.book().unsettled(pg, node, from, to, max));
-    now.rows().scan(MissingReplica.from(node, pg, from), max).stream()
+    int max = range.maxExcluded() + 1;
+    TreeSet<ChunkId> ids = new TreeSet<>(retained.subSet(from, to));
+    ids.addAll(snapshot.digestIndex().unsettled(pg, node, from, to, max));
+    snapshot.rows().scan(MissingReplica.from(node, pg, from), max).stream()
         .map(MissingReplica::chunk)
         .filter(chunk -> chunk.compareTo(to) < 0)
         .forEach(ids::add);

@@ -4,7 +4,7 @@ package io.skerry.metadata.maintenance.antientropy;
 final class InvalidDigestReplyException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  InvalidDigestReplyException(String what) {
-    super(what, null, false, false);
+  InvalidDigestReplyException(String message) {
+    super(message, null, false, false);
   }
 }

@@ -22,16 +22,16 @@ import java.util.function.LongSupplier;
 /// that concurrent changes are not mistaken for inconsistencies. Not thread-safe.
 public final class NodeVerifier {
   /// Maximum number of placement groups probed per heartbeat.
-  private static final int MAX_QUESTIONS = 64;
+  private static final int MAX_PROBES = 64;
 
   /// Budget of excluded IDs across the probes of one heartbeat.
-  private static final int MAX_EXCEPT = 8_192;
+  private static final int MAX_EXCLUDED = 8_192;
 
   /// Minimum interval between large probes.
-  private static final long LARGE_PAUSE_NANOS = 1_000_000_000L;
+  private static final long LARGE_PROBE_INTERVAL_NANOS = 1_000_000_000L;
 
   /// At most this much of a gap between heartbeats counts as uptime.
-  private static final long MAX_SILENCE_NANOS = 30_000_000_000L;
+  private static final long MAX_HEARTBEAT_GAP_NANOS = 30_000_000_000L;
 
   /// Maximum number of concurrent difference searches.
   private static final int MAX_SEARCHES = 4;
@@ -40,121 +40,125 @@ public final class NodeVerifier {
   private static final int MAX_MISSING_REPLICAS = 1_024;
 
   /// Maximum number of responses awaiting evaluation.
-  private static final int MAX_WAITING = 4 * (MAX_QUESTIONS + MAX_SEARCHES);
+  private static final int MAX_PENDING = 4 * (MAX_PROBES + MAX_SEARCHES);
 
   private final int node;
-  private final LongSupplier numbers;
-  private final NavigableMap<Integer, ReplicaSyncState> pairs = new TreeMap<>();
-  private final Map<Long, ReplicaSyncState> asked = new HashMap<>();
-  private final List<Waiting> waiting = new ArrayList<>();
-  private SortedSet<Integer> held = new TreeSet<>();
-  private int next;
-  private int nextLarge;
-  private long largeWaitedNanos;
-  private OptionalLong askedAtNanos = OptionalLong.empty();
+  private final LongSupplier probeIds;
+  private final NavigableMap<Integer, ReplicaSyncState> syncStates = new TreeMap<>();
+  private final Map<Long, ReplicaSyncState> outstanding = new HashMap<>();
+  private final List<PendingResponse> pending = new ArrayList<>();
+  private SortedSet<Integer> storedGroups = new TreeSet<>();
+  private int nextPg;
+  private int nextLargePg;
+  private long sinceLargeProbeNanos;
+  private OptionalLong lastProbeNanos = OptionalLong.empty();
   private long compared;
-  private Optional<String> nonsense = Optional.empty();
+  private Optional<String> violation = Optional.empty();
 
-  private record Waiting(DigestResult response, long index) {}
+  private record PendingResponse(DigestResult response, long index) {}
 
   /// @param probeIds supplies IDs that are unique even across leader changes
-  public NodeVerifier(int node, LongSupplier numbers) {
+  public NodeVerifier(int node, LongSupplier probeIds) {
     this.node = node;
-    this.numbers = numbers;
+    this.probeIds = probeIds;
   }
 
   /// Queues the responses from a heartbeat.
   ///
   /// @param reportedGroups the placement groups for which the node stores chunks
   /// @param index the current local applied index
-  public void heard(List<Integer> holds, List<DigestResult> responses, long index) {
-    held = new TreeSet<>(holds);
+  public void onHeartbeat(List<Integer> reportedGroups, List<DigestResult> responses, long index) {
+    storedGroups = new TreeSet<>(reportedGroups);
     for (DigestResult response : responses) {
-      if (waiting.size() < MAX_WAITING && asked.containsKey(response.number())) {
-        waiting.add(new Waiting(response, index));
+      if (pending.size() < MAX_PENDING && outstanding.containsKey(response.probeId())) {
+        pending.add(new PendingResponse(response, index));
       }
     }
   }
 
   /// Treats a malformed heartbeat as a mismatch for every outstanding probe.
-  public void malformed(String what) {
-    asked.values().forEach(ReplicaSyncState::nonsense);
-    asked.clear();
-    nonsense = Optional.of(what);
+  public void reportMalformed(String reason) {
+    outstanding.values().forEach(ReplicaSyncState::onInvalidResponse);
+    outstanding.clear();
+    violation = Optional.of(reason);
   }
 
   /// Evaluates the queued responses for which the snapshot is recent enough.
   ///
   /// @return the differences found; the caller must propose their repair
-  public List<ChunkDifference> judge(DigestSnapshot now, long nowNanos) {
-    List<ChunkDifference> findings = new ArrayList<>();
-    waiting.removeIf(
-        one -> {
-          boolean ready = one.index() <= now.index();
+  public List<ChunkDifference> evaluate(DigestSnapshot snapshot, long nowNanos) {
+    List<ChunkDifference> differences = new ArrayList<>();
+    pending.removeIf(
+        entry -> {
+          boolean ready = entry.index() <= snapshot.index();
           if (ready) {
-            judge(now, one.response(), nowNanos).ifPresent(findings::add);
+            evaluate(snapshot, entry.response(), nowNanos).ifPresent(differences::add);
           }
           return ready;
         });
-    return findings;
+    return differences;
   }
 
-  private Optional<ChunkDifference> judge(
-      DigestSnapshot now, DigestResult response, long nowNanos) {
-    ReplicaSyncState pair = asked.remove(response.number());
-    if (pair == null) {
+  private Optional<ChunkDifference> evaluate(
+      DigestSnapshot snapshot, DigestResult response, long nowNanos) {
+    ReplicaSyncState syncState = outstanding.remove(response.probeId());
+    if (syncState == null) {
       return Optional.empty();
     }
     compared++;
     try {
-      boolean possible =
+      boolean valid =
           response.digest().count() >= 0 && response.chunks().size() <= DigestResult.MAX_LISTED;
-      if (!possible) {
+      if (!valid) {
         throw new InvalidDigestReplyException("chunk count is out of range");
       }
-      return pair.take(now, response, nowNanos)
-          .filter(found -> !found.lacking().isEmpty() || !found.unknown().isEmpty());
+      return syncState
+          .onResponse(snapshot, response, nowNanos)
+          .filter(found -> !found.missing().isEmpty() || !found.unexpected().isEmpty());
     } catch (InvalidDigestReplyException e) {
-      pair.nonsense();
-      nonsense = Optional.of(String.valueOf(e.getMessage()));
+      syncState.onInvalidResponse();
+      violation = Optional.of(String.valueOf(e.getMessage()));
       return Optional.empty();
     }
   }
 
   /// Returns the probes for the next heartbeat response. Skips placement groups with a response
   /// awaiting evaluation.
-  public List<DigestProbe> ask(DigestSnapshot now, long nowNanos) {
-    List<Long> open = waiting.stream().map(one -> one.response().number()).toList();
-    asked.keySet().retainAll(open);
-    List<ReplicaSyncState> busy = new ArrayList<>(asked.values());
-    TreeSet<Integer> wanted = new TreeSet<>(now.fullOf(node));
-    held.stream()
-        .filter(pg -> now.role(node, pg) == DigestSnapshot.Role.STRANGER)
-        .forEach(wanted::add);
-    pairs.keySet().removeIf(pg -> !wanted.contains(pg));
-    wanted.forEach(pg -> pairs.computeIfAbsent(pg, id -> new ReplicaSyncState(node, id)));
-    passTime(nowNanos);
-    if (now.book().leftOut(node)) {
+  public List<DigestProbe> nextProbes(DigestSnapshot snapshot, long nowNanos) {
+    List<Long> pendingIds = pending.stream().map(entry -> entry.response().probeId()).toList();
+    outstanding.keySet().retainAll(pendingIds);
+    List<ReplicaSyncState> busy = new ArrayList<>(outstanding.values());
+    TreeSet<Integer> targets = new TreeSet<>(snapshot.fullMemberships(node));
+    storedGroups.stream()
+        .filter(pg -> snapshot.role(node, pg) == DigestSnapshot.Role.NON_MEMBER)
+        .forEach(targets::add);
+    syncStates.keySet().removeIf(pg -> !targets.contains(pg));
+    targets.forEach(pg -> syncStates.computeIfAbsent(pg, id -> new ReplicaSyncState(node, id)));
+    advanceTime(nowNanos);
+    if (snapshot.digestIndex().isExcluded(node)) {
       return List.of();
     }
-    List<DigestProbe> questions = new ArrayList<>();
-    if (now.rows().scan(MissingReplica.of(node), MAX_MISSING_REPLICAS).size()
+    List<DigestProbe> probes = new ArrayList<>();
+    if (snapshot.rows().scan(MissingReplica.of(node), MAX_MISSING_REPLICAS).size()
         < MAX_MISSING_REPLICAS) {
-      for (ReplicaSyncState pair : pairs.values()) {
-        if (questions.size() < MAX_SEARCHES && !busy.contains(pair)) {
-          add(pair, pair.narrow(now, numbers.getAsLong(), nowNanos), questions);
+      for (ReplicaSyncState syncState : syncStates.values()) {
+        if (probes.size() < MAX_SEARCHES && !busy.contains(syncState)) {
+          add(
+              syncState,
+              syncState.nextSearchProbe(snapshot, probeIds.getAsLong(), nowNanos),
+              probes);
         }
       }
     }
-    askWhole(now, busy, MAX_EXCEPT - askLarge(now, busy, questions), questions);
-    return questions;
+    addFullProbes(snapshot, busy, MAX_EXCLUDED - addLargeProbe(snapshot, busy, probes), probes);
+    return probes;
   }
 
-  private void passTime(long nowNanos) {
-    long nanos = Math.min(nowNanos - askedAtNanos.orElse(nowNanos), MAX_SILENCE_NANOS);
-    askedAtNanos = OptionalLong.of(nowNanos);
-    largeWaitedNanos += nanos;
-    pairs.values().forEach(pair -> pair.passTime(nanos));
+  private void advanceTime(long nowNanos) {
+    long nanos = Math.min(nowNanos - lastProbeNanos.orElse(nowNanos), MAX_HEARTBEAT_GAP_NANOS);
+    lastProbeNanos = OptionalLong.of(nowNanos);
+    sinceLargeProbeNanos += nanos;
+    syncStates.values().forEach(syncState -> syncState.advanceTime(nanos));
   }
 
   /// Occasionally adds a large probe, rotating among the placement groups with many unsettled
@@ -162,71 +166,74 @@ public final class NodeVerifier {
   ///
   /// @param busy receives the probed placement group
   /// @return the number of IDs that the probe excludes
-  private int askLarge(
-      DigestSnapshot now, List<ReplicaSyncState> busy, List<DigestProbe> questions) {
-    if (largeWaitedNanos < LARGE_PAUSE_NANOS) {
+  private int addLargeProbe(
+      DigestSnapshot snapshot, List<ReplicaSyncState> busy, List<DigestProbe> probes) {
+    if (sinceLargeProbeNanos < LARGE_PROBE_INTERVAL_NANOS) {
       return 0;
     }
-    for (ReplicaSyncState pair : round(nextLarge)) {
-      if (pair.crowded() && !busy.contains(pair)) {
-        largeWaitedNanos = 0;
-        nextLarge = pair.pg() + 1;
-        busy.add(pair);
-        Optional<DigestProbe> question = pair.askLarge(now, numbers.getAsLong());
-        add(pair, question, questions);
-        return question.map(it -> it.except().size()).orElse(0);
+    for (ReplicaSyncState syncState : rotatedFrom(nextLargePg)) {
+      if (syncState.needsLargeProbe() && !busy.contains(syncState)) {
+        sinceLargeProbeNanos = 0;
+        nextLargePg = syncState.pg() + 1;
+        busy.add(syncState);
+        Optional<DigestProbe> probe = syncState.nextLargeProbe(snapshot, probeIds.getAsLong());
+        add(syncState, probe, probes);
+        return probe.map(it -> it.excluded().size()).orElse(0);
       }
     }
     return 0;
   }
 
-  private List<ReplicaSyncState> round(int first) {
-    List<ReplicaSyncState> round = new ArrayList<>(pairs.tailMap(first, true).values());
-    round.addAll(pairs.headMap(first, false).values());
-    return round;
+  private List<ReplicaSyncState> rotatedFrom(int first) {
+    List<ReplicaSyncState> rotated = new ArrayList<>(syncStates.tailMap(first, true).values());
+    rotated.addAll(syncStates.headMap(first, false).values());
+    return rotated;
   }
 
   /// Adds as many full-range probes as fit, resuming where the previous heartbeat stopped.
-  private void askWhole(
-      DigestSnapshot now, List<ReplicaSyncState> busy, int maxExcept, List<DigestProbe> questions) {
-    int left = MAX_QUESTIONS;
-    int except = maxExcept;
-    for (ReplicaSyncState pair : round(next)) {
-      next = pair.pg();
-      if (left == 0 || except <= 0) {
+  private void addFullProbes(
+      DigestSnapshot snapshot,
+      List<ReplicaSyncState> busy,
+      int maxExcluded,
+      List<DigestProbe> probes) {
+    int remaining = MAX_PROBES;
+    int exclusionBudget = maxExcluded;
+    for (ReplicaSyncState syncState : rotatedFrom(nextPg)) {
+      nextPg = syncState.pg();
+      if (remaining == 0 || exclusionBudget <= 0) {
         return;
       }
-      if (busy.contains(pair)) {
+      if (busy.contains(syncState)) {
         continue;
       }
-      left--;
-      Optional<DigestProbe> question = pair.ask(now, numbers.getAsLong());
-      except -= question.map(it -> it.except().size()).orElse(0);
-      add(pair, question, questions);
+      remaining--;
+      Optional<DigestProbe> probe = syncState.nextProbe(snapshot, probeIds.getAsLong());
+      exclusionBudget -= probe.map(it -> it.excluded().size()).orElse(0);
+      add(syncState, probe, probes);
     }
-    next = 0;
+    nextPg = 0;
   }
 
   private void add(
-      ReplicaSyncState pair, Optional<DigestProbe> question, List<DigestProbe> questions) {
-    question.ifPresent(
+      ReplicaSyncState syncState, Optional<DigestProbe> probe, List<DigestProbe> probes) {
+    probe.ifPresent(
         it -> {
-          asked.put(it.number(), pair);
-          questions.add(it);
+          outstanding.put(it.id(), syncState);
+          probes.add(it);
         });
   }
 
   /// Called after the repair of a difference has been committed.
-  public void decided(ChunkDifference finding) {
-    ReplicaSyncState pair = pairs.get(finding.pg());
-    if (pair != null) {
-      pair.decided();
+  public void onRepairCommitted(ChunkDifference difference) {
+    ReplicaSyncState syncState = syncStates.get(difference.pg());
+    if (syncState != null) {
+      syncState.onRepairCommitted();
     }
   }
 
   /// Returns the number of placement groups in which the node is inconsistent.
   public long inconsistent() {
-    return pairs.values().stream().filter(ReplicaSyncState::inconsistent).count();
+    return syncStates.values().stream().filter(ReplicaSyncState::isInconsistent).count();
   }
 
   /// Returns the number of responses evaluated.
@@ -235,35 +242,38 @@ public final class NodeVerifier {
   }
 
   /// Returns and clears the most recent protocol violation.
-  public Optional<String> nonsense() {
-    Optional<String> told = nonsense;
-    nonsense = Optional.empty();
-    return told;
+  public Optional<String> takeViolation() {
+    Optional<String> last = violation;
+    violation = Optional.empty();
+    return last;
   }
 
   /// Collects the changes to this node's `Inconsistency` rows.
   ///
   /// @param found receives new and changed rows
   /// @param resolved receives the keys of rows to delete
-  public void note(
-      DigestSnapshot now,
+  public void collectUpdates(
+      DigestSnapshot snapshot,
       long nowMillis,
       List<Inconsistency> found,
-      List<RowKey<Inconsistency>> gone) {
-    for (ReplicaSyncState pair : pairs.values()) {
-      Optional<Inconsistency> known = now.rows().get(Inconsistency.key(pair.pg(), node));
-      Optional<ReplicaSyncState.Verdict> verdict = pair.verdict();
-      boolean overdue = pair.overdue() && now.role(node, pair.pg()) == DigestSnapshot.Role.FULL;
-      if (overdue && known.isEmpty() && verdict.filter(it -> !it.well()).isEmpty()) {
-        found.add(Inconsistency.unverified(pair.pg(), node, nowMillis));
-      } else if (verdict.isPresent() && verdict.get().well()) {
-        known
-            .filter(row -> !overdue && !now.book().leftOut(node))
-            .ifPresent(row -> gone.add(row.key()));
+      List<RowKey<Inconsistency>> resolved) {
+    for (ReplicaSyncState syncState : syncStates.values()) {
+      Optional<Inconsistency> existing =
+          snapshot.rows().get(Inconsistency.key(syncState.pg(), node));
+      Optional<ReplicaSyncState.Verdict> verdict = syncState.verdict();
+      boolean overdue =
+          syncState.isOverdue() && snapshot.role(node, syncState.pg()) == DigestSnapshot.Role.FULL;
+      if (overdue && existing.isEmpty() && verdict.filter(it -> !it.isClean()).isEmpty()) {
+        found.add(Inconsistency.unverified(syncState.pg(), node, nowMillis));
+      } else if (verdict.isPresent() && verdict.get().isClean()) {
+        existing
+            .filter(row -> !overdue && !snapshot.digestIndex().isExcluded(node))
+            .ifPresent(row -> resolved.add(row.key()));
       } else if (verdict.isPresent()) {
-        long since = known.map(Inconsistency::sinceMillis).orElse(nowMillis);
-        Inconsistency row = verdict.get().row(pair.pg(), node, since);
-        if (known.filter(row::equals).isEmpty() && !over(now, row, Optional.of(this))) {
+        long since = existing.map(Inconsistency::sinceMillis).orElse(nowMillis);
+        Inconsistency row = verdict.get().row(syncState.pg(), node, since);
+        if (existing.filter(row::equals).isEmpty()
+            && !isObsolete(snapshot, row, Optional.of(this))) {
           found.add(row);
         }
       }
@@ -274,15 +284,20 @@ public final class NodeVerifier {
   /// group, or is a non-member that is down or stores none of the group's chunks.
   ///
   /// @param verifier the node's verifier, if this leader has received a heartbeat from it
-  public static boolean over(DigestSnapshot now, Inconsistency row, Optional<NodeVerifier> watch) {
+  public static boolean isObsolete(
+      DigestSnapshot snapshot, Inconsistency row, Optional<NodeVerifier> verifier) {
     Optional<Node> node =
-        now.rows().get(Node.key(row.node())).filter(it -> it.duty() != Node.Duty.REMOVED);
+        snapshot
+            .rows()
+            .get(Node.key(row.node()))
+            .filter(it -> it.adminState() != Node.AdminState.REMOVED);
     return node.isEmpty()
-        || switch (now.role(row.node(), row.pg())) {
+        || switch (snapshot.role(row.node(), row.pg())) {
           case FULL -> false;
           case MOVING -> true;
-          case STRANGER ->
-              !node.get().up() || watch.filter(it -> !it.held.contains(row.pg())).isPresent();
+          case NON_MEMBER ->
+              !node.get().up()
+                  || verifier.filter(it -> !it.storedGroups.contains(row.pg())).isPresent();
         };
   }
 }

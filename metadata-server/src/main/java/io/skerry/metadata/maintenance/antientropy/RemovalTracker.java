@@ -16,20 +16,21 @@ final class RemovalTracker {
   private final Map<Integer, Long> deletable = new HashMap<>();
 
   /// Maps the second in which grace periods end to the highest sequence number per placement group.
-  private final NavigableMap<Long, Map<Integer, Long>> waiting = new TreeMap<>();
+  private final NavigableMap<Long, Map<Integer, Long>> inGracePeriod = new TreeMap<>();
 
   /// @param garbage the chunk's garbage row; empty if the chunk has already been deleted
   void add(int pg, Optional<Garbage> garbage) {
     long second = garbage.map(Garbage::notBeforeMillis).orElse(0L) / MILLIS_PER_SECOND;
-    waiting
+    inGracePeriod
         .computeIfAbsent(second, any -> new HashMap<>())
         .put(pg, counts.merge(pg, 1L, Long::sum));
   }
 
-  void passTime(long nowMillis) {
-    Map<Long, Map<Integer, Long>> over = waiting.headMap(nowMillis / MILLIS_PER_SECOND, true);
-    over.values().forEach(last -> last.forEach((pg, n) -> deletable.merge(pg, n, Math::max)));
-    over.clear();
+  void advanceTime(long nowMillis) {
+    Map<Long, Map<Integer, Long>> expired =
+        inGracePeriod.headMap(nowMillis / MILLIS_PER_SECOND, true);
+    expired.values().forEach(last -> last.forEach((pg, n) -> deletable.merge(pg, n, Math::max)));
+    expired.clear();
   }
 
   /// Returns the number of removals so far.

@@ -20,36 +20,36 @@ import java.util.TreeSet;
 /// chunk twice stays inconsistent until a probe that includes the repaired chunks matches.
 final class ReplicaSyncState {
   /// Number of consecutive mismatches that makes the replica inconsistent.
-  private static final int DIFFERING = 2;
+  private static final int MISMATCH_THRESHOLD = 2;
 
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
-  private static final int MAX_PAUSE_SECONDS = 600;
+  private static final int MAX_BACKOFF_SECONDS = 600;
 
   /// A replica that has not been compared for this long is reported as unverified.
   private static final long OVERDUE_NANOS = 300 * NANOS_PER_SECOND;
 
-  private static final int MAX_LACKED = 64;
+  private static final int MAX_RECENTLY_MISSING = 64;
 
   private final int node;
   private final int pg;
-  private final NavigableSet<ChunkId> kept = new TreeSet<>();
-  private Optional<Asked> asked = Optional.empty();
+  private final NavigableSet<ChunkId> retained = new TreeSet<>();
+  private Optional<OutstandingProbe> outstanding = Optional.empty();
   private Optional<DifferenceSearch> search = Optional.empty();
   private boolean compared;
-  private boolean crowded;
-  private long waitedNanos;
-  private int differing;
+  private boolean needsLargeProbe;
+  private long sinceComparedNanos;
+  private int mismatches;
 
   /// A sample of the chunks found missing since the last match with no repairs pending.
-  private final Set<ChunkId> lacked = new HashSet<>();
+  private final Set<ChunkId> recentlyMissing = new HashSet<>();
 
-  private boolean relapsed;
+  private boolean missingAgain;
 
   private int searches;
-  private long searchFromNanos;
+  private long nextSearchNanos;
 
   /// @param repairing whether the probe excludes replicas under repair
-  private record Asked(long number, ExpectedChunks expected, boolean mending) {}
+  private record OutstandingProbe(long probeId, ExpectedChunks expected, boolean repairing) {}
 
   ReplicaSyncState(int node, int pg) {
     this.node = node;
@@ -60,70 +60,75 @@ final class ReplicaSyncState {
     return pg;
   }
 
-  boolean inconsistent() {
-    return differing >= DIFFERING || relapsed;
+  boolean isInconsistent() {
+    return mismatches >= MISMATCH_THRESHOLD || missingAgain;
   }
 
   /// Returns whether the last regular probe was skipped because too many chunks were unsettled.
-  boolean crowded() {
-    return crowded;
+  boolean needsLargeProbe() {
+    return needsLargeProbe;
   }
 
   /// Accounts for time during which the node was up.
-  void passTime(long nanos) {
-    waitedNanos += nanos;
+  void advanceTime(long nanos) {
+    sinceComparedNanos += nanos;
   }
 
-  boolean overdue() {
-    return waitedNanos >= OVERDUE_NANOS;
+  boolean isOverdue() {
+    return sinceComparedNanos >= OVERDUE_NANOS;
   }
 
   /// Returns a full-range probe, or empty if too many chunks are unsettled.
-  Optional<DigestProbe> ask(DigestSnapshot now, long number) {
-    Optional<DigestProbe> question = whole(now, number, DigestProbe.MAX_EXCEPT);
-    crowded = question.isEmpty();
-    return question;
+  Optional<DigestProbe> nextProbe(DigestSnapshot snapshot, long probeId) {
+    Optional<DigestProbe> probe = fullRangeProbe(snapshot, probeId, DigestProbe.MAX_EXCLUDED);
+    needsLargeProbe = probe.isEmpty();
+    return probe;
   }
 
   /// Like [#nextProbe], with a higher limit on unsettled chunks.
-  Optional<DigestProbe> askLarge(DigestSnapshot now, long number) {
-    return whole(now, number, DigestProbe.MAX_LARGE_EXCEPT);
+  Optional<DigestProbe> nextLargeProbe(DigestSnapshot snapshot, long probeId) {
+    return fullRangeProbe(snapshot, probeId, DigestProbe.MAX_LARGE_EXCLUDED);
   }
 
-  private Optional<DigestProbe> whole(DigestSnapshot now, long number, int maxExcept) {
-    if (now.olderMayGo()) {
-      kept.removeIf(id -> older(now, id));
+  private Optional<DigestProbe> fullRangeProbe(
+      DigestSnapshot snapshot, long probeId, int maxExcluded) {
+    if (snapshot.canDeleteOldIncarnations()) {
+      retained.removeIf(id -> isFromOldIncarnation(snapshot, id));
     }
-    Optional<ExpectedChunks> expected = ExpectedChunks.whole(now, node, pg, kept, maxExcept);
-    asked = expected.map(it -> new Asked(number, it, mending(now, maxExcept)));
+    Optional<ExpectedChunks> expected =
+        ExpectedChunks.forAllIds(snapshot, node, pg, retained, maxExcluded);
+    outstanding =
+        expected.map(it -> new OutstandingProbe(probeId, it, isRepairing(snapshot, maxExcluded)));
     return expected.map(
         it ->
-            new DigestProbe(number, pg, DigestProbe.FIRST, now.bound(), true, false, it.except()));
+            new DigestProbe(
+                probeId, pg, DigestProbe.FIRST, snapshot.bound(), true, false, it.excluded()));
   }
 
-  private boolean mending(DigestSnapshot now, int maxMissingReplicas) {
-    return !lacked.isEmpty()
-        && now.rows().scan(MissingReplica.of(node, pg), maxMissingReplicas).stream()
+  private boolean isRepairing(DigestSnapshot snapshot, int maxMissingReplicas) {
+    return !recentlyMissing.isEmpty()
+        && snapshot.rows().scan(MissingReplica.of(node, pg), maxMissingReplicas).stream()
             .anyMatch(MissingReplica::replace);
   }
 
   /// Returns the next probe of the difference search, if one is due.
-  Optional<DigestProbe> narrow(DigestSnapshot now, long number, long nowNanos) {
-    if (differing < DIFFERING) {
+  Optional<DigestProbe> nextSearchProbe(DigestSnapshot snapshot, long probeId, long nowNanos) {
+    if (mismatches < MISMATCH_THRESHOLD) {
       return Optional.empty();
     }
-    if (search.isEmpty() && nowNanos - searchFromNanos >= 0) {
+    if (search.isEmpty() && nowNanos - nextSearchNanos >= 0) {
       search = Optional.of(new DifferenceSearch(node, pg));
     }
-    return search.map(open -> open.ask(now, kept, number));
+    return search.map(active -> active.nextProbe(snapshot, retained, probeId));
   }
 
   /// Processes a response. Responses to superseded probes are ignored.
-  Optional<ChunkDifference> take(DigestSnapshot now, DigestResult response, long nowNanos)
+  Optional<ChunkDifference> onResponse(
+      DigestSnapshot snapshot, DigestResult response, long nowNanos)
       throws InvalidDigestReplyException {
-    if (asked.filter(it -> it.number() == response.number()).isPresent()) {
-      compare(now, asked.get(), response, nowNanos);
-      asked = Optional.empty();
+    if (outstanding.filter(it -> it.probeId() == response.probeId()).isPresent()) {
+      compare(snapshot, outstanding.get(), response, nowNanos);
+      outstanding = Optional.empty();
       return Optional.empty();
     }
     if (search.isEmpty()) {
@@ -131,39 +136,46 @@ final class ReplicaSyncState {
     }
     Optional<ChunkDifference> found;
     try {
-      found = search.get().take(now, response).map(finding -> sorted(now, finding));
+      found =
+          search
+              .get()
+              .onResponse(snapshot, response)
+              .map(difference -> filterRepairable(snapshot, difference));
     } catch (InvalidDigestReplyException e) {
       endSearch(nowNanos);
       throw e;
     }
-    if (search.get().ended()) {
+    if (search.get().isFinished()) {
       endSearch(nowNanos);
     }
-    found.ifPresent(finding -> remember(now, finding.lacking()));
+    found.ifPresent(difference -> recordMissing(snapshot, difference.missing()));
     return found;
   }
 
-  private void remember(DigestSnapshot now, List<ChunkId> lacking) {
-    relapsed |= lacking.stream().anyMatch(lacked::contains);
-    lacked.removeIf(id -> now.rows().get(Chunk.key(id)).isEmpty());
-    lacked.addAll(lacking.subList(0, Math.min(lacking.size(), MAX_LACKED - lacked.size())));
+  private void recordMissing(DigestSnapshot snapshot, List<ChunkId> missing) {
+    missingAgain |= missing.stream().anyMatch(recentlyMissing::contains);
+    recentlyMissing.removeIf(id -> snapshot.rows().get(Chunk.key(id)).isEmpty());
+    recentlyMissing.addAll(
+        missing.subList(
+            0, Math.min(missing.size(), MAX_RECENTLY_MISSING - recentlyMissing.size())));
   }
 
-  private void compare(DigestSnapshot now, Asked question, DigestResult response, long nowNanos) {
-    if (response.digest().equals(question.expected().digest())) {
-      agree(question, nowNanos);
-    } else if (question.expected().stillHolds(now, pg)) {
-      differ();
+  private void compare(
+      DigestSnapshot snapshot, OutstandingProbe probe, DigestResult response, long nowNanos) {
+    if (response.digest().equals(probe.expected().digest())) {
+      onMatch(probe, nowNanos);
+    } else if (probe.expected().isStillValid(snapshot, pg)) {
+      onMismatch();
     }
   }
 
-  private void agree(Asked question, long nowNanos) {
+  private void onMatch(OutstandingProbe probe, long nowNanos) {
     compared = true;
-    waitedNanos = 0;
-    differing = 0;
-    if (!question.mending()) {
-      lacked.clear();
-      relapsed = false;
+    sinceComparedNanos = 0;
+    mismatches = 0;
+    if (!probe.repairing()) {
+      recentlyMissing.clear();
+      missingAgain = false;
       searches = 0;
       search = Optional.empty();
     } else if (search.isPresent()) {
@@ -171,75 +183,80 @@ final class ReplicaSyncState {
     }
   }
 
-  private void differ() {
+  private void onMismatch() {
     compared = true;
-    waitedNanos = 0;
-    differing++;
+    sinceComparedNanos = 0;
+    mismatches++;
   }
 
   /// Counts an invalid response as a mismatch.
-  void nonsense() {
-    differ();
-    asked = Optional.empty();
+  void onInvalidResponse() {
+    onMismatch();
+    outstanding = Optional.empty();
   }
 
   private void endSearch(long nowNanos) {
-    long pause = Math.min(MAX_PAUSE_SECONDS, 1L << Math.min(searches, 10));
+    long backoffSeconds = Math.min(MAX_BACKOFF_SECONDS, 1L << Math.min(searches, 10));
     searches++;
     search = Optional.empty();
-    searchFromNanos = nowNanos + pause * NANOS_PER_SECOND;
+    nextSearchNanos = nowNanos + backoffSeconds * NANOS_PER_SECOND;
   }
 
   /// Filters a difference down to the repairable chunks, and records the chunks that must not be
   /// deleted.
-  private ChunkDifference sorted(DigestSnapshot now, ChunkDifference found) {
-    List<ChunkId> unknown = new ArrayList<>();
-    for (ChunkId id : found.unknown()) {
-      Optional<Chunk> chunk = now.rows().get(Chunk.key(id));
-      boolean elsewhere = chunk.filter(row -> row.pg() != pg && !row.placeless()).isPresent();
+  private ChunkDifference filterRepairable(DigestSnapshot snapshot, ChunkDifference found) {
+    List<ChunkId> unexpected = new ArrayList<>();
+    for (ChunkId id : found.unexpected()) {
+      Optional<Chunk> chunk = snapshot.rows().get(Chunk.key(id));
+      boolean elsewhere = chunk.filter(row -> row.pg() != pg && !row.hasNoReplicas()).isPresent();
       boolean onlyForBackups =
-          chunk.map(row -> row.placeless() && ErasureCodedChunks.keptForBackup(row)).orElse(true);
-      boolean older = onlyForBackups && older(now, id) && !now.olderMayGo();
+          chunk
+              .map(row -> row.hasNoReplicas() && ErasureCodedChunks.hasBackupReplicas(row))
+              .orElse(true);
+      boolean older =
+          onlyForBackups
+              && isFromOldIncarnation(snapshot, id)
+              && !snapshot.canDeleteOldIncarnations();
       if (elsewhere || older) {
-        keep(id);
-      } else if (!now.book().open(id)) {
-        unknown.add(id);
+        retain(id);
+      } else if (!snapshot.digestIndex().isAllocated(id)) {
+        unexpected.add(id);
       }
     }
-    return new ChunkDifference(pg, found.lacking(), unknown);
+    return new ChunkDifference(pg, found.missing(), unexpected);
   }
 
-  private static boolean older(DigestSnapshot now, ChunkId id) {
-    return id.incarnation() != now.bound().incarnation();
+  private static boolean isFromOldIncarnation(DigestSnapshot snapshot, ChunkId id) {
+    return id.incarnation() != snapshot.bound().incarnation();
   }
 
-  private void keep(ChunkId id) {
-    if (kept.size() < Inconsistency.MAX_KEPT) {
-      kept.add(id);
+  private void retain(ChunkId id) {
+    if (retained.size() < Inconsistency.MAX_QUARANTINED) {
+      retained.add(id);
     }
   }
 
   /// Invalidates outstanding probes, because a repair has changed the expected chunks.
-  void decided() {
-    asked = Optional.empty();
-    search.ifPresent(DifferenceSearch::forget);
+  void onRepairCommitted() {
+    outstanding = Optional.empty();
+    search.ifPresent(DifferenceSearch::cancelProbe);
   }
 
   /// Returns the result to persist, or empty before the first comparison.
   Optional<Verdict> verdict() {
     return compared
-        ? Optional.of(new Verdict(inconsistent(), kept.size(), searches))
+        ? Optional.of(new Verdict(isInconsistent(), retained.size(), searches))
         : Optional.empty();
   }
 
   /// The result of comparing the replica.
-  record Verdict(boolean differs, int kept, int searches) {
-    boolean well() {
-      return !differs && kept == 0;
+  record Verdict(boolean differs, int retained, int searches) {
+    boolean isClean() {
+      return !differs && retained == 0;
     }
 
     Inconsistency row(int pg, int node, long sinceMillis) {
-      return new Inconsistency(pg, node, sinceMillis, differs, kept, searches);
+      return new Inconsistency(pg, node, sinceMillis, differs, retained, searches);
     }
   }
 }

@@ -1,5 +1,5 @@
 /// Detects and repairs differences between the metadata and the chunks on storage nodes (P9, ADR
-/// 0036). The leader of each data group requests digests in heartbeat responses and narrows a
+/// 0020). The leader of each data group requests digests in heartbeat responses and narrows a
 /// mismatch down to individual chunks.
 @NullMarked
 package io.skerry.metadata.maintenance.antientropy;

@@ -22,122 +22,130 @@ public final class CompactionScheduler {
   public static final Duration LEASE = Duration.ofSeconds(60);
 
   /// A range is compacted only after this long without writes.
-  private static final long REST_MILLIS = 10_000;
+  private static final long QUIET_PERIOD_MILLIS = 10_000;
 
   /// A range with this many new extents is compacted without waiting for the quiet period.
-  private static final int PIECES_BUSY = 1_024;
+  private static final int URGENT_EXTENTS = 1_024;
 
   /// Retry delay after a conflicting write.
-  private static final long PAUSE_MILLIS = 1_000;
+  private static final long RETRY_DELAY_MILLIS = 1_000;
 
-  private static final int PAGE = 512;
+  private static final int PAGE_SIZE = 512;
   private static final int MAX_PAGES = 8;
-  private static final int MAX_TRIES = 5;
+  private static final int MAX_CONFLICTS = 5;
 
   /// The lease doubles with each abandoned attempt, up to a few hours.
   private static final int MAX_DOUBLINGS = 8;
 
   /// Number of tracked ranges at which expired leases are evicted. Eviction loses only their retry
   /// history.
-  private static final int MAX_KNOWN = 10_000;
+  private static final int MAX_TRACKED = 10_000;
 
   private final Map<RowKey<CompactionCandidate>, Lease> leases = new HashMap<>();
   private final ScanRoundLimit round = new ScanRoundLimit();
-  private Optional<RowKey<CompactionCandidate>> last = Optional.empty();
-  private int turn;
+  private Optional<RowKey<CompactionCandidate>> cursor = Optional.empty();
+  private int rotation;
 
   /// @param untilMillis time before which the range is not assigned again
   /// @param conflicts number of attempts that conflicted with a write, minus successful attempts
   /// @param abandoned number of consecutive assignments that were not completed
-  private record Lease(long untilMillis, int tries, int lost) {}
+  private record Lease(long untilMillis, int conflictCount, int abandoned) {}
 
-  public boolean waiting(StateReader state, long nowMillis) {
+  public boolean hasWork(StateReader state, long nowMillis) {
     return find(state, nowMillis).isPresent();
   }
 
   /// Leases the next due candidate to the caller.
   public synchronized Optional<CompactionCandidate> take(StateReader state, long nowMillis) {
-    Optional<CompactionCandidate> area = find(state, nowMillis);
-    area.ifPresent(
-        mark -> {
-          if (last.filter(key -> mark.key().compareTo(key) <= 0).isPresent()) {
-            round.ended();
+    Optional<CompactionCandidate> candidate = find(state, nowMillis);
+    candidate.ifPresent(
+        chosen -> {
+          if (cursor.filter(key -> chosen.key().compareTo(key) <= 0).isPresent()) {
+            round.endRound();
           }
-          last = round.step() ? Optional.empty() : Optional.of(mark.key());
-          if (leases.size() >= MAX_KNOWN) {
+          cursor = round.step() ? Optional.empty() : Optional.of(chosen.key());
+          if (leases.size() >= MAX_TRACKED) {
             leases.values().removeIf(lease -> lease.untilMillis() <= nowMillis);
           }
-          Lease before = leases.getOrDefault(mark.key(), new Lease(0, 0, 0));
-          long millis = LEASE.toMillis() << Math.min(MAX_DOUBLINGS, before.lost());
-          leases.put(mark.key(), new Lease(nowMillis + millis, before.tries(), before.lost() + 1));
+          Lease previous = leases.getOrDefault(chosen.key(), new Lease(0, 0, 0));
+          long millis = LEASE.toMillis() << Math.min(MAX_DOUBLINGS, previous.abandoned());
+          leases.put(
+              chosen.key(),
+              new Lease(nowMillis + millis, previous.conflictCount(), previous.abandoned() + 1));
         });
-    return area;
+    return candidate;
   }
 
-  private int tries(CompactionCandidate area) {
-    Lease before = leases.get(area.key());
-    return before == null ? 0 : before.tries();
+  private int conflictCount(CompactionCandidate candidate) {
+    Lease previous = leases.get(candidate.key());
+    return previous == null ? 0 : previous.conflictCount();
   }
 
   private synchronized Optional<CompactionCandidate> find(StateReader state, long nowMillis) {
-    Optional<RowKey<CompactionCandidate>> from = last;
-    Optional<CompactionCandidate> behind =
+    Optional<RowKey<CompactionCandidate>> from = cursor;
+    Optional<CompactionCandidate> afterCursor =
         from.flatMap(key -> find(state, CompactionCandidate.all().after(key), nowMillis));
-    if (behind.isPresent() || !last.equals(from)) {
-      return behind; // if empty, the scan hit its page limit and resumes there next time
+    if (afterCursor.isPresent() || !cursor.equals(from)) {
+      return afterCursor; // if empty, the scan hit its page limit and resumes there next time
     }
     return find(state, CompactionCandidate.all(), nowMillis);
   }
 
   private Optional<CompactionCandidate> find(
       StateReader state, RowRange<CompactionCandidate> from, long nowMillis) {
-    RowRange<CompactionCandidate> rest = from;
+    RowRange<CompactionCandidate> remaining = from;
     for (int i = 0; i < MAX_PAGES; i++) {
-      List<CompactionCandidate> page = state.scan(rest, PAGE);
+      List<CompactionCandidate> page = state.scan(remaining, PAGE_SIZE);
       Optional<CompactionCandidate> due =
-          page.stream().filter(area -> due(area, nowMillis) && free(area, nowMillis)).findFirst();
-      if (due.isPresent() || page.size() < PAGE) {
+          page.stream()
+              .filter(candidate -> isDue(candidate, nowMillis) && isUnleased(candidate, nowMillis))
+              .findFirst();
+      if (due.isPresent() || page.size() < PAGE_SIZE) {
         return due;
       }
-      rest = rest.after(page.get(page.size() - 1).key());
+      remaining = remaining.after(page.get(page.size() - 1).key());
     }
-    last = Optional.of(new RowKey<>(rest.table(), rest.from()));
+    cursor = Optional.of(new RowKey<>(remaining.table(), remaining.from()));
     return Optional.empty();
   }
 
-  private static boolean due(CompactionCandidate area, long nowMillis) {
-    return area.pieces() >= PIECES_BUSY || Math.abs(nowMillis - area.grownMillis()) >= REST_MILLIS;
+  private static boolean isDue(CompactionCandidate candidate, long nowMillis) {
+    return candidate.newExtents() >= URGENT_EXTENTS
+        || Math.abs(nowMillis - candidate.lastWriteMillis()) >= QUIET_PERIOD_MILLIS;
   }
 
-  private boolean free(CompactionCandidate area, long nowMillis) {
-    Lease lease = leases.get(area.key());
+  private boolean isUnleased(CompactionCandidate candidate, long nowMillis) {
+    Lease lease = leases.get(candidate.key());
     return lease == null || lease.untilMillis() <= nowMillis;
   }
 
   /// Selects the part of a range to compact in one attempt. The part is halved with each conflict,
   /// so that compaction progresses under constant writes. Its position rotates, so that a hot spot
   /// does not keep the rest fragmented.
-  public synchronized CompactionRange part(CompactionCandidate area, CompactionRange whole) {
-    int extents = CompactionRange.MAX_EXTENTS >> tries(area);
-    int size = whole.extents().size();
+  public synchronized CompactionRange selectSubrange(
+      CompactionCandidate candidate, CompactionRange range) {
+    int extents = CompactionRange.MAX_EXTENTS >> conflictCount(candidate);
+    int size = range.extents().size();
     if (extents >= size) {
-      return whole;
+      return range;
     }
-    int from = Math.floorMod(turn++ * extents, size - extents + 1);
-    return new CompactionRange(whole.extents().subList(from, from + extents));
+    int from = Math.floorMod(rotation++ * extents, size - extents + 1);
+    return new CompactionRange(range.extents().subList(from, from + extents));
   }
 
   /// Releases the lease.
   ///
   /// @param changed whether a concurrent write invalidated the attempt
-  public synchronized void finished(
-      RowKey<CompactionCandidate> area, boolean changed, long nowMillis) {
-    Lease lease = leases.remove(area);
-    int tries = lease == null ? 0 : lease.tries();
+  public synchronized void release(
+      RowKey<CompactionCandidate> candidate, boolean changed, long nowMillis) {
+    Lease lease = leases.remove(candidate);
+    int conflicts = lease == null ? 0 : lease.conflictCount();
     if (changed) {
-      leases.put(area, new Lease(nowMillis + PAUSE_MILLIS, Math.min(MAX_TRIES, tries + 1), 0));
-    } else if (tries > 0) {
-      leases.put(area, new Lease(nowMillis, tries - 1, 0));
+      leases.put(
+          candidate,
+          new Lease(nowMillis + RETRY_DELAY_MILLIS, Math.min(MAX_CONFLICTS, conflicts + 1), 0));
+    } else if (conflicts > 0) {
+      leases.put(candidate, new Lease(nowMillis, conflicts - 1, 0));
     }
   }
 }

@@ -26,58 +26,58 @@ public final class ErasureCodingScheduler {
   /// A worker that has not finished within this time is assumed to have failed.
   public static final Duration LEASE = Duration.ofMinutes(2);
 
-  private static final int PAGE = 1_024;
+  private static final int PAGE_SIZE = 1_024;
   private static final int MAX_PAGES = 8;
 
   /// Delays between full scans. The idle delay applies if no namespace uses erasure coding; a scan
   /// then only finds replicas that backups no longer retain.
-  private static final long MAX_REST_MILLIS = TimeUnit.MINUTES.toMillis(1);
+  private static final long MAX_SCAN_DELAY_MILLIS = TimeUnit.MINUTES.toMillis(1);
 
-  private static final long MIN_REST_MILLIS = TimeUnit.SECONDS.toMillis(1);
-  private static final long REST_MILLIS_IDLE = TimeUnit.HOURS.toMillis(1);
+  private static final long MIN_SCAN_DELAY_MILLIS = TimeUnit.SECONDS.toMillis(1);
+  private static final long IDLE_SCAN_DELAY_MILLIS = TimeUnit.HOURS.toMillis(1);
 
-  private static final long NO_ROOM_MILLIS = TimeUnit.SECONDS.toMillis(10);
+  private static final long NO_SPACE_BACKOFF_MILLIS = TimeUnit.SECONDS.toMillis(10);
 
   private final Map<ChunkId, Long> leases = new HashMap<>();
 
   /// Stripe kinds that lack capacity, mapped to the time at which to retry.
-  private final Map<Stripes.Kind, Long> noRoom = new HashMap<>();
+  private final Map<Stripes.Kind, Long> noSpaceUntil = new HashMap<>();
 
   private final List<ChunkId> droppable = new ArrayList<>();
-  private RowRange<Chunk> rest = Chunk.all();
+  private RowRange<Chunk> unscanned = Chunk.all();
   private long roundEndedMillis;
 
   /// A chunk to encode and the rule that applies to it.
-  public record Due(Chunk chunk, Namespace namespace, Namespace.CodingRule rule) {
-    private Stripes.Kind stripes() {
-      return Stripes.Kind.of(rule.coding(), namespace.policy().sites());
+  public record Candidate(Chunk chunk, Namespace namespace, Namespace.ErasureRule rule) {
+    private Stripes.Kind stripeKind() {
+      return Stripes.Kind.of(rule.scheme(), namespace.policy().sites());
     }
   }
 
   /// Returns whether a chunk is due, without consuming it.
-  public synchronized boolean waiting(StateReader state, long nowMillis) {
-    RowRange<Chunk> before = rest;
-    Optional<Due> due = find(state, nowMillis);
-    rest = due.isPresent() ? before : rest;
-    return due.isPresent();
+  public synchronized boolean hasWork(StateReader state, long nowMillis) {
+    RowRange<Chunk> before = unscanned;
+    Optional<Candidate> candidate = find(state, nowMillis);
+    unscanned = candidate.isPresent() ? before : unscanned;
+    return candidate.isPresent();
   }
 
   /// Leases the next due chunk to the caller.
-  public synchronized Optional<Due> take(StateReader state, long nowMillis) {
-    Optional<Due> due = find(state, nowMillis);
-    due.ifPresent(it -> leases.put(it.chunk().id(), nowMillis + LEASE.toMillis()));
-    return due;
+  public synchronized Optional<Candidate> take(StateReader state, long nowMillis) {
+    Optional<Candidate> candidate = find(state, nowMillis);
+    candidate.ifPresent(it -> leases.put(it.chunk().id(), nowMillis + LEASE.toMillis()));
+    return candidate;
   }
 
   /// Releases a chunk for which too few nodes have free space. All chunks with the same scheme and
   /// sites are skipped for a while.
-  public synchronized void giveBack(Due due, long nowMillis) {
-    leases.remove(due.chunk().id());
-    noRoom.put(due.stripes(), nowMillis + NO_ROOM_MILLIS);
+  public synchronized void deferForLackOfSpace(Candidate candidate, long nowMillis) {
+    leases.remove(candidate.chunk().id());
+    noSpaceUntil.put(candidate.stripeKind(), nowMillis + NO_SPACE_BACKOFF_MILLIS);
   }
 
   /// Returns and clears the encoded chunks whose replicas are no longer retained for a backup.
-  public synchronized List<ChunkId> droppable() {
+  public synchronized List<ChunkId> drainDroppable() {
     List<ChunkId> found = List.copyOf(droppable);
     droppable.clear();
     return found;
@@ -85,70 +85,71 @@ public final class ErasureCodingScheduler {
 
   /// Returns whether a replicated chunk exists on only one member. A worker cannot cross-check a
   /// single source, so the chunk is not assigned until a second member has it.
-  public static boolean awaitsWitness(StateReader state, Chunk chunk) {
+  public static boolean awaitsSecondReplica(StateReader state, Chunk chunk) {
     return state
         .get(PlacementGroup.key(chunk.pg()))
-        .filter(group -> group.replicas() > 1 && group.having(chunk.epoch()).size() == 1)
+        .filter(group -> group.replicas() > 1 && group.holdersForEpoch(chunk.epoch()).size() == 1)
         .isPresent();
   }
 
-  private Optional<Due> find(StateReader state, long nowMillis) {
+  private Optional<Candidate> find(StateReader state, long nowMillis) {
     leases.values().removeIf(until -> until <= nowMillis);
-    noRoom.values().removeIf(until -> until <= nowMillis);
-    Map<Integer, Namespace> coding = new HashMap<>();
+    noSpaceUntil.values().removeIf(until -> until <= nowMillis);
+    Map<Integer, Namespace> codedNamespaces = new HashMap<>();
     state.scan(Namespace.all(), Integer.MAX_VALUE).stream()
-        .filter(row -> row.policy().coding().isPresent() && !row.erased())
-        .forEach(row -> coding.put(row.id(), row));
-    if (nowMillis - roundEndedMillis < restMillis(coding)) {
+        .filter(row -> row.policy().erasureRule().isPresent() && !row.isErased())
+        .forEach(row -> codedNamespaces.put(row.id(), row));
+    if (nowMillis - roundEndedMillis < scanDelayMillis(codedNamespaces)) {
       return Optional.empty();
     }
     for (int i = 0; i < MAX_PAGES; i++) {
-      List<Chunk> page = state.scan(rest, PAGE);
+      List<Chunk> page = state.scan(unscanned, PAGE_SIZE);
       for (Chunk chunk : page) {
-        if (DropReplicas.due(state, chunk) && droppable.size() < DropReplicas.MAX_CHUNKS) {
+        if (DropReplicas.isDue(state, chunk) && droppable.size() < DropReplicas.MAX_CHUNKS) {
           droppable.add(chunk.id());
         }
-        Optional<Due> due = due(chunk, coding, nowMillis);
-        if (due.isPresent() && !awaitsWitness(state, chunk)) {
-          rest = rest.after(chunk.key());
-          return due;
+        Optional<Candidate> candidate = candidateFor(chunk, codedNamespaces, nowMillis);
+        if (candidate.isPresent() && !awaitsSecondReplica(state, chunk)) {
+          unscanned = unscanned.after(chunk.key());
+          return candidate;
         }
       }
-      if (page.size() < PAGE) {
-        rest = Chunk.all();
+      if (page.size() < PAGE_SIZE) {
+        unscanned = Chunk.all();
         roundEndedMillis = nowMillis;
         return Optional.empty();
       }
-      rest = rest.after(page.get(page.size() - 1).key());
+      unscanned = unscanned.after(page.get(page.size() - 1).key());
     }
     return Optional.empty();
   }
 
-  private Optional<Due> due(Chunk chunk, Map<Integer, Namespace> coding, long nowMillis) {
-    Optional<Namespace> namespace = Optional.ofNullable(coding.get(chunk.namespace()));
+  private Optional<Candidate> candidateFor(
+      Chunk chunk, Map<Integer, Namespace> codedNamespaces, long nowMillis) {
+    Optional<Namespace> namespace = Optional.ofNullable(codedNamespaces.get(chunk.namespace()));
     if (namespace.isEmpty()
-        || !CommitErasureCoding.codable(chunk)
+        || !CommitErasureCoding.isEligible(chunk)
         || leases.containsKey(chunk.id())) {
       return Optional.empty();
     }
     Namespace.Policy policy = namespace.get().policy();
-    Namespace.CodingRule rule = policy.coding().orElseThrow();
-    long age = nowMillis - chunk.bornMillis();
+    Namespace.ErasureRule rule = policy.erasureRule().orElseThrow();
+    long age = nowMillis - chunk.committedAtMillis();
     return age >= TimeUnit.SECONDS.toMillis(rule.afterSeconds())
-            && rule.coding().suits(chunk.length(), policy.blockBytes())
-        ? Optional.of(new Due(chunk, namespace.get(), rule))
-            .filter(due -> !noRoom.containsKey(due.stripes()))
+            && rule.scheme().canEncode(chunk.length(), policy.blockBytes())
+        ? Optional.of(new Candidate(chunk, namespace.get(), rule))
+            .filter(candidate -> !noSpaceUntil.containsKey(candidate.stripeKind()))
         : Optional.empty();
   }
 
   /// Uses a quarter of the shortest age threshold, so that chunks are encoded soon after they
   /// become due.
-  private static long restMillis(Map<Integer, Namespace> coding) {
-    return coding.values().stream()
-        .mapToLong(row -> row.policy().coding().orElseThrow().afterSeconds())
+  private static long scanDelayMillis(Map<Integer, Namespace> codedNamespaces) {
+    return codedNamespaces.values().stream()
+        .mapToLong(row -> row.policy().erasureRule().orElseThrow().afterSeconds())
         .map(seconds -> TimeUnit.SECONDS.toMillis(seconds) / 4)
-        .map(millis -> Math.max(MIN_REST_MILLIS, Math.min(MAX_REST_MILLIS, millis)))
+        .map(millis -> Math.max(MIN_SCAN_DELAY_MILLIS, Math.min(MAX_SCAN_DELAY_MILLIS, millis)))
         .min()
-        .orElse(REST_MILLIS_IDLE);
+        .orElse(IDLE_SCAN_DELAY_MILLIS);
   }
 }

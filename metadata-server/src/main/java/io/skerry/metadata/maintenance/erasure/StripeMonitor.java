@@ -22,88 +22,95 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /// Closes stripes whose erasure scheme no namespace uses any more, and removes them once they are
-/// empty (ADR 0144). Runs on the root group leader.
+/// empty (ADR 0019). Runs on the root group leader.
 public final class StripeMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(StripeMonitor.class);
 
   /// Minimum delay between scans. The delay is also at least 20 times the duration of the last
   /// scan.
-  private static final long REST_NANOS = Duration.ofSeconds(3).toNanos();
+  private static final long MIN_SCAN_DELAY_NANOS = Duration.ofSeconds(3).toNanos();
 
-  private static final int REST_TIMES = 20;
+  private static final int SCAN_DELAY_FACTOR = 20;
 
   private final LocalGroups groups;
-  private final RootGroupCache directory;
+  private final RootGroupCache rootCache;
   private final PlacementGroupSizes sizes;
 
   /// Latest root group index at which all stripes were open and in use.
   private long idleAtIndex = -1;
 
   /// Stripes that were closed in every data group before the scan began, so they can only shrink.
-  private List<List<PlacementGroup>> counting = List.of();
+  private List<List<PlacementGroup>> candidates = List.of();
 
-  private long beganNanos;
-  private long nextNanos = System.nanoTime();
+  private long scanStartNanos;
+  private long nextScanNanos = System.nanoTime();
 
-  public StripeMonitor(LocalGroups groups, RootGroupCache directory) {
+  public StripeMonitor(LocalGroups groups, RootGroupCache rootCache) {
     this.groups = groups;
-    this.directory = directory;
+    this.rootCache = rootCache;
     this.sizes = new PlacementGroupSizes(groups);
   }
 
   public void step() throws InterruptedException, ExecutionException, TimeoutException {
-    if (!groups.root().leading() || directory.paused(Job.CODING)) {
-      counting = List.of();
+    if (!groups.root().isLeader() || rootCache.isPaused(Job.ERASURE_CODING)) {
+      candidates = List.of();
       return;
     }
-    RootGroupSnapshot rows = directory.current();
-    if (rows.index() == idleAtIndex) {
+    RootGroupSnapshot snapshot = rootCache.current();
+    if (snapshot.index() == idleAtIndex) {
       return;
     }
-    if (!Stripes.reviewed(rows.placementGroups(), rows.namespaces()).isEmpty()) {
+    if (!Stripes.reconcile(snapshot.placementGroups(), snapshot.namespaces()).isEmpty()) {
       ServiceCommands.submit(groups.root(), new ReconcileStripes());
-    } else if (rows.placementGroups().stream().noneMatch(PlacementGroup::closed)) {
-      idleAtIndex = rows.index();
-      counting = List.of();
-    } else if (System.nanoTime() - nextNanos >= 0) {
-      count(rows);
+    } else if (snapshot.placementGroups().stream().noneMatch(PlacementGroup::closed)) {
+      idleAtIndex = snapshot.index();
+      candidates = List.of();
+    } else if (System.nanoTime() - nextScanNanos >= 0) {
+      scanAndRemove(snapshot);
     }
   }
 
-  private void count(RootGroupSnapshot rows)
+  private void scanAndRemove(RootGroupSnapshot snapshot)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (counting.isEmpty()) {
-      counting = RepairState.of(groups.data(), facts -> closedEverywhere(rows, facts));
-      sizes.forget();
-      beganNanos = System.nanoTime();
+    if (candidates.isEmpty()) {
+      candidates =
+          RepairState.of(groups.data(), repairState -> closedEverywhere(snapshot, repairState));
+      sizes.reset();
+      scanStartNanos = System.nanoTime();
     }
-    Optional<Map<Integer, Long>> bytes = counting.isEmpty() ? Optional.empty() : sizes.step();
+    Optional<Map<Integer, Long>> bytes = candidates.isEmpty() ? Optional.empty() : sizes.step();
     if (bytes.isEmpty()) {
       return;
     }
     List<List<PlacementGroup>> empty =
-        RepairState.of(groups.data(), facts -> empty(counting, bytes.get().keySet(), facts));
-    counting = List.of();
+        RepairState.of(
+            groups.data(),
+            repairState -> emptyStripes(candidates, bytes.get().keySet(), repairState));
+    candidates = List.of();
     long now = System.nanoTime();
-    nextNanos = now + Math.max(REST_NANOS, REST_TIMES * (now - beganNanos));
+    nextScanNanos =
+        now + Math.max(MIN_SCAN_DELAY_NANOS, SCAN_DELAY_FACTOR * (now - scanStartNanos));
     if (!empty.isEmpty()) {
-      List<Long> done = ServiceCommands.submit(groups.root(), new RemoveStripes(empty)).ids();
-      LOG.atInfo().addKeyValue("stripes", done.size()).log("empty stripes removed");
+      List<Long> removed = ServiceCommands.submit(groups.root(), new RemoveStripes(empty)).ids();
+      LOG.atInfo().addKeyValue("stripes", removed.size()).log("empty stripes removed");
     }
   }
 
-  static List<List<PlacementGroup>> closedEverywhere(RootGroupSnapshot rows, RepairState facts) {
-    return Stripes.of(rows.placementGroups()).stream()
-        .filter(stripe -> stripe.stream().allMatch(group -> group.closed() && facts.adopted(group)))
+  static List<List<PlacementGroup>> closedEverywhere(
+      RootGroupSnapshot snapshot, RepairState repairState) {
+    return Stripes.of(snapshot.placementGroups()).stream()
+        .filter(
+            stripe ->
+                stripe.stream().allMatch(group -> group.closed() && repairState.isImported(group)))
         .toList();
   }
 
   /// @param repairState must be read after the scan, so that a chunk that became garbage during the
   ///   scan is seen either as a chunk or as garbage
-  static List<List<PlacementGroup>> empty(
-      List<List<PlacementGroup>> stripes, Set<Integer> withChunks, RepairState facts) {
+  static List<List<PlacementGroup>> emptyStripes(
+      List<List<PlacementGroup>> stripes, Set<Integer> withChunks, RepairState repairState) {
     List<List<PlacementGroup>> chunkless = without(stripes, withChunks);
-    return chunkless.isEmpty() ? chunkless : without(chunkless, facts.withGarbage());
+    return chunkless.isEmpty() ? chunkless : without(chunkless, repairState.withGarbage());
   }
 
   private static List<List<PlacementGroup>> without(

@@ -12,68 +12,68 @@ import java.util.Map;
 /// Repeatedly sums the bytes left to transcode in a data group, in bounded steps. Scans chunks
 /// rather than extents, because a clone can add extents behind the cursor. Not thread-safe.
 public final class TranscodeBacklog {
-  private static final int PAGE = 16_384;
+  private static final int PAGE_SIZE = 16_384;
 
   /// Number of steps to skip after a scan, per step that the scan took.
-  private static final int REST_STEPS = 2;
+  private static final int IDLE_FACTOR = 2;
 
   private Map<Transcode, Long> bytes = new LinkedHashMap<>();
-  private RowRange<Chunk> rest = Chunk.all();
+  private RowRange<Chunk> unscanned = Chunk.all();
   private int steps;
-  private int resting;
+  private int idleSteps;
 
   /// Discards the partial sums. Must be called whenever the caller skips a step.
-  public void forget() {
-    begin(List.of());
+  public void reset() {
+    startScan(List.of());
   }
 
-  private void begin(List<Transcode> recodings) {
+  private void startScan(List<Transcode> transcodes) {
     bytes = new LinkedHashMap<>();
-    recodings.forEach(transcode -> bytes.put(transcode, 0L));
-    rest = Chunk.all();
+    transcodes.forEach(transcode -> bytes.put(transcode, 0L));
+    unscanned = Chunk.all();
     steps = 0;
-    resting = 0;
+    idleSteps = 0;
   }
 
   /// Scans the next page.
   ///
   /// @return the totals that changed if this step completed a scan, otherwise an empty list
   public List<RecordTranscodeProgress> step(StateReader state) {
-    List<Transcode> recodings = Transcode.all(state);
-    if (!recodings.equals(List.copyOf(bytes.keySet()))) {
-      begin(recodings);
+    List<Transcode> transcodes = Transcode.all(state);
+    if (!transcodes.equals(List.copyOf(bytes.keySet()))) {
+      startScan(transcodes);
     }
-    if (resting > 0) {
-      resting--;
+    if (idleSteps > 0) {
+      idleSteps--;
       return List.of();
     }
-    if (recodings.isEmpty() || !countPage(state, recodings)) {
+    if (transcodes.isEmpty() || !countPage(state, transcodes)) {
       return List.of();
     }
-    List<RecordTranscodeProgress> news =
+    List<RecordTranscodeProgress> updates =
         bytes.entrySet().stream()
             .filter(sum -> sum.getValue() != sum.getKey().bytesLeft(state))
             .map(sum -> new RecordTranscodeProgress(sum.getKey(), sum.getValue()))
             .toList();
-    int taken = steps;
-    begin(recodings);
-    resting = REST_STEPS * taken;
-    return news;
+    int scanSteps = steps;
+    startScan(transcodes);
+    idleSteps = IDLE_FACTOR * scanSteps;
+    return updates;
   }
 
   /// Returns whether this was the last page.
-  private boolean countPage(StateReader state, List<Transcode> recodings) {
+  private boolean countPage(StateReader state, List<Transcode> transcodes) {
     steps++;
-    List<Chunk> page = state.scan(rest, PAGE);
-    for (Transcode transcode : recodings) {
+    List<Chunk> page = state.scan(unscanned, PAGE_SIZE);
+    for (Transcode transcode : transcodes) {
       long sum =
           page.stream().filter(it -> transcode.replaces(state, it)).mapToLong(Chunk::length).sum();
       bytes.merge(transcode, sum, Long::sum);
     }
-    if (page.size() < PAGE) {
+    if (page.size() < PAGE_SIZE) {
       return true;
     }
-    rest = rest.after(page.getLast().key());
+    unscanned = unscanned.after(page.getLast().key());
     return false;
   }
 }

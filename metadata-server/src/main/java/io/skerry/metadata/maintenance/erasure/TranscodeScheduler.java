@@ -27,9 +27,9 @@ public final class TranscodeScheduler {
   public static final int MAX_BYTES = 16 << 20;
 
   /// Delay between rounds, long enough for most workers to finish.
-  static final long REST_MILLIS = 10_000;
+  static final long ROUND_DELAY_MILLIS = 10_000;
 
-  private static final int PAGE = 256;
+  private static final int PAGE_SIZE = 256;
 
   /// Maximum number of extent pages scanned per request, across all namespaces.
   private static final int MAX_PAGES = 32;
@@ -37,71 +37,71 @@ public final class TranscodeScheduler {
   private final Map<Transcode, Round> rounds = new HashMap<>();
 
   /// Round-robin counter that selects the next namespace.
-  private int turn;
+  private int rotation;
 
   /// @param unscanned the extents left in this round
   /// @param endedMillis when the previous round ended
-  private record Round(RowRange<Extent> rest, long endedMillis) {
+  private record Round(RowRange<Extent> unscanned, long endedMillis) {
     static Round of(Transcode transcode, long endedMillis) {
       return new Round(Extent.of(transcode.namespace()), endedMillis);
     }
 
     Round after(Extent extent) {
-      return new Round(rest.after(extent.key()), endedMillis);
+      return new Round(unscanned.after(extent.key()), endedMillis);
     }
   }
 
-  private record Found(Transcode transcode, CompactionRange stretch) {}
+  private record Candidate(Transcode transcode, CompactionRange rangeFrom) {}
 
   /// Returns whether a range is due, without consuming it.
-  public synchronized boolean waiting(StateReader state, long nowMillis) {
+  public synchronized boolean hasWork(StateReader state, long nowMillis) {
     return find(state, nowMillis).isPresent();
   }
 
   /// Returns the next range. A range larger than [#MAX_BYTES] is a single extent and is returned
   /// again until the caller splits it.
   public synchronized Optional<CompactionRange> take(StateReader state, long nowMillis) {
-    Optional<Found> found = find(state, nowMillis);
-    if (found.isPresent() && found.get().stretch().bytes() <= MAX_BYTES) {
+    Optional<Candidate> found = find(state, nowMillis);
+    if (found.isPresent() && found.get().rangeFrom().bytes() <= MAX_BYTES) {
       Transcode transcode = found.get().transcode();
-      rounds.put(transcode, round(transcode).after(found.get().stretch().extents().getLast()));
-      turn++;
+      rounds.put(transcode, round(transcode).after(found.get().rangeFrom().extents().getLast()));
+      rotation++;
     }
-    return found.map(Found::stretch);
+    return found.map(Candidate::rangeFrom);
   }
 
   private Round round(Transcode transcode) {
     return rounds.getOrDefault(transcode, Round.of(transcode, 0));
   }
 
-  private Optional<Found> find(StateReader state, long nowMillis) {
-    List<Transcode> due = due(state, nowMillis);
+  private Optional<Candidate> find(StateReader state, long nowMillis) {
+    List<Transcode> due = dueTranscodes(state, nowMillis);
     for (int pages = 0; pages < MAX_PAGES && !due.isEmpty(); pages++) {
-      Transcode transcode = due.get(Math.floorMod(turn, due.size()));
-      List<Extent> page = state.scan(round(transcode).rest(), PAGE);
+      Transcode transcode = due.get(Math.floorMod(rotation, due.size()));
+      List<Extent> page = state.scan(round(transcode).unscanned(), PAGE_SIZE);
       for (Extent extent : page) {
-        if (replaced(state, transcode, extent) && writable(state, extent)) {
-          return Optional.of(new Found(transcode, stretch(state, transcode, extent)));
+        if (needsTranscode(state, transcode, extent) && isWritable(state, extent)) {
+          return Optional.of(new Candidate(transcode, rangeFrom(state, transcode, extent)));
         }
         rounds.put(transcode, round(transcode).after(extent));
       }
-      if (page.size() < PAGE) {
+      if (page.size() < PAGE_SIZE) {
         rounds.put(transcode, Round.of(transcode, nowMillis));
         due.remove(transcode);
       }
-      turn++;
+      rotation++;
     }
     return Optional.empty();
   }
 
-  private List<Transcode> due(StateReader state, long nowMillis) {
+  private List<Transcode> dueTranscodes(StateReader state, long nowMillis) {
     List<Transcode> due = new ArrayList<>(Transcode.all(state));
     rounds.keySet().retainAll(due);
     // The clock may move backwards.
-    due.removeIf(it -> Math.abs(nowMillis - round(it).endedMillis()) < REST_MILLIS);
+    due.removeIf(it -> Math.abs(nowMillis - round(it).endedMillis()) < ROUND_DELAY_MILLIS);
     if (!due.isEmpty()) {
       ClusterMap map = ClusterMap.of(state);
-      due.removeIf(it -> !BackgroundWriteHeadroom.suffices(map, policy(state, it)));
+      due.removeIf(it -> !BackgroundWriteHeadroom.isSufficient(map, policy(state, it)));
     }
     return due;
   }
@@ -110,27 +110,30 @@ public final class TranscodeScheduler {
     return state.get(Namespace.key(transcode.namespace())).orElseThrow().policy();
   }
 
-  private static boolean replaced(StateReader state, Transcode transcode, Extent extent) {
+  private static boolean needsTranscode(StateReader state, Transcode transcode, Extent extent) {
     return transcode.replaces(state, state.get(Chunk.key(extent.chunk())).orElseThrow());
   }
 
-  private static boolean writable(StateReader state, Extent extent) {
+  private static boolean isWritable(StateReader state, Extent extent) {
     return state
         .get(Inode.key(extent.namespace(), extent.inode()))
-        .filter(file -> file.usable() && !FileKeys.lost(state, file.namespace(), file.fileKey()))
+        .filter(
+            file ->
+                file.isAccessibleById()
+                    && !FileKeys.isDestroyed(state, file.namespace(), file.fileKey()))
         .isPresent();
   }
 
   /// Includes only extents that need transcoding. A conflicting write then does part of the work
   /// itself and cannot prevent completion.
-  private static CompactionRange stretch(StateReader state, Transcode transcode, Extent first) {
+  private static CompactionRange rangeFrom(StateReader state, Transcode transcode, Extent first) {
     int maxBytes = Math.min(MAX_BYTES, policy(state, transcode).chunkBytes());
     List<Extent> run = new ArrayList<>(List.of(first));
     for (Extent next :
-        state.scan(Extent.from(first.namespace(), first.inode(), first.end()), PAGE)) {
+        state.scan(Extent.from(first.namespace(), first.inode(), first.end()), PAGE_SIZE)) {
       if (next.offset() != run.getLast().end()
           || next.end() - first.offset() > maxBytes
-          || !replaced(state, transcode, next)) {
+          || !needsTranscode(state, transcode, next)) {
         break;
       }
       run.add(next);

@@ -30,39 +30,39 @@ public final class BackupExpiry {
   private static final Logger LOG = LoggerFactory.getLogger(BackupExpiry.class);
 
   /// Rows scanned per command, and (below) commands per run.
-  private static final int PAGE = ReleaseRetainedChunks.MAX_CHUNKS;
+  private static final int PAGE_SIZE = ReleaseRetainedChunks.MAX_CHUNKS;
 
   private static final int MAX_STEPS = 32;
 
   private final GroupReplica replica;
-  private final RootGroupCache directory;
+  private final RootGroupCache rootCache;
   private final InstantSource clock;
-  private final TrustedClock proven;
+  private final TrustedClock trustedClock;
 
   /// State of the retained-chunk scan, which restarts when the pins or the term change.
-  private BackupPins holds = BackupPins.NONE;
+  private BackupPins pins = BackupPins.NONE;
 
   private long term = -1;
-  private Optional<RowKey<RetainedChunk>> behind = Optional.empty();
+  private Optional<RowKey<RetainedChunk>> cursor = Optional.empty();
   private boolean done;
 
-  public BackupExpiry(GroupReplica replica, RootGroupCache directory, InstantSource clock) {
+  public BackupExpiry(GroupReplica replica, RootGroupCache rootCache, InstantSource clock) {
     this.replica = replica;
-    this.directory = directory;
+    this.rootCache = rootCache;
     this.clock = clock;
-    this.proven = new TrustedClock(clock, System::nanoTime);
+    this.trustedClock = new TrustedClock(clock, System::nanoTime);
   }
 
   /// Releases expired backups. Root group only.
   public void expire() throws InterruptedException, ExecutionException, TimeoutException {
-    if (!replica.leading()) {
+    if (!replica.isLeader()) {
       return;
     }
-    Optional<Instant> now = proven.now(replica.term());
+    Optional<Instant> now = trustedClock.now(replica.term());
     if (now.isEmpty()) {
       return;
     }
-    for (Backup backup : directory.current().backups()) {
+    for (Backup backup : rootCache.current().backups()) {
       if (backup.expiresAtMillis() <= now.get().toEpochMilli()) {
         ServiceCommands.submit(replica, new ReleaseBackup(Caller.SERVICE, backup.id()));
         LOG.atInfo().addKeyValue("backup", backup.id()).log("backup expired");
@@ -74,24 +74,24 @@ public final class BackupExpiry {
   ///
   /// @param snapshot a snapshot whose cluster map this group has imported; otherwise a leader with
   ///   a stale view could drop pins
-  public void adopt(RootGroupSnapshot rows)
+  public void importBackups(RootGroupSnapshot snapshot)
       throws InterruptedException, ExecutionException, TimeoutException {
     boolean due;
     try (View view = replica.appliedView()) {
-      due = ImportBackups.due(view, rows.backups());
+      due = ImportBackups.isDue(view, snapshot.backups());
     }
-    if (due && replica.leading()) {
+    if (due && replica.isLeader()) {
       ServiceCommands.submit(
-          replica, new ImportBackups(replica.group(), rows.mapVersion(), rows.backups()));
+          replica, new ImportBackups(replica.group(), snapshot.mapVersion(), snapshot.backups()));
     }
   }
 
   /// Turns the chunks that no backup needs into garbage. Data groups only.
   public void release() throws InterruptedException, ExecutionException, TimeoutException {
-    for (int step = 0; step < MAX_STEPS && replica.leading(); step++) {
-      List<RetainedChunk> free = next();
-      if (!free.isEmpty()) {
-        release(free);
+    for (int step = 0; step < MAX_STEPS && replica.isLeader(); step++) {
+      List<RetainedChunk> releasable = nextReleasable();
+      if (!releasable.isEmpty()) {
+        release(releasable);
       }
       if (done) {
         return;
@@ -99,11 +99,11 @@ public final class BackupExpiry {
     }
   }
 
-  private void release(List<RetainedChunk> free)
+  private void release(List<RetainedChunk> releasable)
       throws InterruptedException, ExecutionException, TimeoutException {
     boolean released = false;
     try {
-      ServiceCommands.submit(replica, new ReleaseRetainedChunks(clock.millis(), free));
+      ServiceCommands.submit(replica, new ReleaseRetainedChunks(clock.millis(), releasable));
       released = true;
     } finally {
       if (!released) {
@@ -114,25 +114,25 @@ public final class BackupExpiry {
 
   /// Returns the releasable chunks of the next page. Chunks retained later are needed by a current
   /// backup, so they require no rescan.
-  private List<RetainedChunk> next() {
+  private List<RetainedChunk> nextReleasable() {
     try (View view = replica.appliedView()) {
-      BackupPins now = view.get(BackupPins.only()).orElse(BackupPins.NONE);
-      if (!now.equals(holds) || replica.term() != term) {
-        holds = now;
+      BackupPins currentPins = view.get(BackupPins.singletonKey()).orElse(BackupPins.NONE);
+      if (!currentPins.equals(pins) || replica.term() != term) {
+        pins = currentPins;
         term = replica.term();
-        behind = Optional.empty();
+        cursor = Optional.empty();
         done = false;
       }
       if (done) {
         return List.of();
       }
       RowRange<RetainedChunk> all = RetainedChunk.all();
-      List<RetainedChunk> page = view.scan(behind.map(all::after).orElse(all), PAGE);
-      done = page.size() < PAGE;
+      List<RetainedChunk> page = view.scan(cursor.map(all::after).orElse(all), PAGE_SIZE);
+      done = page.size() < PAGE_SIZE;
       if (!page.isEmpty()) {
-        behind = Optional.of(page.get(page.size() - 1).key());
+        cursor = Optional.of(page.get(page.size() - 1).key());
       }
-      return page.stream().filter(held -> !now.need(held)).toList();
+      return page.stream().filter(retained -> !currentPins.retains(retained)).toList();
     }
   }
 }

@@ -15,7 +15,7 @@ final class FeedSizeTracker {
   private static final int SLICES = 64;
 
   /// Small, because a row can be several megabytes.
-  private static final int PAGE = 32;
+  private static final int PAGE_SIZE = 32;
 
   /// Consecutive rows ending with event number `last`.
   private record Slice(long last, long bytes) {}
@@ -24,8 +24,8 @@ final class FeedSizeTracker {
   private final long maxBytes;
   private final Deque<Slice> slices = new ArrayDeque<>();
   private long bytes;
-  private long weighed;
-  private long through;
+  private long measuredThrough;
+  private long trimThrough;
 
   FeedSizeTracker(int namespace, long maxBytes) {
     this.namespace = namespace;
@@ -33,15 +33,15 @@ final class FeedSizeTracker {
   }
 
   /// Measures up to about `maxRows` new rows and returns the number read.
-  int weigh(StateReader state, int maxRows) {
-    FeedRetention.Extent extent = FeedRetention.Extent.of(state, namespace);
+  int measure(StateReader state, int maxRows) {
+    FeedRetention.Bounds extent = FeedRetention.Bounds.of(state, namespace);
     while (!slices.isEmpty() && slices.getFirst().last() <= extent.trimmed()) {
       bytes -= slices.removeFirst().bytes();
     }
-    weighed = Math.max(weighed, extent.trimmed());
+    measuredThrough = Math.max(measuredThrough, extent.trimmed());
     int rows = 0;
-    while (rows < maxRows && weighed < extent.last()) {
-      List<FeedBatch> page = state.scan(FeedBatch.after(namespace, weighed), PAGE);
+    while (rows < maxRows && measuredThrough < extent.last()) {
+      List<FeedBatch> page = state.scan(FeedBatch.after(namespace, measuredThrough), PAGE_SIZE);
       if (page.isEmpty()) {
         break;
       }
@@ -52,21 +52,22 @@ final class FeedSizeTracker {
   }
 
   /// Returns the last event that must be trimmed for the remaining measured rows to fit.
-  long through() {
-    return through;
+  long trimThrough() {
+    return trimThrough;
   }
 
   private void add(FeedBatch row) {
-    long own = row.bytes();
-    boolean joins = !slices.isEmpty() && slices.getLast().bytes() + own <= maxBytes / SLICES;
-    long before = joins ? slices.removeLast().bytes() : 0;
-    slices.addLast(new Slice(row.last(), before + own));
-    bytes += own;
-    weighed = row.last();
+    long rowBytes = row.bytes();
+    boolean fitsLastSlice =
+        !slices.isEmpty() && slices.getLast().bytes() + rowBytes <= maxBytes / SLICES;
+    long before = fitsLastSlice ? slices.removeLast().bytes() : 0;
+    slices.addLast(new Slice(row.last(), before + rowBytes));
+    bytes += rowBytes;
+    measuredThrough = row.last();
     while (bytes > maxBytes) {
       Slice oldest = slices.removeFirst();
       bytes -= oldest.bytes();
-      through = oldest.last();
+      trimThrough = oldest.last();
     }
   }
 }

@@ -26,7 +26,7 @@ public final class FeedTrimmer {
   private final GroupReplica replica;
   private final FeedRetention retention;
   private final InstantSource clock;
-  private final Map<Integer, FeedSizeTracker> scales = new HashMap<>();
+  private final Map<Integer, FeedSizeTracker> trackers = new HashMap<>();
 
   public FeedTrimmer(GroupReplica replica, FeedRetention retention, InstantSource clock) {
     this.replica = replica;
@@ -35,27 +35,28 @@ public final class FeedTrimmer {
   }
 
   public void run() throws InterruptedException, ExecutionException, TimeoutException {
-    if (!replica.leading()) {
+    if (!replica.isLeader()) {
       return;
     }
-    for (TrimFeed command : due()) {
+    for (TrimFeed command : dueTrims()) {
       ServiceCommands.submit(replica, command);
     }
   }
 
-  private List<TrimFeed> due() {
+  private List<TrimFeed> dueTrims() {
     Instant now = clock.instant();
     long nowNanos = now.getEpochSecond() * NANOS_PER_SECOND + now.getNano();
     List<TrimFeed> due = new ArrayList<>();
-    int rows = MAX_ROWS;
+    int rowBudget = MAX_ROWS;
     try (View view = replica.appliedView()) {
       for (Namespace namespace : view.scan(Namespace.all(), Integer.MAX_VALUE)) {
-        FeedSizeTracker scale =
-            scales.computeIfAbsent(
-                namespace.id(), id -> new FeedSizeTracker(id, retention.bytes()));
-        rows -= scale.weigh(view, rows);
-        long through = Math.max(scale.through(), retention.through(view, namespace.id(), nowNanos));
-        if (through > FeedRetention.Extent.of(view, namespace.id()).trimmed()) {
+        FeedSizeTracker tracker =
+            trackers.computeIfAbsent(
+                namespace.id(), id -> new FeedSizeTracker(id, retention.maxBytes()));
+        rowBudget -= tracker.measure(view, rowBudget);
+        long through =
+            Math.max(tracker.trimThrough(), retention.trimPosition(view, namespace.id(), nowNanos));
+        if (through > FeedRetention.Bounds.of(view, namespace.id()).trimmed()) {
           due.add(new TrimFeed(namespace.id(), through));
         }
       }

@@ -30,30 +30,30 @@ import java.util.function.Predicate;
 /// thread-safe.
 public final class InodePurger {
   /// A step of this size occupies the commit loop for a few milliseconds.
-  private static final int ROWS = 500;
+  private static final int ROWS_PER_STEP = 500;
 
   /// Step size while clients are active.
-  private static final int ROWS_BESIDE = 100;
+  private static final int ROWS_PER_STEP_UNDER_LOAD = 100;
 
   /// Delay between steps while clients are active, as a multiple of the step duration.
-  private static final int PAUSE = 9;
+  private static final int DELAY_FACTOR = 9;
 
   /// Shorter delay used once a backlog has lasted a minute, so that continuous deletes cannot
   /// outpace the purge.
-  private static final int PAUSE_BEHIND = 2;
+  private static final int BACKLOG_DELAY_FACTOR = 2;
 
-  private static final long BEHIND_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final long BACKLOG_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /// Time limit per run, so that slow steps do not starve other tasks.
   private static final long RUN_NANOS = TimeUnit.SECONDS.toNanos(2);
 
-  private static final int PAGE = 256;
+  private static final int PAGE_SIZE = 256;
   private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
   private final GroupReplica replica;
   private final InstantSource clock;
-  private final Search search = new Search();
-  private final Company company = new Company();
+  private final Cursor cursor = new Cursor();
+  private final Throttle throttle = new Throttle();
   private long term;
 
   public InodePurger(GroupReplica replica, InstantSource clock) {
@@ -63,41 +63,41 @@ public final class InodePurger {
 
   /// Purges until nothing is left or the time limit is reached.
   public void run() throws InterruptedException, ExecutionException, TimeoutException {
-    company.begin(calls());
+    throttle.begin(calls());
     long started = System.nanoTime();
-    search.begin(started);
+    cursor.begin(started);
     while (System.nanoTime() - started < RUN_NANOS) {
       Optional<PurgeStep.Start> start = next();
       if (start.isEmpty()) {
-        company.done();
+        throttle.onIdle();
         return;
       }
-      int rows = company.present() ? ROWS_BESIDE : ROWS;
-      long began = System.nanoTime();
+      int rows = throttle.isUnderLoad() ? ROWS_PER_STEP_UNDER_LOAD : ROWS_PER_STEP;
+      long stepStartNanos = System.nanoTime();
       ServiceCommands.submit(replica, new PurgeStep(nowNanos(), rows, start.get()));
-      long taken = System.nanoTime() - began;
-      company.step(calls());
-      TimeUnit.NANOSECONDS.sleep(company.pauseNanos(taken, began + taken));
+      long stepNanos = System.nanoTime() - stepStartNanos;
+      throttle.step(calls());
+      TimeUnit.NANOSECONDS.sleep(throttle.delayNanos(stepNanos, stepStartNanos + stepNanos));
     }
   }
 
   private Optional<PurgeStep.Start> next() {
-    OpenFileTable holds = replica.holds();
-    if (!replica.leading() || holds.unheard()) {
+    OpenFileTable openFiles = replica.openFiles();
+    if (!replica.isLeader() || openFiles.isInGracePeriod()) {
       return Optional.empty();
     }
     if (replica.term() != term) {
       term = replica.term();
-      search.reset();
+      cursor.reset();
     }
     try (View view = replica.appliedView()) {
-      return search.next(view, row -> holds.held(row.namespace(), row.inode()));
+      return cursor.next(view, row -> openFiles.isLeased(row.namespace(), row.inode()));
     }
   }
 
   private long calls() {
-    ReadCounts reads = replica.reads();
-    return replica.meter().commands() + reads.atOnce() + reads.waited() + reads.recent();
+    ReadCounts reads = replica.readCounts();
+    return replica.commitMetrics().commands() + reads.lease() + reads.leaseWait() + reads.stale();
   }
 
   private long nowNanos() {
@@ -106,45 +106,45 @@ public final class InodePurger {
   }
 
   /// Slows the purge down under client load, defined as at least one request per two steps.
-  static final class Company {
-    private long first;
+  static final class Throttle {
+    private long initialCalls;
     private int steps;
-    private boolean present;
+    private boolean underLoad;
     private OptionalLong busySinceNanos = OptionalLong.empty();
 
     /// @param calls total number of commands and reads that the group has served
     void begin(long calls) {
-      first = calls;
+      initialCalls = calls;
       steps = 0;
     }
 
     /// Records a completed step, which may not be included in `calls` yet.
     void step(long calls) {
       steps++;
-      present = 2 * (calls - first - steps) >= steps;
+      underLoad = 2 * (calls - initialCalls - steps) >= steps;
     }
 
-    boolean present() {
-      return present;
+    boolean isUnderLoad() {
+      return underLoad;
     }
 
     /// Returns the delay to apply after a step of the given duration.
-    long pauseNanos(long takenNanos, long nowNanos) {
+    long delayNanos(long stepNanos, long nowNanos) {
       long since = busySinceNanos.orElse(nowNanos);
       busySinceNanos = OptionalLong.of(since);
-      long factor = nowNanos - since < BEHIND_NANOS ? PAUSE : PAUSE_BEHIND;
-      return present ? Math.min(RUN_NANOS, factor * takenNanos) : 0;
+      long factor = nowNanos - since < BACKLOG_NANOS ? DELAY_FACTOR : BACKLOG_DELAY_FACTOR;
+      return underLoad ? Math.min(RUN_NANOS, factor * stepNanos) : 0;
     }
 
     /// Called when nothing is left to purge.
-    void done() {
+    void onIdle() {
       busySinceNanos = OptionalLong.empty();
     }
   }
 
   /// Position of the purge. Detached inodes get increasing sequence numbers, so none appear behind
   /// the cursor. Open inodes are skipped and rechecked in the next round.
-  static final class Search {
+  static final class Cursor {
     /// Delay between rounds, per skipped row. Rechecking a row takes about a microsecond.
     private static final long NANOS_PER_ROW = 500_000;
 
@@ -152,66 +152,68 @@ public final class InodePurger {
 
     /// Sequence numbers of the skipped rows before `next`. They are read with point lookups to
     /// avoid the tombstones between them.
-    private final NavigableSet<Long> passed = new TreeSet<>();
+    private final NavigableSet<Long> skipped = new TreeSet<>();
 
     /// Position of the current round within `skipped`.
-    private long again;
+    private long recheckFrom;
 
     private long next;
     private long roundNanos;
     private PurgeStep.Start last = PurgeStep.Start.BEGINNING;
 
     void reset() {
-      passed.clear();
-      again = 0;
+      skipped.clear();
+      recheckFrom = 0;
       next = 0;
       last = PurgeStep.Start.BEGINNING;
     }
 
     /// Starts a new round over the skipped rows, unless the last round was too recent.
     void begin(long nowNanos) {
-      if (nowNanos - roundNanos >= Math.min(passed.size() * NANOS_PER_ROW, MAX_ROUND_NANOS)) {
+      if (nowNanos - roundNanos >= Math.min(skipped.size() * NANOS_PER_ROW, MAX_ROUND_NANOS)) {
         roundNanos = nowNanos;
-        again = 0;
+        recheckFrom = 0;
       }
     }
 
     /// Returns the first inode that is not open, or empty if this round has none left.
-    Optional<PurgeStep.Start> next(StateReader state, Predicate<DetachedInode> held) {
+    Optional<PurgeStep.Start> next(StateReader state, Predicate<DetachedInode> isOpen) {
       Optional<PurgeStep.Start> start =
-          closed(state, held)
-              .or(() -> further(state, held))
+          nextClosed(state, isOpen)
+              .or(() -> scanForward(state, isOpen))
               .map(row -> new PurgeStep.Start(row.sequence(), entry(state, row)));
       last = start.orElse(last);
       return start;
     }
 
     /// Returns the next skipped inode that has since been closed.
-    private Optional<DetachedInode> closed(StateReader state, Predicate<DetachedInode> held) {
-      for (Iterator<Long> rest = passed.tailSet(again).iterator(); rest.hasNext(); ) {
-        again = rest.next();
-        Optional<DetachedInode> row = state.get(DetachedInode.key(again));
+    private Optional<DetachedInode> nextClosed(StateReader state, Predicate<DetachedInode> isOpen) {
+      for (Iterator<Long> remaining = skipped.tailSet(recheckFrom).iterator();
+          remaining.hasNext(); ) {
+        recheckFrom = remaining.next();
+        Optional<DetachedInode> row = state.get(DetachedInode.key(recheckFrom));
         if (row.isEmpty()) {
-          rest.remove();
-        } else if (!held.test(row.get())) {
+          remaining.remove();
+        } else if (!isOpen.test(row.get())) {
           return row;
         }
       }
-      again = Long.MAX_VALUE;
+      recheckFrom = Long.MAX_VALUE;
       return Optional.empty();
     }
 
-    private Optional<DetachedInode> further(StateReader state, Predicate<DetachedInode> held) {
+    private Optional<DetachedInode> scanForward(
+        StateReader state, Predicate<DetachedInode> isOpen) {
       while (true) {
-        List<DetachedInode> page = state.scan(DetachedInode.from(next), PAGE);
+        List<DetachedInode> page = state.scan(DetachedInode.from(next), PAGE_SIZE);
         for (DetachedInode row : page) {
           next = row.sequence();
-          if (!held.test(row)) {
+          if (!isOpen.test(row)) {
             return Optional.of(row);
           }
-          passed.add(next++);
+          skipped.add(next++);
         }
-        if (page.size() < PAGE) {
+        if (page.size() < PAGE_SIZE) {
           return Optional.empty();
         }
       }

@@ -29,20 +29,20 @@ public final class TrashExpiry {
   private static final int MAX_STEPS = 64;
 
   /// Size of the first eviction round. It can be small because its effect shows quickly.
-  private static final int THINGS_AT_FIRST = 64;
+  private static final int INITIAL_EVICTIONS = 64;
 
-  private static final int MAX_THINGS = 32_000;
-  private static final int THINGS_OF_STEP = 500;
+  private static final int MAX_EVICTIONS = 32_000;
+  private static final int EVICTIONS_PER_STEP = 500;
 
   private final GroupReplica replica;
   private final InstantSource clock;
-  private final TrustedClock proven;
+  private final TrustedClock trustedClock;
 
   /// Last observed usage of each namespace that is low on quota.
-  private final Map<Integer, Held> held = new HashMap<>();
+  private final Map<Integer, UsageSnapshot> lastUsage = new HashMap<>();
 
   /// @param entries size of the last eviction round
-  private record Held(long bytes, long inodes, int things) {}
+  private record UsageSnapshot(long bytes, long inodes, int entries) {}
 
   /// Each namespace's last eviction round, as a range of detached-inode sequence numbers.
   private final Map<Integer, Round> rounds = new HashMap<>();
@@ -52,24 +52,24 @@ public final class TrashExpiry {
   public TrashExpiry(GroupReplica replica, InstantSource clock) {
     this.replica = replica;
     this.clock = clock;
-    this.proven = new TrustedClock(clock, System::nanoTime);
+    this.trustedClock = new TrustedClock(clock, System::nanoTime);
   }
 
   public void run() throws InterruptedException, ExecutionException, TimeoutException {
-    if (!replica.leading()) {
-      held.clear();
+    if (!replica.isLeader()) {
+      lastUsage.clear();
       rounds.clear();
       return;
     }
-    boolean timeIsKnown = proven.now(replica.term()).isPresent();
+    boolean clockTrusted = trustedClock.now(replica.term()).isPresent();
     for (Namespace namespace : namespaces()) {
-      for (int step = 0; timeIsKnown && step < MAX_STEPS; step++) {
+      for (int step = 0; clockTrusted && step < MAX_STEPS; step++) {
         Optional<ExpireTrash> due = due(namespace);
         if (due.isEmpty() || ServiceCommands.submit(replica, due.get()).ids().get(0) == 0) {
           break;
         }
       }
-      makeRoom(namespace);
+      evictIfNeeded(namespace);
     }
   }
 
@@ -81,46 +81,48 @@ public final class TrashExpiry {
 
   private Optional<ExpireTrash> due(Namespace namespace) {
     try (View view = replica.appliedView()) {
-      return ExpireTrash.due(view, namespace, nowNanos());
+      return ExpireTrash.nextStep(view, namespace, nowNanos());
     }
   }
 
   /// Evicts the oldest entries if quota is short and the previous round is no longer freeing any.
   /// Entry sizes are unknown, so each round evicts twice as many.
-  private void makeRoom(Namespace namespace)
+  private void evictIfNeeded(Namespace namespace)
       throws InterruptedException, ExecutionException, TimeoutException {
-    if (replica.holds().unheard()) {
+    if (replica.openFiles().isInGracePeriod()) {
       return; // nothing is purged until all clients have reported their open files
     }
-    int left = 0;
+    int remaining = 0;
     long before = Long.MAX_VALUE;
     long detached;
     try (View view = replica.appliedView()) {
-      detached = counted(view, Counter.Kind.DETACHED, 0);
-      if (TrashEviction.lacking(view, namespace)) {
-        left = unpurged(view, namespace.id()) ? 0 : thingsToGo(view, namespace.id());
+      detached = readCounter(view, Counter.Kind.DETACHED, 0);
+      if (TrashEviction.needsEviction(view, namespace)) {
+        remaining =
+            isPurgePending(view, namespace.id()) ? 0 : nextEvictionCount(view, namespace.id());
       } else {
-        held.remove(namespace.id());
-        if (TrashEviction.noted(view, namespace.id())) {
-          left = 1; // evicts nothing, but clears the recorded shortfall
+        lastUsage.remove(namespace.id());
+        if (TrashEviction.hasShortfall(view, namespace.id())) {
+          remaining = 1; // evicts nothing, but clears the recorded shortfall
           before = 0;
         }
       }
     }
-    if (left > 0) {
+    if (remaining > 0) {
       rounds.put(namespace.id(), new Round(detached, Long.MAX_VALUE));
-      letGo(namespace, before, left);
+      evict(namespace, before, remaining);
       try (View view = replica.appliedView()) {
-        rounds.put(namespace.id(), new Round(detached, counted(view, Counter.Kind.DETACHED, 0)));
+        rounds.put(
+            namespace.id(), new Round(detached, readCounter(view, Counter.Kind.DETACHED, 0)));
       }
     }
   }
 
-  private void letGo(Namespace namespace, long before, int all)
+  private void evict(Namespace namespace, long before, int total)
       throws InterruptedException, ExecutionException, TimeoutException {
-    for (int left = all; left > 0; left -= THINGS_OF_STEP) {
-      int things = Math.min(left, THINGS_OF_STEP);
-      ExpireTrash step = new ExpireTrash(nowNanos(), namespace.id(), before, things);
+    for (int remaining = total; remaining > 0; remaining -= EVICTIONS_PER_STEP) {
+      int entries = Math.min(remaining, EVICTIONS_PER_STEP);
+      ExpireTrash step = new ExpireTrash(nowNanos(), namespace.id(), before, entries);
       if (ServiceCommands.submit(replica, step).ids().get(0) == 0) {
         return;
       }
@@ -128,27 +130,28 @@ public final class TrashExpiry {
   }
 
   /// Returns whether the purge, which may be paused or busy, has yet to process the last round.
-  private boolean unpurged(StateReader view, int namespace) {
+  private boolean isPurgePending(StateReader view, int namespace) {
     Round round = rounds.get(namespace);
     return round != null
-        && view.scan(DetachedInode.from(round.after() + 1), THINGS_OF_STEP).stream()
+        && view.scan(DetachedInode.from(round.after() + 1), EVICTIONS_PER_STEP).stream()
             .filter(row -> row.sequence() <= round.through() && row.namespace() == namespace)
-            .anyMatch(row -> !replica.holds().held(namespace, row.inode()));
+            .anyMatch(row -> !replica.openFiles().isLeased(namespace, row.inode()));
   }
 
-  private int thingsToGo(StateReader view, int namespace) {
-    Held last = held.getOrDefault(namespace, new Held(0, 0, THINGS_AT_FIRST / 2));
-    long bytes = counted(view, Counter.Kind.BYTES_LIVE, namespace);
-    long inodes = counted(view, Counter.Kind.INODES_LIVE, namespace);
-    boolean shrinks = bytes < last.bytes() || inodes < last.inodes();
-    boolean none = shrinks || TrashEviction.isTrashEmpty(view, namespace);
-    int things = none ? last.things() : Math.min(2 * last.things(), MAX_THINGS);
-    held.put(namespace, new Held(bytes, inodes, things));
-    return none ? 0 : things;
+  private int nextEvictionCount(StateReader view, int namespace) {
+    UsageSnapshot last =
+        lastUsage.getOrDefault(namespace, new UsageSnapshot(0, 0, INITIAL_EVICTIONS / 2));
+    long bytes = readCounter(view, Counter.Kind.BYTES_LIVE, namespace);
+    long inodes = readCounter(view, Counter.Kind.INODES_LIVE, namespace);
+    boolean shrinking = bytes < last.bytes() || inodes < last.inodes();
+    boolean skip = shrinking || TrashEviction.isTrashEmpty(view, namespace);
+    int entries = skip ? last.entries() : Math.min(2 * last.entries(), MAX_EVICTIONS);
+    lastUsage.put(namespace, new UsageSnapshot(bytes, inodes, entries));
+    return skip ? 0 : entries;
   }
 
-  private static long counted(StateReader view, Counter.Kind kind, int namespace) {
-    return view.get(Counter.key(kind, namespace)).map(Counter::last).orElse(0L);
+  private static long readCounter(StateReader view, Counter.Kind kind, int namespace) {
+    return view.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
   }
 
   private long nowNanos() {

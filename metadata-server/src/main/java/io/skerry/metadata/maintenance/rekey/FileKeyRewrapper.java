@@ -21,26 +21,26 @@ public final class FileKeyRewrapper {
   private static final Logger LOG = LoggerFactory.getLogger(FileKeyRewrapper.class);
 
   /// A step of this size takes a few milliseconds on this thread and again in the commit loop.
-  private static final int KEYS = 500;
+  private static final int KEYS_PER_STEP = 500;
 
   /// Steps per run. At two runs per second, this allows 8,000 keys per second.
   private static final int MAX_STEPS = 8;
 
   private final GroupReplica replica;
-  private final RootGroupCache directory;
+  private final RootGroupCache rootCache;
   private final KeyRing keys;
 
   /// For each namespace, the key version known to wrap all its file keys.
-  private final Map<Integer, Integer> done = new HashMap<>();
+  private final Map<Integer, Integer> completedVersions = new HashMap<>();
 
-  public FileKeyRewrapper(GroupReplica replica, RootGroupCache directory, KeyRing keys) {
+  public FileKeyRewrapper(GroupReplica replica, RootGroupCache rootCache, KeyRing keys) {
     this.replica = replica;
-    this.directory = directory;
+    this.rootCache = rootCache;
     this.keys = keys;
   }
 
   public void run() throws InterruptedException, ExecutionException, TimeoutException {
-    for (int step = 0; step < MAX_STEPS && replica.leading(); step++) {
+    for (int step = 0; step < MAX_STEPS && replica.isLeader(); step++) {
       Optional<RewrapFileKeys> next = next();
       if (next.isEmpty()) {
         return;
@@ -57,11 +57,11 @@ public final class FileKeyRewrapper {
   }
 
   private Optional<RewrapFileKeys> next() {
-    for (Namespace namespace : directory.current().namespaces()) {
+    for (Namespace namespace : rootCache.current().namespaces()) {
       if (namespace.group() == replica.group()
           && namespace.keyVersion() > 1
-          && !namespace.erased()
-          && done.getOrDefault(namespace.id(), 1) < namespace.keyVersion()) {
+          && !namespace.isErased()
+          && completedVersions.getOrDefault(namespace.id(), 1) < namespace.keyVersion()) {
         Optional<RewrapFileKeys> step = step(namespace);
         if (step.isPresent()) {
           return step;
@@ -73,11 +73,12 @@ public final class FileKeyRewrapper {
 
   private Optional<RewrapFileKeys> step(Namespace namespace) {
     try (View view = replica.appliedView()) {
-      if (RewrapFileKeys.done(view, namespace)) {
-        done.put(namespace.id(), namespace.keyVersion());
+      if (RewrapFileKeys.isComplete(view, namespace)) {
+        completedVersions.put(namespace.id(), namespace.keyVersion());
         return Optional.empty();
       }
-      return RewrapFileKeys.next(view, namespace, KEYS, key -> keys.rewrap(key, namespace));
+      return RewrapFileKeys.next(
+          view, namespace, KEYS_PER_STEP, key -> keys.rewrap(key, namespace));
     }
   }
 }

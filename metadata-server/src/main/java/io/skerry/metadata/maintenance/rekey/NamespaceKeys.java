@@ -24,45 +24,49 @@ public final class NamespaceKeys {
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceKeys.class);
 
   private final LocalGroups groups;
-  private final RootGroupCache directory;
+  private final RootGroupCache rootCache;
   private final KeyRing keys;
-  private long followed = -1;
+  private long refreshedIndex = -1;
 
-  public NamespaceKeys(LocalGroups groups, RootGroupCache directory, KeyRing keys) {
+  public NamespaceKeys(LocalGroups groups, RootGroupCache rootCache, KeyRing keys) {
     this.groups = groups;
-    this.directory = directory;
+    this.rootCache = rootCache;
     this.keys = keys;
   }
 
   /// Applies changes in the root group and the key store, including key destruction, to the key
   /// ring.
-  public void follow() throws IOException, GeneralSecurityException {
+  public void refresh() throws IOException, GeneralSecurityException {
     keys.refresh();
-    RootGroupSnapshot rows = directory.current();
-    if (rows.index() == followed) {
+    RootGroupSnapshot snapshot = rootCache.current();
+    if (snapshot.index() == refreshedIndex) {
       return;
     }
-    if (rows.masterVersion() > keys.held().version()) {
+    if (snapshot.masterVersion() > keys.availableMasterKeys().version()) {
       // The old master key may now be removed, so flush to ensure that a restart does not need it.
       groups.root().flush();
     }
-    keys.follow(rows.namespaces(), rows.formerKeys(), rows.macSecrets(), rows.masterVersion());
-    if (keys.newestMaster().renewable() && rows.authorityKey().isPresent()) {
+    keys.sync(
+        snapshot.namespaces(),
+        snapshot.retiredKeys(),
+        snapshot.macSecrets(),
+        snapshot.masterVersion());
+    if (keys.newestMasterKey().isVersioned() && snapshot.caKey().isPresent()) {
       // Unwrap the CA key now, in case the KMS is unavailable when a node joins.
-      var _ = keys.authority(rows.authorityKey().get(), rows.authorityCertificate().orElseThrow());
+      var _ = keys.ca(snapshot.caKey().get(), snapshot.caCertificate().orElseThrow());
     }
-    followed = rows.index();
+    refreshedIndex = snapshot.index();
   }
 
   /// Drops retired keys whose rewrap is complete. Does nothing unless this server leads the root
   /// group.
-  public void drop() throws InterruptedException, ExecutionException, TimeoutException {
+  public void dropRetiredKeys() throws InterruptedException, ExecutionException, TimeoutException {
     GroupReplica root = groups.root();
-    if (!root.leading()) {
+    if (!root.isLeader()) {
       return;
     }
-    RootGroupSnapshot rows = directory.current();
-    for (Namespace namespace : rotating(rows)) {
+    RootGroupSnapshot snapshot = rootCache.current();
+    for (Namespace namespace : rotating(snapshot)) {
       if (RewrapProgress.of(namespace, groups).done()) {
         ServiceCommands.submit(root, new DropRetiredKeys(namespace.id(), namespace.keyVersion()));
         LOG.atInfo()
@@ -74,11 +78,11 @@ public final class NamespaceKeys {
   }
 
   /// Returns the namespaces that still have a retired key.
-  static List<Namespace> rotating(RootGroupSnapshot rows) {
+  static List<Namespace> rotating(RootGroupSnapshot snapshot) {
     List<Namespace> rotating = new ArrayList<>();
-    for (Namespace namespace : rows.namespaces()) {
-      if (rows.formerKeys().stream()
-          .filter(key -> !key.destroyed())
+    for (Namespace namespace : snapshot.namespaces()) {
+      if (snapshot.retiredKeys().stream()
+          .filter(key -> !key.isDestroyed())
           .mapToInt(RetiredKey::namespace)
           .anyMatch(id -> id == namespace.id())) {
         rotating.add(namespace);
@@ -88,15 +92,15 @@ public final class NamespaceKeys {
   }
 
   /// Returns one health line per key rotation in progress and per erased namespace.
-  public static List<String> activities(RootGroupSnapshot rows, LocalGroups groups) {
+  public static List<String> activities(RootGroupSnapshot snapshot, LocalGroups groups) {
     List<String> lines = new ArrayList<>();
-    for (Namespace namespace : rotating(rows)) {
+    for (Namespace namespace : rotating(snapshot)) {
       lines.add(
           "/%s is rotating its key: %d%% of file keys rewrapped"
               .formatted(namespace.name(), RewrapProgress.of(namespace, groups).percent()));
     }
-    for (Namespace namespace : rows.namespaces()) {
-      if (namespace.erased()) {
+    for (Namespace namespace : snapshot.namespaces()) {
+      if (namespace.isErased()) {
         lines.add("/%s was erased: its files cannot be read".formatted(namespace.name()));
       }
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
 /// @param last highest file key ID allocated
 /// @param done whether no file key is wrapped by a retired key
 public record RewrapProgress(long through, long last, boolean done) {
-  private static final int WHOLE = 100;
+  private static final int FULL_PERCENT = 100;
 
   /// Reads the progress from the local replica of the namespace's group.
   public static RewrapProgress of(Namespace namespace, LocalGroups groups) {
@@ -26,15 +26,17 @@ public record RewrapProgress(long through, long last, boolean done) {
       return new RewrapProgress(
           count(view, Counter.Kind.KEYS_REWRAPPED, namespace),
           count(view, Counter.Kind.FILE_KEY, namespace),
-          RewrapFileKeys.done(view, namespace));
+          RewrapFileKeys.isComplete(view, namespace));
     }
   }
 
   private static long count(View view, Counter.Kind kind, Namespace namespace) {
-    return view.get(Counter.key(kind, namespace.id())).map(Counter::last).orElse(0L);
+    return view.get(Counter.key(kind, namespace.id())).map(Counter::value).orElse(0L);
   }
 
   public int percent() {
-    return done ? WHOLE : last == 0 ? 0 : (int) Math.min(WHOLE - 1, through * WHOLE / last);
+    return done
+        ? FULL_PERCENT
+        : last == 0 ? 0 : (int) Math.min(FULL_PERCENT - 1, through * FULL_PERCENT / last);
   }
 }

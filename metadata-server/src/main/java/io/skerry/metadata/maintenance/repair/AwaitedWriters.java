@@ -11,30 +11,30 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// Finds the writers whose uncommitted chunks depend on leaving placement group members (ADR 0104).
+/// Finds the writers whose uncommitted chunks depend on leaving placement group members (ADR 0017).
 /// Scans all sessions once, on the first query for a group with such members. Not thread-safe.
 public final class AwaitedWriters {
-  private static final int PAGE = 4_096;
+  private static final int PAGE_SIZE = 4_096;
 
-  private final RepairState facts;
+  private final RepairState repairState;
   private final Map<Integer, Set<String>> byGroup = new HashMap<>();
-  private boolean read;
+  private boolean loaded;
 
-  public AwaitedWriters(RepairState facts) {
-    this.facts = facts;
+  public AwaitedWriters(RepairState repairState) {
+    this.repairState = repairState;
   }
 
   /// Returns the principals of the writers that depend on the group's leaving members.
-  public Set<String> in(PlacementGroup group) {
+  public Set<String> principalsIn(PlacementGroup group) {
     if (group.holders().equals(group.writers())) {
       return Set.of();
     }
-    if (!read) {
-      read = true;
-      for (StateReader state : facts.groups()) {
+    if (!loaded) {
+      loaded = true;
+      for (StateReader state : repairState.groups()) {
         state.scan(Session.all(), Integer.MAX_VALUE).stream()
             .filter(session -> !session.awaitedIn().isEmpty())
-            .forEach(session -> note(state, session));
+            .forEach(session -> addSession(state, session));
       }
     }
     return byGroup.getOrDefault(group.id(), Set.of());
@@ -42,22 +42,22 @@ public final class AwaitedWriters {
 
   /// Returns whether the leaving members are needed for a pending commit or a just-committed chunk.
   /// Reads never go to surplus members, so a full member must fetch the chunk first.
-  public boolean need(PlacementGroup group) {
-    return !in(group).isEmpty() || facts.owedByAllFull(group);
+  public boolean needsLeavingMembers(PlacementGroup group) {
+    return !principalsIn(group).isEmpty() || repairState.hasChunkMissingOnAllFull(group);
   }
 
   /// Accepts a session's claim only for placement groups in which it has an allocation.
-  private void note(StateReader state, Session session) {
-    Set<Integer> left = new TreeSet<>(session.awaitedIn());
+  private void addSession(StateReader state, Session session) {
+    Set<Integer> remaining = new TreeSet<>(session.awaitedIn());
     RowRange<Allocation> range = Allocation.of(session.id());
     while (true) {
-      List<Allocation> page = state.scan(range, PAGE);
+      List<Allocation> page = state.scan(range, PAGE_SIZE);
       for (Allocation row : page) {
-        if (left.remove(row.pg())) {
-          byGroup.computeIfAbsent(row.pg(), pg -> new TreeSet<>()).add(session.opener());
+        if (remaining.remove(row.pg())) {
+          byGroup.computeIfAbsent(row.pg(), pg -> new TreeSet<>()).add(session.owner());
         }
       }
-      if (page.size() < PAGE || left.isEmpty()) {
+      if (page.size() < PAGE_SIZE || remaining.isEmpty()) {
         return;
       }
       range = range.after(page.getLast().key());

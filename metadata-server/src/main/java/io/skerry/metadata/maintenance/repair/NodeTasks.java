@@ -31,7 +31,7 @@ public final class NodeTasks {
   /// Task limits per heartbeat response.
   private static final int MAX_DELETES = 256;
 
-  private static final int FETCHES = 32;
+  private static final int MAX_FETCHES = 32;
 
   /// Higher fetch limit, which applies while the total size is below `SMALL_FETCHES_BYTES`.
   private static final int MAX_SMALL_FETCHES = 128;
@@ -40,24 +40,24 @@ public final class NodeTasks {
 
   /// One in this many responses ignores priority, because fetches for at-risk groups may fail
   /// repeatedly.
-  private static final int TURNS = 4;
+  private static final int FAIRNESS_PERIOD = 4;
 
-  private static final ChunkId LAST = new ChunkId(-1, -1);
+  private static final ChunkId MAX_CHUNK_ID = new ChunkId(-1, -1);
 
   /// Maximum time for which a reader can delay the deletion of an unreferenced chunk.
   private static final long MAX_READ_MILLIS = TimeUnit.DAYS.toMillis(1);
 
-  private static final int NOBODY = 0;
+  private static final int NO_NODE = 0;
 
   /// Maximum number of rows scanned per response.
   private static final int MAX_ROWS = 4_096;
 
-  private final Map<Integer, RowKey<Garbage>> garbageSeen = new ConcurrentHashMap<>();
+  private final Map<Integer, RowKey<Garbage>> garbageCursors = new ConcurrentHashMap<>();
   private final Map<Integer, ScanRoundLimit> garbageRounds = new ConcurrentHashMap<>();
-  private final Map<Integer, RowKey<MissingReplica>> missingReplicasSeen =
+  private final Map<Integer, RowKey<MissingReplica>> missingReplicaCursors =
       new ConcurrentHashMap<>();
-  private final Map<Integer, RowKey<MissingReplica>> atRiskSeen = new ConcurrentHashMap<>();
-  private final Map<Integer, Integer> turns = new ConcurrentHashMap<>();
+  private final Map<Integer, RowKey<MissingReplica>> atRiskCursors = new ConcurrentHashMap<>();
+  private final Map<Integer, Integer> responseCounts = new ConcurrentHashMap<>();
 
   /// A task to fetch one replica.
   ///
@@ -72,37 +72,44 @@ public final class NodeTasks {
       Optional<Rebuild> rebuild) {}
 
   /// The available sibling shards, enough to reconstruct a missing shard.
-  public record Rebuild(Chunk.Coded coded, List<Fragment> shards) {}
+  public record Rebuild(Chunk.ShardSet coded, List<Shard> shards) {}
 
   /// A shard and the nodes that store it.
-  public record Fragment(Chunk chunk, PlacementGroup placementGroup, List<Integer> holders) {}
+  public record Shard(Chunk chunk, PlacementGroup placementGroup, List<Integer> holders) {}
 
   /// Returns the chunks that the node may delete now. Chunks that are still being read are deferred
   /// for up to one day.
   ///
   /// @param inUse whether a client may still be reading a chunk
   public List<Garbage> deletes(
-      StateReader state, int node, long nowMillis, Predicate<ChunkId> read) {
-    return due(state, node, row -> free(row, nowMillis, read) && mayGo(state, row, node));
+      StateReader state, int node, long nowMillis, Predicate<ChunkId> inUse) {
+    return selectDeletes(
+        state,
+        node,
+        row -> isDeletionDue(row, nowMillis, inUse) && isSafeToDelete(state, row, node));
   }
 
   /// Like [#deletes], but omits deletions that rely on replicas on other nodes.
   public List<Garbage> deletesOfDeadChunks(
-      StateReader state, int node, long nowMillis, Predicate<ChunkId> read) {
-    return due(state, node, row -> free(row, nowMillis, read) && living(state, row).isEmpty());
+      StateReader state, int node, long nowMillis, Predicate<ChunkId> inUse) {
+    return selectDeletes(
+        state,
+        node,
+        row -> isDeletionDue(row, nowMillis, inUse) && liveChunk(state, row).isEmpty());
   }
 
-  private static boolean free(Garbage row, long nowMillis, Predicate<ChunkId> read) {
+  private static boolean isDeletionDue(Garbage row, long nowMillis, Predicate<ChunkId> inUse) {
     long overdue = nowMillis - row.notBeforeMillis();
-    return overdue >= 0 && (overdue > MAX_READ_MILLIS || !read.test(row.chunk()));
+    return overdue >= 0 && (overdue > MAX_READ_MILLIS || !inUse.test(row.chunk()));
   }
 
-  private List<Garbage> due(StateReader state, int node, Predicate<Garbage> goes) {
+  private List<Garbage> selectDeletes(StateReader state, int node, Predicate<Garbage> deletable) {
     List<Garbage> due = new ArrayList<>();
-    List<Garbage> page = round(state, Garbage.all(), Optional.ofNullable(garbageSeen.get(node)));
+    List<Garbage> page =
+        nextPage(state, Garbage.all(), Optional.ofNullable(garbageCursors.get(node)));
     for (Garbage row : page) {
-      garbageSeen.put(node, row.key());
-      if (row.nodes().contains(node) && goes.test(row)) {
+      garbageCursors.put(node, row.key());
+      if (row.nodes().contains(node) && deletable.test(row)) {
         due.add(row);
         if (due.size() == MAX_DELETES) {
           return due;
@@ -110,63 +117,65 @@ public final class NodeTasks {
       }
     }
     ScanRoundLimit round = garbageRounds.computeIfAbsent(node, any -> new ScanRoundLimit());
-    if (passed(page, garbageSeen, node)) {
-      round.ended();
+    if (endRoundIfLastPage(page, garbageCursors, node)) {
+      round.endRound();
     } else if (round.step()) {
-      garbageSeen.remove(node);
+      garbageCursors.remove(node);
     }
     return due;
   }
 
   /// A short page ends the round. An empty page may never occur, because new rows keep being
   /// appended.
-  private static boolean passed(List<?> page, Map<Integer, ?> seen, int node) {
+  private static boolean endRoundIfLastPage(List<?> page, Map<Integer, ?> cursors, int node) {
     boolean last = page.size() < MAX_ROWS;
     if (last) {
-      seen.remove(node);
+      cursors.remove(node);
     }
     return last;
   }
 
-  private static Optional<Chunk> living(StateReader state, Garbage row) {
-    return state.get(Chunk.key(row.chunk())).filter(chunk -> !chunk.inline());
+  private static Optional<Chunk> liveChunk(StateReader state, Garbage row) {
+    return state.get(Chunk.key(row.chunk())).filter(chunk -> !chunk.isInline());
   }
 
   /// Returns whether the replica may be deleted now (P6). A dead chunk always qualifies. For a live
   /// chunk, redundancy is checked here, because any earlier check may be stale.
-  private static boolean mayGo(StateReader state, Garbage row, int node) {
-    Optional<Chunk> living = living(state, row);
-    if (living.isEmpty()) {
+  private static boolean isSafeToDelete(StateReader state, Garbage row, int node) {
+    Optional<Chunk> live = liveChunk(state, row);
+    if (live.isEmpty()) {
       return true;
     }
-    if (living.get().placeless()) {
-      return ErasureCodedChunks.whole(state, living.get());
+    if (live.get().hasNoReplicas()) {
+      return ErasureCodedChunks.allShardsAvailable(state, live.get());
     }
-    Optional<PlacementGroup> group = state.get(PlacementGroup.key(living.get().pg()));
+    Optional<PlacementGroup> group = state.get(PlacementGroup.key(live.get().pg()));
     return group.isPresent()
         && group.get().member(node).filter(it -> it.state() != State.SURPLUS).isEmpty()
-        && SweepStep.enoughOthers(state, group.get(), row.chunk());
+        && SweepStep.hasEnoughReplicas(state, group.get(), row.chunk());
   }
 
   /// Returns whether the node should request more tasks soon. Fetches do not count for a full node,
   /// which can only confirm or replace existing replicas.
-  public static boolean busy(Node node, List<Garbage> deletes, List<Fetch> fetches) {
-    return deletes.size() == MAX_DELETES || (fetches.size() >= FETCHES && !node.space().full());
+  public static boolean hasMoreWork(Node node, List<Garbage> deletes, List<Fetch> fetches) {
+    return deletes.size() == MAX_DELETES
+        || (fetches.size() >= MAX_FETCHES && !node.space().isFull());
   }
 
   /// Returns fetch tasks for the node's missing replicas, at-risk placement groups first.
   public List<Fetch> fetches(StateReader state, int node) {
-    Orders orders = new Orders(state);
-    if (turns.merge(node, 1, Integer::sum) % TURNS != 0) {
-      orders.add(atRisk(state, node), atRiskSeen);
+    FetchBatch batch = new FetchBatch(state);
+    if (responseCounts.merge(node, 1, Integer::sum) % FAIRNESS_PERIOD != 0) {
+      batch.add(atRisk(state, node), atRiskCursors);
     }
     List<MissingReplica> page =
-        round(state, MissingReplica.of(node), Optional.ofNullable(missingReplicasSeen.get(node)));
-    orders.add(page, missingReplicasSeen);
-    if (!orders.full()) {
-      passed(page, missingReplicasSeen, node);
+        nextPage(
+            state, MissingReplica.of(node), Optional.ofNullable(missingReplicaCursors.get(node)));
+    batch.add(page, missingReplicaCursors);
+    if (!batch.isFull()) {
+      endRoundIfLastPage(page, missingReplicaCursors, node);
     }
-    return List.copyOf(orders.fetches.values());
+    return List.copyOf(batch.fetches.values());
   }
 
   /// Returns the next missing replicas of an at-risk group. If there are none left, the next call
@@ -174,43 +183,43 @@ public final class NodeTasks {
   private List<MissingReplica> atRisk(StateReader state, int node) {
     RowRange<MissingReplica> all = MissingReplica.of(node);
     List<MissingReplica> next =
-        state.scan(Optional.ofNullable(atRiskSeen.remove(node)).map(all::after).orElse(all), 1);
+        state.scan(Optional.ofNullable(atRiskCursors.remove(node)).map(all::after).orElse(all), 1);
     while (!next.isEmpty()) {
       MissingReplica missingReplica = next.getFirst();
       Optional<PlacementGroup> group = state.get(PlacementGroup.key(missingReplica.pg()));
-      if (group.filter(it -> it.atRisk(member -> up(state, member))).isPresent()) {
+      if (group.filter(it -> it.isAtRisk(member -> isUp(state, member))).isPresent()) {
         return state.scan(
             MissingReplica.from(node, missingReplica.pg(), missingReplica.chunk()),
             MAX_SMALL_FETCHES);
       }
-      next = state.scan(all.after(MissingReplica.key(node, missingReplica.pg(), LAST)), 1);
+      next = state.scan(all.after(MissingReplica.key(node, missingReplica.pg(), MAX_CHUNK_ID)), 1);
     }
     return List.of();
   }
 
   /// The fetch tasks of one response.
-  private static final class Orders {
+  private static final class FetchBatch {
     private final StateReader state;
     private final Map<ChunkId, Fetch> fetches = new LinkedHashMap<>();
     private long bytes;
 
-    Orders(StateReader state) {
+    FetchBatch(StateReader state) {
       this.state = state;
     }
 
-    boolean full() {
-      return fetches.size() >= (bytes < SMALL_FETCHES_BYTES ? MAX_SMALL_FETCHES : FETCHES);
+    boolean isFull() {
+      return fetches.size() >= (bytes < SMALL_FETCHES_BYTES ? MAX_SMALL_FETCHES : MAX_FETCHES);
     }
 
     /// Adds fetches until the batch is full.
     ///
     /// @param cursors updated with the last row examined
-    void add(List<MissingReplica> missingReplicas, Map<Integer, RowKey<MissingReplica>> seen) {
+    void add(List<MissingReplica> missingReplicas, Map<Integer, RowKey<MissingReplica>> cursors) {
       for (MissingReplica missingReplica : missingReplicas) {
-        if (full()) {
+        if (isFull()) {
           return;
         }
-        seen.put(missingReplica.node(), missingReplica.key());
+        cursors.put(missingReplica.node(), missingReplica.key());
         Optional<Fetch> fetch = fetch(state, missingReplica);
         if (fetch.isPresent() && fetches.put(missingReplica.chunk(), fetch.get()) == null) {
           bytes += fetch.get().chunk().length();
@@ -225,52 +234,52 @@ public final class NodeTasks {
     if (chunk.isEmpty() || group.isEmpty()) {
       return Optional.empty();
     }
-    Optional<Member> owing =
+    Optional<Member> target =
         group.get().member(missingReplica.node()).filter(member -> member.state() != State.SURPLUS);
-    if (owing.isEmpty()) {
+    if (target.isEmpty()) {
       return Optional.empty();
     }
     List<Integer> sources = sources(state, missingReplica, group.get());
     Optional<Rebuild> rebuild = rebuild(state, chunk.get());
     if (rebuild.isPresent()) {
-      sources = sources.stream().filter(source -> up(state, source)).toList();
+      sources = sources.stream().filter(source -> isUp(state, source)).toList();
     }
     // Always verify an existing shard: it becomes the only replica once the old one is deleted.
-    boolean replace = missingReplica.replace() || group.get().striped();
+    boolean replace = missingReplica.replace() || group.get().isStriped();
     // If a receipt was lost, the node may hold the only replica even though it is recorded as
     // missing. So a leaving member, which normally gets no new replicas, still gets the task unless
     // a confirmed holder is up.
-    return owing.get().writes()
+    return target.get().acceptsWrites()
             || ErasureCodedChunks.holders(state, chunk.get()).stream()
-                .noneMatch(node -> up(state, node))
+                .noneMatch(node -> isUp(state, node))
         ? Optional.of(new Fetch(chunk.get(), group.get(), replace, sources, rebuild))
         : Optional.empty();
   }
 
   private static Optional<Rebuild> rebuild(StateReader state, Chunk shard) {
-    Optional<Chunk> whole = shard.partOf().flatMap(of -> state.get(Chunk.key(of)));
-    if (whole.isEmpty()) {
+    Optional<Chunk> parent = shard.partOf().flatMap(parentId -> state.get(Chunk.key(parentId)));
+    if (parent.isEmpty()) {
       return Optional.empty();
     }
-    Chunk.Coded coded = whole.get().coded().orElseThrow();
-    List<Fragment> others =
-        ErasureCodedChunks.shards(state, whole.get()).stream()
+    Chunk.ShardSet coded = parent.get().shardSet().orElseThrow();
+    List<Shard> others =
+        ErasureCodedChunks.shards(state, parent.get()).stream()
             .filter(other -> !other.id().equals(shard.id()))
-            .flatMap(other -> readable(state, other).stream())
+            .flatMap(other -> locateShard(state, other).stream())
             .toList();
-    return others.size() < coded.coding().data()
+    return others.size() < coded.scheme().data()
         ? Optional.empty()
         : Optional.of(new Rebuild(coded, others));
   }
 
   /// Returns the live nodes that may store the shard, best first, or empty if there are none.
-  private static Optional<Fragment> readable(StateReader state, Chunk shard) {
+  private static Optional<Shard> locateShard(StateReader state, Chunk shard) {
     PlacementGroup group = state.get(PlacementGroup.key(shard.pg())).orElseThrow();
     List<Integer> holders =
-        sources(state, new MissingReplica(NOBODY, shard.pg(), shard.id()), group).stream()
-            .filter(node -> up(state, node))
+        sources(state, new MissingReplica(NO_NODE, shard.pg(), shard.id()), group).stream()
+            .filter(node -> isUp(state, node))
             .toList();
-    return holders.isEmpty() ? Optional.empty() : Optional.of(new Fragment(shard, group, holders));
+    return holders.isEmpty() ? Optional.empty() : Optional.of(new Shard(shard, group, holders));
   }
 
   /// Returns the members that may store the chunk. Prefers live nodes, then nodes at the target's
@@ -290,37 +299,37 @@ public final class NodeTasks {
                             member.node(), missingReplica.pg(), missingReplica.chunk()))
                     .isEmpty())
         .sorted(
-            Comparator.<Member, Boolean>comparing(member -> !up(state, member.node()))
+            Comparator.<Member, Boolean>comparing(member -> !isUp(state, member.node()))
                 .thenComparing(
                     member ->
                         !site(state, member.node()).equals(site(state, missingReplica.node())))
-                .thenComparing(member -> member.state() == State.FILLING)
+                .thenComparing(member -> member.state() == State.BACKFILLING)
                 .thenComparing(Member::state)
-                .thenComparingLong(member -> turn(missingReplica, group, member)))
+                .thenComparingLong(member -> rotation(missingReplica, group, member)))
         .map(Member::node)
         .toList();
   }
 
-  private static long turn(MissingReplica missingReplica, PlacementGroup group, Member member) {
+  private static long rotation(MissingReplica missingReplica, PlacementGroup group, Member member) {
     int members = group.members().size();
     return Math.floorMod(missingReplica.chunk().low() + group.members().indexOf(member), members);
   }
 
   private static Optional<String> site(StateReader state, int node) {
-    return state.get(Node.key(node)).map(found -> found.place().site());
+    return state.get(Node.key(node)).map(found -> found.location().site());
   }
 
-  private static boolean up(StateReader state, int node) {
+  private static boolean isUp(StateReader state, int node) {
     return state.get(Node.key(node)).filter(Node::up).isPresent();
   }
 
   /// Returns the page after the cursor, wrapping around at the end.
-  private static <R extends Row> List<R> round(
-      StateReader state, RowRange<R> range, Optional<RowKey<R>> seen) {
-    if (seen.isPresent()) {
-      List<R> rest = state.scan(range.after(seen.get()), MAX_ROWS);
-      if (!rest.isEmpty()) {
-        return rest;
+  private static <R extends Row> List<R> nextPage(
+      StateReader state, RowRange<R> range, Optional<RowKey<R>> cursor) {
+    if (cursor.isPresent()) {
+      List<R> page = state.scan(range.after(cursor.get()), MAX_ROWS);
+      if (!page.isEmpty()) {
+        return page;
       }
     }
     return state.scan(range, MAX_ROWS);

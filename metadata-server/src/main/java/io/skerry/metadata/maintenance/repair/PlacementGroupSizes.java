@@ -14,70 +14,70 @@ import java.util.Optional;
 /// Estimates the size of each placement group in bytes by summing the chunk rows of all local data
 /// groups, on demand and in bounded steps.
 public final class PlacementGroupSizes {
-  private static final int PAGE = 8_192;
-  private static final int PAGES = 4;
+  private static final int PAGE_SIZE = 8_192;
+  private static final int PAGES_PER_STEP = 4;
 
   /// Minimum time for which a result is cached. The TTL is also at least ten times the scan
   /// duration.
-  private static final long GOOD_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long MIN_TTL_NANOS = Duration.ofSeconds(10).toNanos();
 
-  private static final int GOOD_TIMES = 10;
+  private static final int TTL_FACTOR = 10;
 
   private final LocalGroups groups;
-  private Map<Integer, Long> counting = new HashMap<>();
-  private Optional<Map<Integer, Long>> counted = Optional.empty();
-  private RowRange<Chunk> rest = Chunk.all();
-  private int replica;
-  private long beganNanos;
-  private long endedNanos;
+  private Map<Integer, Long> partial = new HashMap<>();
+  private Optional<Map<Integer, Long>> result = Optional.empty();
+  private RowRange<Chunk> unscanned = Chunk.all();
+  private int groupIndex;
+  private long scanStartNanos;
+  private long scanEndNanos;
 
   public PlacementGroupSizes(LocalGroups groups) {
     this.groups = groups;
   }
 
   /// Discards the result and any partial scan.
-  public void forget() {
-    counted = Optional.empty();
-    begin();
+  public void reset() {
+    result = Optional.empty();
+    startScan();
   }
 
-  private void begin() {
-    counting = new HashMap<>();
-    rest = Chunk.all();
-    replica = 0;
-    beganNanos = System.nanoTime();
+  private void startScan() {
+    partial = new HashMap<>();
+    unscanned = Chunk.all();
+    groupIndex = 0;
+    scanStartNanos = System.nanoTime();
   }
 
   /// Returns the cached sizes if they are fresh. Otherwise continues the scan and returns empty
   /// until it completes.
   public Optional<Map<Integer, Long>> step() {
-    if (counted.isPresent()) {
-      long good = Math.max(GOOD_NANOS, GOOD_TIMES * (endedNanos - beganNanos));
-      if (System.nanoTime() - endedNanos < good) {
-        return counted;
+    if (result.isPresent()) {
+      long ttlNanos = Math.max(MIN_TTL_NANOS, TTL_FACTOR * (scanEndNanos - scanStartNanos));
+      if (System.nanoTime() - scanEndNanos < ttlNanos) {
+        return result;
       }
-      forget();
+      reset();
     }
     List<GroupReplica> data = groups.data();
-    for (int page = 0; page < PAGES && replica < data.size(); page++) {
-      count(data.get(replica));
+    for (int page = 0; page < PAGES_PER_STEP && groupIndex < data.size(); page++) {
+      scanPage(data.get(groupIndex));
     }
-    if (replica == data.size()) {
-      endedNanos = System.nanoTime();
-      counted = Optional.of(counting);
+    if (groupIndex == data.size()) {
+      scanEndNanos = System.nanoTime();
+      result = Optional.of(partial);
     }
-    return counted;
+    return result;
   }
 
-  private void count(GroupReplica of) {
-    try (View view = of.appliedView()) {
-      List<Chunk> page = view.scan(rest, PAGE);
-      page.forEach(chunk -> counting.merge(chunk.pg(), (long) chunk.length(), Long::sum));
-      if (page.size() < PAGE) {
-        replica++;
-        rest = Chunk.all();
+  private void scanPage(GroupReplica group) {
+    try (View view = group.appliedView()) {
+      List<Chunk> page = view.scan(unscanned, PAGE_SIZE);
+      page.forEach(chunk -> partial.merge(chunk.pg(), (long) chunk.length(), Long::sum));
+      if (page.size() < PAGE_SIZE) {
+        groupIndex++;
+        unscanned = Chunk.all();
       } else {
-        rest = rest.after(page.get(page.size() - 1).key());
+        unscanned = unscanned.after(page.get(page.size() - 1).key());
       }
     }
   }

@@ -21,74 +21,81 @@ public final class RebalanceMonitor {
 
   /// Minimum delay between plans. The delay is also at least 100 times the duration of the last
   /// plan.
-  private static final long PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final long MIN_DELAY_NANOS = Duration.ofSeconds(2).toNanos();
 
-  private static final int PAUSE_TIMES = 100;
+  private static final int DELAY_FACTOR = 100;
 
   private final LocalGroups groups;
-  private final HeartbeatTracker ledger;
+  private final HeartbeatTracker heartbeats;
   private final RebalancePlanner.Rule rule;
   private final PlacementGroupSizes sizes;
   private long plannedAtNanos = System.nanoTime();
-  private long pauseNanos;
+  private long delayNanos;
 
-  public RebalanceMonitor(LocalGroups groups, HeartbeatTracker ledger, RebalancePlanner.Rule rule) {
+  public RebalanceMonitor(
+      LocalGroups groups, HeartbeatTracker heartbeats, RebalancePlanner.Rule rule) {
     this.groups = groups;
-    this.ledger = ledger;
+    this.heartbeats = heartbeats;
     this.rule = rule;
     this.sizes = new PlacementGroupSizes(groups);
   }
 
   /// Returns the next moves; empty if the nodes are balanced or a repair is pending.
-  List<PlacementGroup> plan(RootGroupSnapshot rows) {
-    List<Node> nodes = rows.nodes().stream().map(this::asHeard).toList();
-    if (!RebalancePlanner.due(nodes, rows.placementGroups(), rule)
-        || !RebalancePlanner.whole(nodes, rows.placementGroups(), ledger::out)) {
-      sizes.forget();
+  List<PlacementGroup> plan(RootGroupSnapshot snapshot) {
+    List<Node> nodes = snapshot.nodes().stream().map(this::withReportedSpace).toList();
+    if (!RebalancePlanner.isDue(nodes, snapshot.placementGroups(), rule)
+        || !RebalancePlanner.isHealthy(nodes, snapshot.placementGroups(), heartbeats::isOut)) {
+      sizes.reset();
       return List.of();
     }
-    if (System.nanoTime() - plannedAtNanos < pauseNanos) {
+    if (System.nanoTime() - plannedAtNanos < delayNanos) {
       return List.of();
     }
     Optional<Map<Integer, Long>> bytes = sizes.step();
     if (bytes.isEmpty()) {
       return List.of();
     }
-    long beganNanos = System.nanoTime();
-    RebalancePlanner.Sight sight =
-        new RebalancePlanner.Sight(
-            ledger::out, group -> bytes.get().getOrDefault(group, 0L), this::owing);
-    List<PlacementGroup> moves = RebalancePlanner.plan(nodes, rows.placementGroups(), rule, sight);
+    long startNanos = System.nanoTime();
+    RebalancePlanner.Inputs inputs =
+        new RebalancePlanner.Inputs(
+            heartbeats::isOut,
+            group -> bytes.get().getOrDefault(group, 0L),
+            this::membersWithMissingReplicas);
+    List<PlacementGroup> moves =
+        RebalancePlanner.plan(nodes, snapshot.placementGroups(), rule, inputs);
     plannedAtNanos = System.nanoTime();
-    pauseNanos = Math.max(PAUSE_NANOS, PAUSE_TIMES * (plannedAtNanos - beganNanos));
-    moves.forEach(group -> log(rows, group));
+    delayNanos = Math.max(MIN_DELAY_NANOS, DELAY_FACTOR * (plannedAtNanos - startNanos));
+    moves.forEach(group -> log(snapshot, group));
     return moves;
   }
 
   /// Substitutes the exact usage from the last heartbeat for the approximate usage in the node's
   /// row.
-  private Node asHeard(Node node) {
-    return node.withState(node.up(), node.address(), ledger.space(node.id()).orElse(node.space()));
+  private Node withReportedSpace(Node node) {
+    return node.withState(
+        node.up(), node.address(), heartbeats.space(node.id()).orElse(node.space()));
   }
 
-  private List<Integer> owing(PlacementGroup group) {
+  private List<Integer> membersWithMissingReplicas(PlacementGroup group) {
     return RepairState.of(
         groups.data(),
-        facts ->
-            group.full().stream().filter(node -> facts.owed(node, group.id(), 1) > 0).toList());
+        repairState ->
+            group.fullNodes().stream()
+                .filter(node -> repairState.countMissing(node, group.id(), 1) > 0)
+                .toList());
   }
 
-  private static void log(RootGroupSnapshot rows, PlacementGroup group) {
+  private static void log(RootGroupSnapshot snapshot, PlacementGroup group) {
     LOG.atInfo()
         .addKeyValue("pg", group.id())
-        .addKeyValue("from", names(rows, group, State.MOVING))
-        .addKeyValue("to", names(rows, group, State.FILLING))
+        .addKeyValue("from", names(snapshot, group, State.MOVING))
+        .addKeyValue("to", names(snapshot, group, State.BACKFILLING))
         .log("rebalancing placement group");
   }
 
-  private static List<String> names(RootGroupSnapshot rows, PlacementGroup group, State state) {
+  private static List<String> names(RootGroupSnapshot snapshot, PlacementGroup group, State state) {
     return group.in(state).stream()
-        .flatMap(node -> rows.node(node).stream())
+        .flatMap(node -> snapshot.node(node).stream())
         .map(Node::name)
         .toList();
   }

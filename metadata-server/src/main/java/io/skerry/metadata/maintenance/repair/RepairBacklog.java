@@ -20,83 +20,87 @@ import java.util.function.IntPredicate;
 /// from samples.
 public final class RepairBacklog {
   /// Number of partitions of the ID space, and (below) rows sampled from each.
-  private static final int PARTS = 128;
+  private static final int PARTITIONS = 128;
 
-  private static final int ROWS = 64;
+  private static final int SAMPLE_ROWS = 64;
 
   /// Each incarnation has its own partitions.
-  private static final int MAX_PARTS = 4 * PARTS;
+  private static final int MAX_PARTITIONS = 4 * PARTITIONS;
 
   /// Exceeds the number of rows that sweeps ever create for one member.
   private static final int MAX_MISSING_REPLICAS = 100_000;
 
-  private final Map<Integer, PlacementGroup> lacking = new TreeMap<>();
-  private final IntPredicate sound;
+  private final Map<Integer, PlacementGroup> degraded = new TreeMap<>();
+  private final IntPredicate inService;
 
   /// @param inService whether a node is neither out nor draining
-  public RepairBacklog(List<PlacementGroup> groups, IntPredicate sound) {
-    this.sound = sound;
+  public RepairBacklog(List<PlacementGroup> groups, IntPredicate inService) {
+    this.inService = inService;
     groups.stream()
-        .filter(group -> group.complete().stream().filter(sound::test).count() < group.replicas())
-        .forEach(group -> lacking.put(group.id(), group));
+        .filter(
+            group ->
+                group.completeNodes().stream().filter(inService::test).count() < group.replicas())
+        .forEach(group -> degraded.put(group.id(), group));
   }
 
   /// Returns whether any degraded placement group is backfilling.
-  public boolean filling() {
-    return lacking.values().stream().anyMatch(group -> !group.in(State.FILLING).isEmpty());
+  public boolean isBackfilling() {
+    return degraded.values().stream().anyMatch(group -> !group.in(State.BACKFILLING).isEmpty());
   }
 
-  public long replicas(RepairState facts) {
-    long replicas = Math.round(facts.groups().stream().mapToDouble(this::unlisted).sum());
-    for (PlacementGroup group : lacking.values()) {
-      for (int node : group.in(State.FILLING)) {
-        replicas += facts.owed(node, group.id(), MAX_MISSING_REPLICAS);
+  public long estimateReplicas(RepairState repairState) {
+    long replicas = Math.round(repairState.groups().stream().mapToDouble(this::unscheduled).sum());
+    for (PlacementGroup group : degraded.values()) {
+      for (int node : group.in(State.BACKFILLING)) {
+        replicas += repairState.countMissing(node, group.id(), MAX_MISSING_REPLICAS);
       }
     }
     return replicas;
   }
 
-  private double unlisted(StateReader state) {
-    long last = state.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::last).orElse(0L);
-    long width = last / PARTS + 1;
+  private double unscheduled(StateReader state) {
+    long last = state.get(Counter.key(Counter.Kind.CHUNK, 0)).map(Counter::value).orElse(0L);
+    long width = last / PARTITIONS + 1;
     double replicas = 0;
-    RowRange<Chunk> rest = Chunk.all();
-    for (int part = 0; part < MAX_PARTS; part++) {
-      List<Chunk> page = state.scan(rest, ROWS);
+    RowRange<Chunk> unscanned = Chunk.all();
+    for (int part = 0; part < MAX_PARTITIONS; part++) {
+      List<Chunk> page = state.scan(unscanned, SAMPLE_ROWS);
       if (page.isEmpty()) {
         break;
       }
       ChunkId first = page.getFirst().id();
       ChunkId end = new ChunkId(first.high(), first.low() + width);
       List<Chunk> sample = page.stream().filter(row -> row.id().compareTo(end) < 0).toList();
-      double seen = sample.getLast().id().low() - first.low() + 1.0;
-      double weight = sample.size() < ROWS ? 1 : width / seen;
-      replicas += weight * sample.stream().mapToInt(chunk -> unlisted(state, chunk)).sum();
-      rest = Chunk.from(end);
+      double sampledIds = sample.getLast().id().low() - first.low() + 1.0;
+      double weight = sample.size() < SAMPLE_ROWS ? 1 : width / sampledIds;
+      replicas += weight * sample.stream().mapToInt(chunk -> unscheduled(state, chunk)).sum();
+      unscanned = Chunk.from(end);
     }
     return replicas;
   }
 
   /// Counts the chunk's replicas that have no missing-replica row yet, for both backfilling and
   /// unassigned members.
-  private int unlisted(StateReader state, Chunk chunk) {
-    PlacementGroup group = lacking.get(chunk.pg());
+  private int unscheduled(StateReader state, Chunk chunk) {
+    PlacementGroup group = degraded.get(chunk.pg());
     if (group == null) {
       return 0;
     }
     int replicas = group.replicas();
     for (Member member : group.members()) {
-      boolean has =
-          member.state() == State.FILLING ? listed(state, chunk, member) : member.writes();
-      replicas -= has && sound.test(member.node()) ? 1 : 0;
+      boolean covered =
+          member.state() == State.BACKFILLING
+              ? isScheduled(state, chunk, member)
+              : member.acceptsWrites();
+      replicas -= covered && inService.test(member.node()) ? 1 : 0;
     }
     return Math.max(0, replicas);
   }
 
-  private static boolean listed(StateReader state, Chunk chunk, Member member) {
+  private static boolean isScheduled(StateReader state, Chunk chunk, Member member) {
     Optional<Sweep> sweep =
-        state.get(Sweep.key(chunk.pg(), member.node())).filter(it -> it.isOf(member));
+        state.get(Sweep.key(chunk.pg(), member.node())).filter(it -> it.appliesTo(member));
     return chunk.epoch() >= member.since()
-        || sweep.filter(it -> it.done() || it.behind().compareTo(chunk.id()) >= 0).isPresent();
+        || sweep.filter(it -> it.done() || it.cursor().compareTo(chunk.id()) >= 0).isPresent();
   }
 }

@@ -29,124 +29,131 @@ public final class RepairMonitor {
   private static final Duration MIN_SETTLE = Duration.ofSeconds(60);
 
   /// Maximum time for which a writer can block a leaving member.
-  private static final Duration MAX_AWAITED = Duration.ofDays(1);
+  private static final Duration MAX_WRITER_WAIT = Duration.ofDays(1);
 
   /// How long a node counts as recently returned after an outage.
-  private static final Duration BACK = Duration.ofMinutes(10);
+  private static final Duration RECENTLY_DOWN_WINDOW = Duration.ofMinutes(10);
 
   private final LocalGroups groups;
-  private final RootGroupCache directory;
-  private final HeartbeatTracker ledger;
-  private final RebalanceMonitor balance;
-  private final Map<Integer, Seen> seen = new HashMap<>();
+  private final RootGroupCache rootCache;
+  private final HeartbeatTracker heartbeats;
+  private final RebalanceMonitor rebalancer;
+  private final Map<Integer, ObservedEpoch> observedEpochs = new HashMap<>();
 
   /// When each node was last observed down.
   private final Map<Integer, Long> downAtNanos = new HashMap<>();
 
   /// A placement group's epoch and the time at which this leader first observed it.
-  private record Seen(int epoch, long atNanos) {}
+  private record ObservedEpoch(int epoch, long atNanos) {}
 
   public RepairMonitor(
       LocalGroups groups,
-      RootGroupCache directory,
-      HeartbeatTracker ledger,
-      RebalanceMonitor balance) {
+      RootGroupCache rootCache,
+      HeartbeatTracker heartbeats,
+      RebalanceMonitor rebalancer) {
     this.groups = groups;
-    this.directory = directory;
-    this.ledger = ledger;
-    this.balance = balance;
+    this.rootCache = rootCache;
+    this.heartbeats = heartbeats;
+    this.rebalancer = rebalancer;
   }
 
   /// Proposes the next membership changes, if any.
   public void repair() throws InterruptedException, ExecutionException, TimeoutException {
-    if (!groups.root().leading() || ledger.term() != groups.root().term()) {
-      seen.clear();
+    if (!groups.root().isLeader() || heartbeats.term() != groups.root().term()) {
+      observedEpochs.clear();
       downAtNanos.clear();
       return;
     }
-    RootGroupSnapshot rows = directory.current();
-    note(rows.placementGroups());
-    noteDown(rows.nodes());
+    RootGroupSnapshot snapshot = rootCache.current();
+    recordEpochs(snapshot.placementGroups());
+    recordDownNodes(snapshot.nodes());
     List<PlacementGroup> repairs =
-        directory.paused(Job.REPAIR)
-                || RepairPlanner.atRest(rows.nodes(), rows.placementGroups(), ledger::out)
+        rootCache.isPaused(Job.REPAIR)
+                || RepairPlanner.isStable(
+                    snapshot.nodes(), snapshot.placementGroups(), heartbeats::isOut)
             ? List.of()
-            : repairs(rows);
-    List<PlacementGroup> changed = repairs.isEmpty() ? moves(rows) : repairs;
+            : planRepairs(snapshot);
+    List<PlacementGroup> changed = repairs.isEmpty() ? planMoves(snapshot) : repairs;
     if (!changed.isEmpty()) {
-      int done =
+      int applied =
           ServiceCommands.submit(groups.root(), new ChangePlacementGroups(changed)).ids().size();
       LOG.atInfo()
-          .addKeyValue("changed", done)
+          .addKeyValue("changed", applied)
           .addKeyValue("first", changed.get(0))
           .log("placement groups changed");
     }
   }
 
-  private List<PlacementGroup> moves(RootGroupSnapshot rows) {
+  private List<PlacementGroup> planMoves(RootGroupSnapshot snapshot) {
     // Moves are copied by the repair job, so they would stall while it is paused.
-    boolean paused = directory.paused(Job.BALANCE) || directory.paused(Job.REPAIR);
-    return paused ? List.of() : balance.plan(rows);
+    boolean paused = rootCache.isPaused(Job.REBALANCE) || rootCache.isPaused(Job.REPAIR);
+    return paused ? List.of() : rebalancer.plan(snapshot);
   }
 
-  private List<PlacementGroup> repairs(RootGroupSnapshot rows) {
+  private List<PlacementGroup> planRepairs(RootGroupSnapshot snapshot) {
     List<PlacementGroup> returned =
-        RepairState.of(groups.data(), facts -> ReturnedNodes.plan(rows, facts.groups()));
+        RepairState.of(
+            groups.data(), repairState -> ReturnedNodes.plan(snapshot, repairState.groups()));
     if (!returned.isEmpty()) {
       return returned;
     }
     List<PlacementGroup> spread =
-        SpreadPlanner.takeBack(rows.nodes(), rows.placementGroups(), downAtNanos::containsKey);
+        SpreadPlanner.reinstate(
+            snapshot.nodes(), snapshot.placementGroups(), downAtNanos::containsKey);
     if (!spread.isEmpty()) {
       return spread;
     }
     return RepairState.of(
         groups.data(),
-        facts -> RepairPlanner.plan(rows.nodes(), rows.placementGroups(), sight(facts)));
+        repairState ->
+            RepairPlanner.plan(
+                snapshot.nodes(), snapshot.placementGroups(), plannerInputs(repairState)));
   }
 
-  private RepairPlanner.Sight sight(RepairState facts) {
-    AwaitedWriters writers = new AwaitedWriters(facts);
-    return new RepairPlanner.Sight(
-        ledger::out,
-        facts::finished,
-        group -> settled(group, facts),
-        group -> awaited(group, unchangedFor(group), writers));
+  private RepairPlanner.Inputs plannerInputs(RepairState repairState) {
+    AwaitedWriters writers = new AwaitedWriters(repairState);
+    return new RepairPlanner.Inputs(
+        heartbeats::isOut,
+        repairState::isFinished,
+        group -> isSettled(group, repairState),
+        group -> isBlockedByWriters(group, unchangedFor(group), writers));
   }
 
   /// Returns whether the group's leaving members must still wait for writers.
-  public static boolean awaited(PlacementGroup group, Duration unchanged, AwaitedWriters writers) {
-    return unchanged.compareTo(MAX_AWAITED) < 0 && writers.need(group);
+  public static boolean isBlockedByWriters(
+      PlacementGroup group, Duration unchanged, AwaitedWriters writers) {
+    return unchanged.compareTo(MAX_WRITER_WAIT) < 0 && writers.needsLeavingMembers(group);
   }
 
-  private void noteDown(List<Node> nodes) {
+  private void recordDownNodes(List<Node> nodes) {
     long now = System.nanoTime();
-    downAtNanos.values().removeIf(at -> now - at > BACK.toNanos());
+    downAtNanos.values().removeIf(at -> now - at > RECENTLY_DOWN_WINDOW.toNanos());
     nodes.stream().filter(node -> !node.up()).forEach(node -> downAtNanos.put(node.id(), now));
   }
 
-  private void note(List<PlacementGroup> now) {
-    for (PlacementGroup group : now) {
-      Seen known = seen.get(group.id());
-      if (known == null || known.epoch() != group.epoch()) {
-        seen.put(group.id(), new Seen(group.epoch(), System.nanoTime()));
+  private void recordEpochs(List<PlacementGroup> current) {
+    for (PlacementGroup group : current) {
+      ObservedEpoch observed = observedEpochs.get(group.id());
+      if (observed == null || observed.epoch() != group.epoch()) {
+        observedEpochs.put(group.id(), new ObservedEpoch(group.epoch(), System.nanoTime()));
       }
     }
   }
 
   /// Returns whether writes from before the last membership change are finished: no allocation from
   /// an earlier epoch remains, or the node-out timeout has elapsed.
-  private boolean settled(PlacementGroup group, RepairState facts) {
-    Duration same = unchangedFor(group);
-    Duration out = ledger.nodeOut();
-    Duration settle = out.compareTo(MIN_SETTLE) < 0 ? out : MIN_SETTLE;
-    return same.compareTo(settle) >= 0 && (same.compareTo(out) >= 0 || !facts.writtenBefore(group));
+  private boolean isSettled(PlacementGroup group, RepairState repairState) {
+    Duration unchanged = unchangedFor(group);
+    Duration outTimeout = heartbeats.nodeOutTimeout();
+    Duration settle = outTimeout.compareTo(MIN_SETTLE) < 0 ? outTimeout : MIN_SETTLE;
+    return unchanged.compareTo(settle) >= 0
+        && (unchanged.compareTo(outTimeout) >= 0 || !repairState.hasOlderAllocations(group));
   }
 
   private Duration unchangedFor(PlacementGroup group) {
-    Seen known = seen.get(group.id());
-    return known == null || known.epoch() != group.epoch()
+    ObservedEpoch observed = observedEpochs.get(group.id());
+    return observed == null || observed.epoch() != group.epoch()
         ? Duration.ZERO
-        : Duration.ofNanos(System.nanoTime() - known.atNanos());
+        : Duration.ofNanos(System.nanoTime() - observed.atNanos());
   }
 }

@@ -11,46 +11,47 @@ public final class RepairProgress {
   /// The backlog is sampled, so smaller progress may be noise and yields no time estimate.
   private static final long NOISE_PERCENT = 5;
 
-  private long left;
+  private long remaining;
   private long peak;
   private long peakNanos;
-  private long notedNanos;
-  private boolean resting;
+  private long updatedNanos;
+  private boolean idle;
 
-  public synchronized void note(long replicas, long nowNanos) {
-    if (left == 0 || replicas > peak) {
+  public synchronized void update(long replicas, long nowNanos) {
+    if (remaining == 0 || replicas > peak) {
       peak = replicas;
       peakNanos = nowNanos;
     }
-    left = replicas;
-    notedNanos = nowNanos;
-    resting = false;
+    remaining = replicas;
+    updatedNanos = nowNanos;
+    idle = false;
   }
 
   /// Records that no member is backfilling. Progress resets only on the second consecutive call,
   /// because the first may fall between two batches.
-  public synchronized void rest() {
-    left = resting ? 0 : left;
-    resting = true;
+  public synchronized void markIdle() {
+    remaining = idle ? 0 : remaining;
+    idle = true;
   }
 
   /// Returns a progress line, or empty if no repair is running.
-  public synchronized Optional<String> words() {
-    if (resting || left == 0) {
+  public synchronized Optional<String> describe() {
+    if (idle || remaining == 0) {
       return Optional.empty();
     }
-    long made = peak - left;
-    long percent = 100 * made / peak;
-    String line = "repair: %d%% done, about %d replicas remaining".formatted(percent, left);
+    long copied = peak - remaining;
+    long percent = 100 * copied / peak;
+    String line = "repair: %d%% done, about %d replicas remaining".formatted(percent, remaining);
     if (percent < NOISE_PERCENT) {
       return Optional.of(line);
     }
     long minutes =
-        Duration.ofNanos(notedNanos - peakNanos).multipliedBy(left).dividedBy(made).toMinutes() + 1;
+        Duration.ofNanos(updatedNanos - peakNanos)
+                .multipliedBy(remaining)
+                .dividedBy(copied)
+                .toMinutes()
+            + 1;
     return Optional.of(
-        line
-            + ", ETA about "
-            + (minutes < MAX_MINUTES ? minutes + " min" : minutes / 60 + " h")
-            );
+        line + ", ETA about " + (minutes < MAX_MINUTES ? minutes + " min" : minutes / 60 + " h"));
   }
 }

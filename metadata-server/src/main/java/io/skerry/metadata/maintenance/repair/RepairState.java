@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 /// result stays valid as long as the member is unchanged, so a lagging replica can only delay a
 /// decision.
 public final class RepairState {
-  private static final int PAGE = 4_096;
+  private static final int PAGE_SIZE = 4_096;
 
   /// Number of new chunks, per data group, that a member may be missing and still become a full
   /// member.
@@ -45,16 +45,16 @@ public final class RepairState {
 
   /// A query across all data groups.
   @FunctionalInterface
-  public interface Question<R> {
-    R answer(RepairState facts);
+  public interface Query<R> {
+    R apply(RepairState repairState);
   }
 
   /// Runs a query against the applied state of the replicas.
-  public static <R> R of(List<GroupReplica> replicas, Question<R> question) {
+  public static <R> R of(List<GroupReplica> replicas, Query<R> query) {
     List<View> views = new ArrayList<>();
     try {
       replicas.forEach(replica -> views.add(replica.appliedView()));
-      return question.answer(new RepairState(views));
+      return query.apply(new RepairState(views));
     } finally {
       views.forEach(View::close);
     }
@@ -65,45 +65,46 @@ public final class RepairState {
   }
 
   /// Returns whether every data group has completed the sweep for this member.
-  public boolean swept(PlacementGroup group, Member member) {
+  public boolean isSwept(PlacementGroup group, Member member) {
     return groups.stream()
         .allMatch(
             state ->
                 state
                     .get(Sweep.key(group.id(), member.node()))
-                    .filter(sweep -> sweep.isOf(member) && sweep.done())
+                    .filter(sweep -> sweep.appliesTo(member) && sweep.done())
                     .isPresent());
   }
 
   /// Returns whether a backfilling member has caught up, or a surplus member has nothing left to
   /// delete.
-  public boolean finished(PlacementGroup group, Member member) {
-    if (!swept(group, member)) {
+  public boolean isFinished(PlacementGroup group, Member member) {
+    if (!isSwept(group, member)) {
       return false;
     }
-    return member.state() == State.FILLING
-        ? groups.stream().allMatch(state -> caughtUp(state, group, member))
-        : groups.stream().noneMatch(state -> deleting(state, member.node(), group.id()));
+    return member.state() == State.BACKFILLING
+        ? groups.stream().allMatch(state -> isCaughtUp(state, group, member))
+        : groups.stream().noneMatch(state -> hasPendingDeletes(state, member.node(), group.id()));
   }
 
   /// Returns whether the member is missing at most a few chunks, all committed after it joined. A
-  /// slow member that writers do not wait for always misses some, even as a full member (ADR 0128).
-  private static boolean caughtUp(StateReader state, PlacementGroup group, Member member) {
+  /// slow member that writers do not wait for always misses some, even as a full member (ADR 0017).
+  private static boolean isCaughtUp(StateReader state, PlacementGroup group, Member member) {
     List<MissingReplica> missingReplicas =
         state.scan(MissingReplica.of(member.node(), group.id()), MAX_MISSED + 1);
     // Without a full member, the leaving member may be the only source of those chunks for readers.
-    boolean excused =
-        !group.full().isEmpty()
+    boolean lagAllowed =
+        !group.fullNodes().isEmpty()
             && state
                 .get(Node.key(member.node()))
-                .filter(it -> it.up() && !it.space().full())
+                .filter(it -> it.up() && !it.space().isFull())
                 .isPresent();
-    return missingReplicas.size() <= (excused ? MAX_MISSED : 0)
+    return missingReplicas.size() <= (lagAllowed ? MAX_MISSED : 0)
         && missingReplicas.stream()
-            .allMatch(missingReplica -> missed(state, missingReplica, member));
+            .allMatch(missingReplica -> isMissedWrite(state, missingReplica, member));
   }
 
-  private static boolean missed(StateReader state, MissingReplica missingReplica, Member member) {
+  private static boolean isMissedWrite(
+      StateReader state, MissingReplica missingReplica, Member member) {
     return !missingReplica.replace()
         && state
             .get(Chunk.key(missingReplica.chunk()))
@@ -112,13 +113,13 @@ public final class RepairState {
   }
 
   /// Returns whether the node has pending deletions in the placement group.
-  private static boolean deleting(StateReader state, int node, int pg) {
+  private static boolean hasPendingDeletes(StateReader state, int node, int pg) {
     return rows(state, Garbage.all(), Garbage::key)
         .anyMatch(row -> row.pg() == pg && row.nodes().contains(node));
   }
 
   /// Returns whether every data group has imported this exact version of the placement group.
-  public boolean adopted(PlacementGroup group) {
+  public boolean isImported(PlacementGroup group) {
     return groups.stream().allMatch(state -> state.get(group.key()).equals(Optional.of(group)));
   }
 
@@ -131,37 +132,38 @@ public final class RepairState {
   }
 
   /// Returns whether a chunk allocated in an earlier epoch of the group may still be committed.
-  public boolean writtenBefore(PlacementGroup group) {
-    return groups.stream().anyMatch(state -> writtenBefore(state, group));
+  public boolean hasOlderAllocations(PlacementGroup group) {
+    return groups.stream().anyMatch(state -> hasOlderAllocations(state, group));
   }
 
-  private static boolean writtenBefore(StateReader state, PlacementGroup group) {
+  private static boolean hasOlderAllocations(StateReader state, PlacementGroup group) {
     return rows(state, Allocation.all(), Allocation::key)
         .anyMatch(row -> row.pg() == group.id() && row.epoch() < group.epoch());
   }
 
   /// Counts the node's missing replicas in a placement group, up to `limit` per data group.
-  public long owed(int node, int pg, int limit) {
+  public long countMissing(int node, int pg, int limit) {
     return groups.stream()
         .mapToLong(state -> state.scan(MissingReplica.of(node, pg), limit).size())
         .sum();
   }
 
   /// Returns whether the group has full members and some chunk is missing on all of them.
-  boolean owedByAllFull(PlacementGroup group) {
-    List<Integer> full = group.full();
+  boolean hasChunkMissingOnAllFull(PlacementGroup group) {
+    List<Integer> full = group.fullNodes();
     return !full.isEmpty()
-        && full.stream().allMatch(node -> owed(node, group.id(), 1) > 0)
+        && full.stream().allMatch(node -> countMissing(node, group.id(), 1) > 0)
         && groups.stream()
-            .anyMatch(state -> owedByAll(state, group.id(), full).findAny().isPresent());
+            .anyMatch(state -> missingOnAll(state, group.id(), full).findAny().isPresent());
   }
 
   /// Returns whether a full member other than `node` may be missing chunks, according to
   /// anti-entropy.
-  public boolean differingBeside(int node, List<PlacementGroup> of) {
-    return of.stream()
+  public boolean hasInconsistentPeer(int node, List<PlacementGroup> placementGroups) {
+    return placementGroups.stream()
         .anyMatch(
-            group -> group.full().stream().anyMatch(it -> it != node && differs(group.id(), it)));
+            group ->
+                group.fullNodes().stream().anyMatch(it -> it != node && differs(group.id(), it)));
   }
 
   private boolean differs(int pg, int node) {
@@ -169,23 +171,24 @@ public final class RepairState {
   }
 
   /// Returns the missing replicas of the other members that should hold all chunks of these groups.
-  public List<MissingReplica> owedBeside(int node, List<PlacementGroup> of, int limit) {
-    List<MissingReplica> owed = new ArrayList<>();
-    for (PlacementGroup group : of) {
-      for (int member : group.complete()) {
+  public List<MissingReplica> missingOnPeers(
+      int node, List<PlacementGroup> placementGroups, int limit) {
+    List<MissingReplica> missing = new ArrayList<>();
+    for (PlacementGroup group : placementGroups) {
+      for (int member : group.completeNodes()) {
         for (StateReader state : groups) {
-          int left = limit - owed.size();
-          if (member != node && left > 0) {
-            owed.addAll(state.scan(MissingReplica.of(member, group.id()), left));
+          int remaining = limit - missing.size();
+          if (member != node && remaining > 0) {
+            missing.addAll(state.scan(MissingReplica.of(member, group.id()), remaining));
           }
         }
       }
     }
-    return owed;
+    return missing;
   }
 
   /// Filters the list down to the replicas that are still missing.
-  public List<MissingReplica> stillOwed(List<MissingReplica> missingReplicas) {
+  public List<MissingReplica> stillMissing(List<MissingReplica> missingReplicas) {
     return missingReplicas.stream()
         .filter(
             missingReplica ->
@@ -195,48 +198,49 @@ public final class RepairState {
 
   /// Returns whether the node is surplus in all its placement groups and every chunk is confirmed
   /// to exist elsewhere.
-  public boolean unneeded(int node, List<PlacementGroup> groupsOfNode) {
+  public boolean isUnneeded(int node, List<PlacementGroup> groupsOfNode) {
     return groupsOfNode.stream()
         .allMatch(
             group ->
                 group
                     .member(node)
-                    .filter(member -> member.state() != State.SURPLUS || !swept(group, member))
+                    .filter(member -> member.state() != State.SURPLUS || !isSwept(group, member))
                     .isEmpty());
   }
 
   /// Counts the chunks that would be lost with this node. If a group has another consistent full
   /// member, only that member's missing replicas are checked. Otherwise all chunk rows are scanned.
-  public long lastReplicasOn(int node, List<PlacementGroup> of) {
-    return groups.stream().mapToLong(state -> lastReplicas(state, node, of)).sum();
+  public long lastReplicasOn(int node, List<PlacementGroup> placementGroups) {
+    return groups.stream().mapToLong(state -> lastReplicas(state, node, placementGroups)).sum();
   }
 
-  private static long lastReplicas(StateReader state, int node, List<PlacementGroup> of) {
+  private static long lastReplicas(
+      StateReader state, int node, List<PlacementGroup> placementGroups) {
     long count = 0;
-    Set<Integer> unvouched = new HashSet<>();
-    for (PlacementGroup group : of) {
+    Set<Integer> withoutHealthyPeer = new HashSet<>();
+    for (PlacementGroup group : placementGroups) {
       List<Integer> others =
-          group.full().stream()
+          group.fullNodes().stream()
               .filter(
                   member ->
                       member != node
                           && !ErasureCodedChunks.mayLackChunks(state, group.id(), member))
               .toList();
       if (others.isEmpty()) {
-        unvouched.add(group.id());
+        withoutHealthyPeer.add(group.id());
       } else {
-        count += lostWith(state, node, owedByAll(state, group.id(), others));
+        count += countUnrecoverable(state, node, missingOnAll(state, group.id(), others));
       }
     }
-    if (unvouched.isEmpty()) {
+    if (withoutHealthyPeer.isEmpty()) {
       return count;
     }
-    Stream<Chunk> rest =
-        rows(state, Chunk.all(), Chunk::key).filter(it -> unvouched.contains(it.pg()));
-    return count + lostWith(state, node, rest);
+    Stream<Chunk> candidates =
+        rows(state, Chunk.all(), Chunk::key).filter(it -> withoutHealthyPeer.contains(it.pg()));
+    return count + countUnrecoverable(state, node, candidates);
   }
 
-  private static Stream<Chunk> owedByAll(StateReader state, int pg, List<Integer> nodes) {
+  private static Stream<Chunk> missingOnAll(StateReader state, int pg, List<Integer> nodes) {
     return rows(state, MissingReplica.of(nodes.getFirst(), pg), MissingReplica::key)
         .map(MissingReplica::chunk)
         .filter(
@@ -247,8 +251,10 @@ public final class RepairState {
         .filter(chunk -> chunk.pg() == pg);
   }
 
-  private static long lostWith(StateReader state, int node, Stream<Chunk> onlyThere) {
-    return onlyThere.filter(chunk -> !ErasureCodedChunks.recoverable(state, chunk, node)).count();
+  private static long countUnrecoverable(StateReader state, int node, Stream<Chunk> soleReplicas) {
+    return soleReplicas
+        .filter(chunk -> !ErasureCodedChunks.isRecoverable(state, chunk, node))
+        .count();
   }
 
   /// Streams a range, loading one page at a time.
@@ -256,10 +262,10 @@ public final class RepairState {
       StateReader state, RowRange<R> range, Function<R, RowKey<R>> key) {
     UnaryOperator<List<R>> next =
         page ->
-            page.size() < PAGE
+            page.size() < PAGE_SIZE
                 ? List.of()
-                : state.scan(range.after(key.apply(page.getLast())), PAGE);
-    return Stream.iterate(state.scan(range, PAGE), page -> !page.isEmpty(), next)
+                : state.scan(range.after(key.apply(page.getLast())), PAGE_SIZE);
+    return Stream.iterate(state.scan(range, PAGE_SIZE), page -> !page.isEmpty(), next)
         .flatMap(List::stream);
   }
 }

@@ -24,37 +24,43 @@ final class ReturnedNodes {
   /// Returns the placement groups to which such nodes are added, with their new membership.
   ///
   /// @param data one reader per data group
-  static List<PlacementGroup> plan(RootGroupSnapshot rows, List<? extends StateReader> data) {
+  static List<PlacementGroup> plan(RootGroupSnapshot snapshot, List<? extends StateReader> data) {
     boolean restored =
-        rows.cluster().filter(it -> it.older() != ClusterIdentity.Older.NONE).isPresent();
+        snapshot
+            .cluster()
+            .filter(it -> it.orphanPolicy() != ClusterIdentity.OrphanPolicy.NONE)
+            .isPresent();
     if (!restored) {
       return List.of();
     }
     Map<Integer, PlacementGroup> changed = new TreeMap<>();
     for (StateReader state : data) {
       for (Inconsistency row : state.scan(Inconsistency.all(), MAX_ROWS)) {
-        rows.placementGroup(row.pg())
-            .filter(group -> changed.size() < MAX_CHANGES && wanted(rows, group, row))
-            .ifPresent(group -> changed.putIfAbsent(group.id(), with(group, row.node())));
+        snapshot
+            .placementGroup(row.pg())
+            .filter(group -> changed.size() < MAX_CHANGES && shouldRejoin(snapshot, group, row))
+            .ifPresent(group -> changed.putIfAbsent(group.id(), withMember(group, row.node())));
       }
     }
     return List.copyOf(changed.values());
   }
 
   /// Returns whether the node is an eligible non-member that stores chunks of a degraded group.
-  private static boolean wanted(RootGroupSnapshot rows, PlacementGroup group, Inconsistency row) {
+  private static boolean shouldRejoin(
+      RootGroupSnapshot snapshot, PlacementGroup group, Inconsistency row) {
     return row.differs()
         && group.member(row.node()).isEmpty()
-        && group.full().size() < group.replicas()
-        && rows.node(row.node())
-            .filter(node -> node.up() && node.takesData())
-            .filter(node -> group.sites().allows(node.place().site()))
+        && group.fullNodes().size() < group.replicas()
+        && snapshot
+            .node(row.node())
+            .filter(node -> node.up() && node.acceptsData())
+            .filter(node -> group.sites().allows(node.location().site()))
             .isPresent();
   }
 
-  private static PlacementGroup with(PlacementGroup group, int node) {
+  private static PlacementGroup withMember(PlacementGroup group, int node) {
     List<Member> members = new ArrayList<>(group.members());
-    members.add(new Member(node, State.FILLING, group.epoch() + 1));
-    return group.changed(members);
+    members.add(new Member(node, State.BACKFILLING, group.epoch() + 1));
+    return group.withMembers(members);
   }
 }

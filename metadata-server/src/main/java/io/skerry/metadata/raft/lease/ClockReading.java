@@ -12,7 +12,7 @@ public record ClockReading(long monotonicNanos, long wallMillis) {
     return new ClockReading(System.nanoTime(), System.currentTimeMillis());
   }
 
-  ClockReading before(long nanos) {
+  ClockReading minusNanos(long nanos) {
     return new ClockReading(
         monotonicNanos - nanos, wallMillis - TimeUnit.NANOSECONDS.toMillis(nanos));
   }
@@ -23,7 +23,7 @@ public record ClockReading(long monotonicNanos, long wallMillis) {
   }
 
   /// Returns the drift between the two clocks since an earlier reading, in nanoseconds.
-  long apartSince(ClockReading earlier) {
+  long driftSince(ClockReading earlier) {
     long wall = TimeUnit.MILLISECONDS.toNanos(wallMillis - earlier.wallMillis);
     return Math.abs(since(earlier) - wall);
   }

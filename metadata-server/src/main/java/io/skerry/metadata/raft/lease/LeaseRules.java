@@ -9,12 +9,13 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param electionNanos the election timeout
 public record LeaseRules(long electionNanos) {
-  private static final int LEASE_PARTS = 2;
-  private static final int DRIFT_PARTS = 10;
+  private static final int LEASE_DIVISOR = 2;
+  private static final int DRIFT_DIVISOR = 10;
 
   public LeaseRules {
     if (electionNanos <= 0) {
-      throw new IllegalArgumentException("election timeout must be positive: " + electionNanos + " ns");
+      throw new IllegalArgumentException(
+          "election timeout must be positive: " + electionNanos + " ns");
     }
   }
 
@@ -24,14 +25,14 @@ public record LeaseRules(long electionNanos) {
 
   /// Returns half the election timeout. The other half is a margin for clock drift.
   long leaseNanos() {
-    return electionNanos / LEASE_PARTS;
+    return electionNanos / LEASE_DIVISOR;
   }
 
   /// Returns the minimum time between the end of a leader lease and an election that is not a
   /// leadership transfer, less 10% for clock drift.
   long gapNanos() {
     long gap = electionNanos - leaseNanos();
-    return gap - gap / DRIFT_PARTS;
+    return gap - gap / DRIFT_DIVISOR;
   }
 
   /// Returns whether the leader may serve reads locally.
@@ -39,19 +40,19 @@ public record LeaseRules(long electionNanos) {
   /// @param voters number of voters, including the leader
   /// @param acknowledged for each other voter, the send time of the latest message it acknowledged
   ///   in this term
-  boolean holds(int voters, Collection<ClockReading> acknowledged, ClockReading now) {
-    long standing = acknowledged.stream().filter(sent -> stands(sent, now)).count();
-    return standing + 1 >= voters / 2 + 1;
+  boolean isLeaseValid(int voters, Collection<ClockReading> acknowledged, ClockReading now) {
+    long validAcks = acknowledged.stream().filter(sent -> isAckValid(sent, now)).count();
+    return validAcks + 1 >= voters / 2 + 1;
   }
 
-  private boolean stands(ClockReading sent, ClockReading now) {
-    return now.since(sent) < leaseNanos() && now.apartSince(sent) <= leaseNanos() / DRIFT_PARTS;
+  private boolean isAckValid(ClockReading sent, ClockReading now) {
+    return now.since(sent) < leaseNanos() && now.driftSince(sent) <= leaseNanos() / DRIFT_DIVISOR;
   }
 
   /// Returns whether a server may vote or request votes.
   ///
   /// @param lastContact the time of the last leader contact or, after a restart, the start time
-  boolean unbound(ClockReading bound, ClockReading now) {
-    return now.since(bound) >= electionNanos;
+  boolean mayVote(ClockReading lastContact, ClockReading now) {
+    return now.since(lastContact) >= electionNanos;
   }
 }

@@ -5,4 +5,4 @@ package io.skerry.metadata.raft.lease;
 /// @param preVote whether this is a pre-vote
 /// @param leadershipTransfer whether the leader of the previous term asked the candidate to take
 ///   over
-public record VoteRequest(long term, boolean trial, boolean byInvitation) {}
+public record VoteRequest(long term, boolean preVote, boolean leadershipTransfer) {}

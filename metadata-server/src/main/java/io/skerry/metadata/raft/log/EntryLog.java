@@ -1,6 +1,6 @@
 package io.skerry.metadata.raft.log;
 
-import io.skerry.metadata.raft.log.LogOffsetIndex.Place;
+import io.skerry.metadata.raft.log.LogOffsetIndex.Location;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,52 +31,52 @@ final class EntryLog implements Closeable {
   private static final int MAX_FREE = 4;
 
   private final Path directory;
-  private final SegmentSize room;
+  private final SegmentSize segmentSize;
   private final long salt;
   private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
   private final Map<Integer, Segment> segments = new TreeMap<>();
   private final Deque<Segment> used = new ArrayDeque<>();
   private final Deque<Segment> free = new ArrayDeque<>();
-  private final List<Long> memberships;
-  private final LogOffsetIndex places;
+  private final List<Long> configurationIndexes;
+  private final LogOffsetIndex locations;
   private long first;
   private long next;
   private long sequence;
-  private boolean broken;
+  private boolean failed;
 
-  private EntryLog(Path directory, SegmentSize room, LogRecovery found) {
+  private EntryLog(Path directory, SegmentSize segmentSize, LogRecovery recovery) {
     this.directory = directory;
-    this.room = room;
-    this.salt = found.salt().orElseGet(new SecureRandom()::nextLong);
-    this.memberships = List.copyOf(found.memberships());
-    this.places = found.places();
-    this.first = found.first();
-    this.next = found.next();
-    this.sequence = found.sequence();
+    this.segmentSize = segmentSize;
+    this.salt = recovery.salt().orElseGet(new SecureRandom()::nextLong);
+    this.configurationIndexes = List.copyOf(recovery.configurationIndexes());
+    this.locations = recovery.locations();
+    this.first = recovery.first();
+    this.next = recovery.next();
+    this.sequence = recovery.sequence();
   }
 
   /// Opens the log in a directory, creating it if necessary.
   ///
   /// @throws CorruptLogException if acknowledged entries are missing; nothing is modified
-  static EntryLog open(Path directory, SegmentSize room) throws IOException {
+  static EntryLog open(Path directory, SegmentSize segmentSize) throws IOException {
     Files.createDirectories(directory);
     Map<Integer, Path> files = files(directory);
-    LogRecovery found = new LogRecovery(directory, files);
-    found.replay();
-    EntryLog log = new EntryLog(directory, room, found);
-    Map<Integer, Integer> ends = found.used();
+    LogRecovery recovery = new LogRecovery(directory, files);
+    recovery.replay();
+    EntryLog log = new EntryLog(directory, segmentSize, recovery);
+    Map<Integer, Integer> ends = recovery.usedSegments();
     for (Map.Entry<Integer, Integer> end : ends.entrySet()) {
-      log.used.add(log.opened(end.getKey(), files, end.getValue()));
+      log.used.add(log.openSegment(end.getKey(), files, end.getValue()));
     }
     if (!log.used.isEmpty()) {
       // Raft acknowledges recovered entries without rewriting them, so they must be durable.
-      log.used.getLast().force(); 
+      log.used.getLast().force();
     }
     for (Map.Entry<Integer, Path> file : files.entrySet()) {
       if (Files.size(file.getValue()) <= Segment.HEADER_BYTES) {
         Files.delete(file.getValue());
       } else if (!ends.containsKey(file.getKey())) {
-        log.release(log.opened(file.getKey(), files, Segment.HEADER_BYTES));
+        log.release(log.openSegment(file.getKey(), files, Segment.HEADER_BYTES));
       }
     }
     return log;
@@ -99,9 +99,9 @@ final class EntryLog implements Closeable {
     return "segment-" + number + ".log";
   }
 
-  private Segment opened(int number, Map<Integer, Path> files, int end) throws IOException {
+  private Segment openSegment(int number, Map<Integer, Path> files, int end) throws IOException {
     Path file = Optional.ofNullable(files.get(number)).orElseThrow();
-    Segment segment = Segment.open(number, file, end, room);
+    Segment segment = Segment.open(number, file, end, segmentSize);
     segments.put(number, segment);
     return segment;
   }
@@ -117,8 +117,8 @@ final class EntryLog implements Closeable {
   }
 
   /// Returns the indexes of the configuration entries found when the log was opened.
-  List<Long> memberships() {
-    return memberships;
+  List<Long> configurationIndexes() {
+    return configurationIndexes;
   }
 
   /// Returns the bytes of an entry, or empty if the index is out of range.
@@ -128,12 +128,12 @@ final class EntryLog implements Closeable {
     if (index < first || index >= next) {
       return Optional.empty();
     }
-    Place place = places.get(index - first);
-    Segment segment = Optional.ofNullable(segments.get(place.segment())).orElseThrow();
-    Optional<byte[]> entry = segment.read(place.offset()).filter(place::holds);
+    Location location = locations.get(index - first);
+    Segment segment = Optional.ofNullable(segments.get(location.segment())).orElseThrow();
+    Optional<byte[]> entry = segment.read(location.offset()).filter(location::matches);
     if (entry.isEmpty()) {
-      throw new DamagedLogException(
-          "the Raft log in " + directory + " is corrupt in " + name(place.segment()));
+      throw new CorruptLogException(
+          "the Raft log in " + directory + " is corrupt in " + name(location.segment()));
     }
     return entry;
   }
@@ -153,45 +153,45 @@ final class EntryLog implements Closeable {
   void truncateBefore(long index) throws IOException {
     if (index > first) {
       write(index, Math.max(index, next), List.of());
-      retire();
+      releaseObsoleteSegments();
     }
   }
 
   /// Discards all entries and sets the index of the next one.
   void reset(long index) throws IOException {
     write(index, index, List.of());
-    retire();
+    releaseObsoleteSegments();
   }
 
   private void write(long newFirst, long start, List<LoggedEntry> entries) throws IOException {
-    if (broken) {
+    if (failed) {
       throw new IOException("an earlier write to the Raft log in " + directory + " failed");
     }
-    broken = true;
+    failed = true;
     Frame frame = Frame.of(sequence + 1, newFirst, start, entries);
     Segment segment = segmentFor(frame.bytes());
-    long at = segment.append(frame, frame.header(salt, entries), entries, buffer);
-    broken = false;
+    long offset = segment.append(frame, frame.header(salt, entries), entries, buffer);
+    failed = false;
     synchronized (this) {
       sequence++;
-      place(newFirst, start);
+      truncateIndex(newFirst, start);
       for (LoggedEntry entry : entries) {
-        places.add(Place.of(segment.number(), at, ByteBuffer.wrap(entry.bytes())));
-        at += LoggedEntry.HEADER_BYTES + entry.bytes().length;
+        locations.add(Location.of(segment.number(), offset, ByteBuffer.wrap(entry.bytes())));
+        offset += LoggedEntry.HEADER_BYTES + entry.bytes().length;
       }
       next = start + entries.size();
     }
   }
 
   /// Removes truncated entries from the offset index.
-  private void place(long newFirst, long start) {
-    places.dropLast(Math.clamp(next - start, 0, places.size()));
-    places.dropFirst(Math.clamp(newFirst - first, 0, places.size()));
+  private void truncateIndex(long newFirst, long start) {
+    locations.dropLast(Math.clamp(next - start, 0, locations.size()));
+    locations.dropFirst(Math.clamp(newFirst - first, 0, locations.size()));
     first = newFirst;
   }
 
   private Segment segmentFor(int bytes) throws IOException {
-    if (!used.isEmpty() && used.getLast().takes(bytes)) {
+    if (!used.isEmpty() && used.getLast().hasSpaceFor(bytes)) {
       return used.getLast();
     }
     Segment segment = free.isEmpty() ? create() : free.removeFirst();
@@ -204,7 +204,7 @@ final class EntryLog implements Closeable {
     while (segments.containsKey(number)) {
       number++;
     }
-    Segment segment = Segment.create(number, directory.resolve(name(number)), salt, room);
+    Segment segment = Segment.create(number, directory.resolve(name(number)), salt, segmentSize);
     synchronized (this) {
       segments.put(number, segment);
     }
@@ -212,15 +212,15 @@ final class EntryLog implements Closeable {
   }
 
   /// Releases segments that have no live entries. The truncation must already be durable.
-  private void retire() throws IOException {
-    int oldest = places.size() == 0 ? used.getLast().number() : places.get(0).segment();
+  private void releaseObsoleteSegments() throws IOException {
+    int oldest = locations.size() == 0 ? used.getLast().number() : locations.get(0).segment();
     while (used.getFirst().number() != oldest) {
       release(used.removeFirst());
     }
   }
 
   private void release(Segment segment) throws IOException {
-    if (free.size() < MAX_FREE && segment.reusable()) {
+    if (free.size() < MAX_FREE && segment.isReusable()) {
       segment.clear();
       free.addLast(segment);
       return;
@@ -233,7 +233,7 @@ final class EntryLog implements Closeable {
 
   @Override
   public synchronized void close() throws IOException {
-    broken = true;
+    failed = true;
     for (Segment segment : segments.values()) {
       segment.close();
     }

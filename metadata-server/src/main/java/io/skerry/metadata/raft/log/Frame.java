@@ -44,7 +44,7 @@ record Frame(long sequence, long first, long start, int count, int length) {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES);
     header.putInt(MAGIC).putInt(length).putInt(0).putInt(count);
     header.putLong(sequence).putLong(first).putLong(start).flip();
-    CRC32C sum = begun(salt, length);
+    CRC32C sum = newChecksum(salt, length);
     sum.update(header.slice(CHECKED_FROM, HEADER_BYTES - CHECKED_FROM));
     for (LoggedEntry entry : entries) {
       sum.update(ByteBuffer.allocate(LoggedEntry.HEADER_BYTES).putInt(entry.header()).flip());
@@ -53,14 +53,14 @@ record Frame(long sequence, long first, long start, int count, int length) {
     return header.putInt(CHECKED_FROM - Integer.BYTES, (int) sum.getValue());
   }
 
-  private static CRC32C begun(long salt, int length) {
+  private static CRC32C newChecksum(long salt, int length) {
     CRC32C sum = new CRC32C();
     sum.update(ByteBuffer.allocate(Long.BYTES + Integer.BYTES).putLong(salt).putInt(length).flip());
     return sum;
   }
 
   /// Returns the frame at a file position if it is complete and its checksum matches.
-  static Optional<Frame> at(ByteBuffer file, int position, long salt) {
+  static Optional<Frame> readAt(ByteBuffer file, int position, long salt) {
     if (position > file.limit() - HEADER_BYTES || file.getInt(position) != MAGIC) {
       return Optional.empty();
     }
@@ -70,7 +70,7 @@ record Frame(long sequence, long first, long start, int count, int length) {
     if (length < 0 || length > file.limit() - position - HEADER_BYTES) {
       return Optional.empty();
     }
-    CRC32C sum = begun(salt, length);
+    CRC32C sum = newChecksum(salt, length);
     sum.update(file.slice(position + CHECKED_FROM, HEADER_BYTES - CHECKED_FROM + length));
     if ((int) sum.getValue() != stored) {
       return Optional.empty();
@@ -82,11 +82,11 @@ record Frame(long sequence, long first, long start, int count, int length) {
   }
 
   /// Returns the highest sequence number of any valid frame at or after `from`, or 0 if none.
-  static long highest(ByteBuffer file, int from, long salt) {
+  static long highestSequence(ByteBuffer file, int from, long salt) {
     long highest = 0;
-    for (int at = from; at <= file.limit() - HEADER_BYTES; at += ALIGNMENT) {
-      if (file.getInt(at) == MAGIC) {
-        highest = Math.max(highest, at(file, at, salt).map(Frame::sequence).orElse(0L));
+    for (int offset = from; offset <= file.limit() - HEADER_BYTES; offset += ALIGNMENT) {
+      if (file.getInt(offset) == MAGIC) {
+        highest = Math.max(highest, readAt(file, offset, salt).map(Frame::sequence).orElse(0L));
       }
     }
     return highest;

@@ -1,6 +1,6 @@
 package io.skerry.metadata.raft.log;
 
-import io.skerry.metadata.raft.log.LogOffsetIndex.Place;
+import io.skerry.metadata.raft.log.LogOffsetIndex.Location;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -19,10 +19,10 @@ import java.util.Optional;
 /// the recovery.
 final class LogRecovery {
   private final Path directory;
-  private final List<Written> files = new ArrayList<>();
-  private final LogOffsetIndex places = new LogOffsetIndex();
-  private final List<Long> memberships = new ArrayList<>();
-  private final Deque<Written> chain = new ArrayDeque<>();
+  private final List<ScannedSegment> files = new ArrayList<>();
+  private final LogOffsetIndex locations = new LogOffsetIndex();
+  private final List<Long> configurationIndexes = new ArrayList<>();
+  private final Deque<ScannedSegment> chain = new ArrayDeque<>();
   private final Optional<Long> salt;
 
   /// `locations` covers the indexes from `begin` (inclusive) to `next` (exclusive).
@@ -36,7 +36,7 @@ final class LogRecovery {
   /// demand, because a log can contain millions.
   ///
   /// @param firstSequence 0 if the segment has no frames
-  private record Written(
+  private record ScannedSegment(
       int number, long firstSequence, long lastSequence, int end, long highestBeyond) {}
 
   /// @param paths the segment files by segment number
@@ -48,92 +48,95 @@ final class LogRecovery {
       if (bytes.limit() <= Segment.HEADER_BYTES) {
         continue; // creation was interrupted before any frame was written
       }
-      long own = bytes.getLong(Long.BYTES);
-      if (bytes.getLong(0) != Segment.MAGIC || (salt.isPresent() && salt.get() != own)) {
-        throw new DamagedLogException(file.getValue() + " has an invalid header or belongs to another log");
+      long fileSalt = bytes.getLong(Long.BYTES);
+      if (bytes.getLong(0) != Segment.MAGIC || (salt.isPresent() && salt.get() != fileSalt)) {
+        throw new CorruptLogException(
+            file.getValue() + " has an invalid header or belongs to another log");
       }
-      salt = Optional.of(own);
-      files.add(scan(file.getKey(), bytes, own));
+      salt = Optional.of(fileSalt);
+      files.add(scan(file.getKey(), bytes, fileSalt));
     }
     this.salt = salt;
   }
 
-  private static Written scan(int number, ByteBuffer bytes, long salt) {
-    int at = Segment.HEADER_BYTES;
+  private static ScannedSegment scan(int number, ByteBuffer bytes, long salt) {
+    int offset = Segment.HEADER_BYTES;
     long first = 0;
     long last = 0;
-    for (Optional<Frame> next = Frame.at(bytes, at, salt);
+    for (Optional<Frame> next = Frame.readAt(bytes, offset, salt);
         next.isPresent() && (last == 0 || next.get().sequence() == last + 1);
-        next = Frame.at(bytes, at, salt)) {
+        next = Frame.readAt(bytes, offset, salt)) {
       last = next.get().sequence();
       first = first == 0 ? last : first;
-      at += next.get().bytes();
+      offset += next.get().bytes();
     }
-    return new Written(number, first, last, at, Frame.highest(bytes, at, salt));
+    return new ScannedSegment(
+        number, first, last, offset, Frame.highestSequence(bytes, offset, salt));
   }
 
   /// Follows the chain of segments backwards from the newest, then replays their frames in order.
   void replay() throws IOException {
-    List<Written> newest =
+    List<ScannedSegment> newest =
         files.stream()
             .filter(file -> file.firstSequence() != 0)
-            .sorted(Comparator.comparingLong(Written::firstSequence).reversed())
+            .sorted(Comparator.comparingLong(ScannedSegment::firstSequence).reversed())
             .toList();
-    for (Written file : newest) {
+    for (ScannedSegment file : newest) {
       if (!chain.isEmpty() && file.lastSequence() + 1 != chain.getFirst().firstSequence()) {
         break;
       }
       chain.addFirst(file);
     }
     sequence = chain.isEmpty() ? 0 : chain.getLast().lastSequence();
-    for (Written file : files) {
+    for (ScannedSegment file : files) {
       if (file.highestBeyond() > sequence) {
-        throw damaged(file);
+        throw corrupt(file);
       }
     }
-    for (Written file : chain) {
+    for (ScannedSegment file : chain) {
       redo(file);
     }
     if (next > first && begin > first) {
-      throw new DamagedLogException(
+      throw new CorruptLogException(
           "the Raft log in " + directory + " is missing entries " + first + " to " + (begin - 1));
     }
-    places.dropFirst(Math.min(places.size(), Math.max(0, first - begin)));
-    memberships.removeIf(index -> index < first);
+    locations.dropFirst(Math.min(locations.size(), Math.max(0, first - begin)));
+    configurationIndexes.removeIf(index -> index < first);
   }
 
-  private DamagedLogException damaged(Written file) {
-    return new DamagedLogException(
+  private CorruptLogException corrupt(ScannedSegment file) {
+    return new CorruptLogException(
         "the Raft log in " + directory + " is corrupt in " + EntryLog.name(file.number()));
   }
 
-  private void redo(Written file) throws IOException {
+  private void redo(ScannedSegment file) throws IOException {
     ByteBuffer bytes =
         ByteBuffer.wrap(Files.readAllBytes(directory.resolve(EntryLog.name(file.number()))));
-    for (int at = Segment.HEADER_BYTES; at < file.end(); ) {
-      Frame frame = Frame.at(bytes, at, salt.orElseThrow()).orElseThrow(() -> damaged(file));
-      redo(file.number(), frame, bytes, at + Frame.HEADER_BYTES);
-      at += frame.bytes();
+    for (int offset = Segment.HEADER_BYTES; offset < file.end(); ) {
+      Frame frame =
+          Frame.readAt(bytes, offset, salt.orElseThrow()).orElseThrow(() -> corrupt(file));
+      redo(file.number(), frame, bytes, offset + Frame.HEADER_BYTES);
+      offset += frame.bytes();
     }
   }
 
   private void redo(int file, Frame frame, ByteBuffer bytes, int from) {
     if (frame.start() > next || frame.start() < begin) {
-      places.dropLast(places.size());
+      locations.dropLast(locations.size());
       begin = frame.start();
     } else {
-      places.dropLast(next - frame.start());
+      locations.dropLast(next - frame.start());
     }
-    memberships.removeIf(index -> index >= frame.start());
-    int at = from;
+    configurationIndexes.removeIf(index -> index >= frame.start());
+    int offset = from;
     for (int i = 0; i < frame.count(); i++) {
-      int header = bytes.getInt(at);
-      ByteBuffer entry = bytes.slice(at + LoggedEntry.HEADER_BYTES, LoggedEntry.length(header));
-      places.add(Place.of(file, at, entry));
-      if (LoggedEntry.membership(header)) {
-        memberships.add(frame.start() + i);
+      int header = bytes.getInt(offset);
+      ByteBuffer entry = bytes.slice(offset + LoggedEntry.HEADER_BYTES, LoggedEntry.length(header));
+      locations.add(Location.of(file, offset, entry));
+      if (LoggedEntry.isConfiguration(header)) {
+        configurationIndexes.add(frame.start() + i);
       }
-      at += LoggedEntry.HEADER_BYTES + LoggedEntry.length(header);
+      offset += LoggedEntry.HEADER_BYTES + LoggedEntry.length(header);
     }
     next = frame.next();
     first = frame.first();
@@ -144,12 +147,12 @@ final class LogRecovery {
     return salt;
   }
 
-  LogOffsetIndex places() {
-    return places;
+  LogOffsetIndex locations() {
+    return locations;
   }
 
-  List<Long> memberships() {
-    return memberships;
+  List<Long> configurationIndexes() {
+    return configurationIndexes;
   }
 
   long first() {
@@ -165,7 +168,7 @@ final class LogRecovery {
   }
 
   /// Maps each segment in use, oldest first, to the end offset of its last frame.
-  Map<Integer, Integer> used() {
+  Map<Integer, Integer> usedSegments() {
     Map<Integer, Integer> used = new LinkedHashMap<>();
     chain.forEach(file -> used.put(file.number(), file.end()));
     return used;

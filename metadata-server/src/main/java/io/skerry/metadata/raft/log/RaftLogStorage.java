@@ -26,20 +26,20 @@ public final class RaftLogStorage implements LogStorage {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLogStorage.class);
 
   private final Path directory;
-  private final Consumer<Throwable> damaged;
-  private final EntryCache latest = new EntryCache();
+  private final Consumer<Throwable> onCorruption;
+  private final EntryCache cache = new EntryCache();
   private Optional<Opened> opened = Optional.empty();
 
   /// @param onCorruption called when a stored entry is unreadable; must not block
-  public RaftLogStorage(Path directory, Consumer<Throwable> damaged) {
-    this.damaged = damaged;
+  public RaftLogStorage(Path directory, Consumer<Throwable> onCorruption) {
+    this.onCorruption = onCorruption;
     this.directory = directory;
   }
 
   /// Returns whether a segment file has another format version.
   ///
   /// @param header the first bytes of the file
-  public static boolean incompatible(byte[] header) {
+  public static boolean isIncompatible(byte[] header) {
     long magic = header.length < Long.BYTES ? 0 : ByteBuffer.wrap(header).getLong();
     return magic != Segment.MAGIC && magic >>> Short.SIZE == Segment.MAGIC >>> Short.SIZE;
   }
@@ -47,22 +47,22 @@ public final class RaftLogStorage implements LogStorage {
   private record Opened(EntryLog log, LogEntryEncoder encoder, LogEntryDecoder decoder) {}
 
   @FunctionalInterface
-  private interface Change {
-    void of(EntryLog log) throws IOException;
+  private interface Mutation {
+    void applyTo(EntryLog log) throws IOException;
   }
 
   @Override
-  public boolean init(LogStorageOptions wanted) {
+  public boolean init(LogStorageOptions options) {
     try {
-      EntryLog log = EntryLog.open(directory, SegmentSize.USUAL);
+      EntryLog log = EntryLog.open(directory, SegmentSize.DEFAULT);
       opened =
           Optional.of(
               new Opened(
                   log,
-                  wanted.getLogEntryCodecFactory().encoder(),
-                  wanted.getLogEntryCodecFactory().decoder()));
-      for (long index : log.memberships()) {
-        noteMembers(index, wanted.getConfigurationManager());
+                  options.getLogEntryCodecFactory().encoder(),
+                  options.getLogEntryCodecFactory().decoder()));
+      for (long index : log.configurationIndexes()) {
+        loadConfiguration(index, options.getConfigurationManager());
       }
       return true;
     } catch (IOException | LogEntryCorruptedException | IllegalStateException e) {
@@ -71,17 +71,18 @@ public final class RaftLogStorage implements LogStorage {
     }
   }
 
-  private void noteMembers(long index, ConfigurationManager members) throws IOException {
+  private void loadConfiguration(long index, ConfigurationManager configurations)
+      throws IOException {
     LogEntry entry = getEntry(index);
     if (entry == null) {
-      throw new DamagedLogException("entry " + index + " in " + directory + " cannot be read");
+      throw new CorruptLogException("entry " + index + " in " + directory + " cannot be read");
     }
-    Configuration now = new Configuration(entry.getPeers(), entry.getLearners());
-    Configuration before =
+    Configuration current = new Configuration(entry.getPeers(), entry.getLearners());
+    Configuration previous =
         entry.getOldPeers() == null
             ? new Configuration()
             : new Configuration(entry.getOldPeers(), entry.getOldLearners());
-    members.add(new ConfigurationEntry(entry.getId().copy(), now, before));
+    configurations.add(new ConfigurationEntry(entry.getId().copy(), current, previous));
   }
 
   private Opened opened() {
@@ -100,19 +101,19 @@ public final class RaftLogStorage implements LogStorage {
 
   @Override
   public @Nullable LogEntry getEntry(long index) {
-    Optional<LogEntry> kept = latest.get(index);
-    return kept.isPresent() ? kept.get() : read(index);
+    Optional<LogEntry> cached = cache.get(index);
+    return cached.isPresent() ? cached.get() : read(index);
   }
 
   private @Nullable LogEntry read(long index) {
-    Opened now = opened();
+    Opened current = opened();
     try {
-      return now.log().read(index).map(now.decoder()::decode).orElse(null);
+      return current.log().read(index).map(current.decoder()::decode).orElse(null);
     } catch (IOException e) {
       // Do not return null: JRaft would treat it as a term conflict and truncate the entry.
-      String what = "entry " + index + " of the Raft log in " + directory + " cannot be read";
-      RuntimeException failure = new LogEntryCorruptedException(what + ": " + e.getMessage(), e);
-      damaged.accept(failure);
+      String message = "entry " + index + " of the Raft log in " + directory + " cannot be read";
+      RuntimeException failure = new LogEntryCorruptedException(message + ": " + e.getMessage(), e);
+      onCorruption.accept(failure);
       throw failure;
     }
   }
@@ -131,41 +132,41 @@ public final class RaftLogStorage implements LogStorage {
 
   @Override
   public int appendEntries(List<LogEntry> entries) {
-    List<LoggedEntry> encoded = entries.stream().map(this::encoded).toList();
-    boolean done = entries.isEmpty() || changed(log -> log.append(encoded));
+    List<LoggedEntry> encoded = entries.stream().map(this::encode).toList();
+    boolean done = entries.isEmpty() || tryMutate(log -> log.append(encoded));
     if (!done) {
       return 0;
     }
-    entries.forEach(latest::add);
+    entries.forEach(cache::add);
     return entries.size();
   }
 
-  private LoggedEntry encoded(LogEntry entry) {
-    boolean membership = entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION;
-    return new LoggedEntry(opened().encoder().encode(entry), membership);
+  private LoggedEntry encode(LogEntry entry) {
+    boolean configuration = entry.getType() == EntryType.ENTRY_TYPE_CONFIGURATION;
+    return new LoggedEntry(opened().encoder().encode(entry), configuration);
   }
 
   @Override
   public boolean truncatePrefix(long firstIndexKept) {
-    latest.clear();
-    return changed(log -> log.truncateBefore(firstIndexKept));
+    cache.clear();
+    return tryMutate(log -> log.truncateBefore(firstIndexKept));
   }
 
   @Override
   public boolean truncateSuffix(long lastIndexKept) {
-    latest.clear();
-    return changed(log -> log.truncateAfter(lastIndexKept));
+    cache.clear();
+    return tryMutate(log -> log.truncateAfter(lastIndexKept));
   }
 
   @Override
   public boolean reset(long nextLogIndex) {
-    latest.clear();
-    return changed(log -> log.reset(nextLogIndex));
+    cache.clear();
+    return tryMutate(log -> log.reset(nextLogIndex));
   }
 
-  private boolean changed(Change change) {
+  private boolean tryMutate(Mutation mutation) {
     try {
-      change.of(opened().log());
+      mutation.applyTo(opened().log());
       return true;
     } catch (IOException e) {
       LOG.error("cannot write the Raft log in {}", directory, e);

@@ -24,38 +24,38 @@ final class Segment implements Closeable {
 
   private final int number;
   private final Path file;
-  private final SegmentSize room;
+  private final SegmentSize size;
   private final FileChannel out;
 
   /// Used for reads because, unlike a channel, it is not closed when a reader is interrupted.
   private final RandomAccessFile in;
 
   /// Number of bytes that have been written at least once, with zeros or frames.
-  private long written;
+  private long allocated;
 
   /// Offset of the next frame.
   private long end;
 
-  private Segment(int number, Path file, long end, SegmentSize room) throws IOException {
+  private Segment(int number, Path file, long end, SegmentSize size) throws IOException {
     this.number = number;
     this.file = file;
     this.end = end;
-    this.room = room;
+    this.size = size;
     this.out = FileChannel.open(file, StandardOpenOption.WRITE);
     this.in = new RandomAccessFile(file.toFile(), "r");
-    this.written = out.size();
+    this.allocated = out.size();
   }
 
   /// @param end offset of the next frame
-  static Segment open(int number, Path file, long end, SegmentSize room) throws IOException {
-    return new Segment(number, file, end, room);
+  static Segment open(int number, Path file, long end, SegmentSize size) throws IOException {
+    return new Segment(number, file, end, size);
   }
 
   /// Creates a segment file durably.
-  static Segment create(int number, Path file, long salt, SegmentSize room) throws IOException {
+  static Segment create(int number, Path file, long salt, SegmentSize size) throws IOException {
     ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES).putLong(MAGIC).putLong(salt);
     Files.write(file, header.array(), StandardOpenOption.CREATE_NEW);
-    Segment segment = new Segment(number, file, HEADER_BYTES, room);
+    Segment segment = new Segment(number, file, HEADER_BYTES, size);
     segment.out.force(true);
     sync(file.resolveSibling("."));
     return segment;
@@ -63,8 +63,8 @@ final class Segment implements Closeable {
 
   /// Syncs a directory's entries.
   static void sync(Path directory) throws IOException {
-    try (FileChannel names = FileChannel.open(directory)) {
-      names.force(true);
+    try (FileChannel channel = FileChannel.open(directory)) {
+      channel.force(true);
     }
   }
 
@@ -78,13 +78,13 @@ final class Segment implements Closeable {
   }
 
   /// Returns whether a frame of this size fits. An oversized frame gets a segment of its own.
-  boolean takes(int bytes) {
-    return end + bytes <= room.fileBytes() || end == HEADER_BYTES;
+  boolean hasSpaceFor(int bytes) {
+    return end + bytes <= size.fileBytes() || end == HEADER_BYTES;
   }
 
   /// Returns whether the segment can be recycled. Oversized segments are deleted instead.
-  boolean reusable() {
-    return written <= room.fileBytes();
+  boolean isReusable() {
+    return allocated <= size.fileBytes();
   }
 
   /// Resets the segment so that it is overwritten from the start.
@@ -102,10 +102,10 @@ final class Segment implements Closeable {
     long begin = end;
     grow(begin + frame.bytes());
     buffer.clear().put(header);
-    long at = begin;
+    long writeOffset = begin;
     for (LoggedEntry entry : entries) {
       if (buffer.remaining() < LoggedEntry.HEADER_BYTES) {
-        at = flush(buffer, at);
+        writeOffset = flush(buffer, writeOffset);
       }
       buffer.putInt(entry.header());
       byte[] bytes = entry.bytes();
@@ -114,11 +114,11 @@ final class Segment implements Closeable {
         buffer.put(bytes, from, part);
         from += part;
         if (!buffer.hasRemaining()) {
-          at = flush(buffer, at);
+          writeOffset = flush(buffer, writeOffset);
         }
       }
     }
-    flush(buffer, at);
+    flush(buffer, writeOffset);
     out.force(false);
     end = begin + frame.bytes();
     return begin + Frame.HEADER_BYTES;
@@ -126,21 +126,21 @@ final class Segment implements Closeable {
 
   private long flush(ByteBuffer buffer, long position) throws IOException {
     buffer.flip();
-    long at = position;
+    long writeOffset = position;
     while (buffer.hasRemaining()) {
-      at += out.write(buffer, at);
+      writeOffset += out.write(buffer, writeOffset);
     }
     buffer.clear();
-    return at;
+    return writeOffset;
   }
 
   private void grow(long needed) throws IOException {
-    int step = room.stepBytes();
-    long wanted = needed <= written ? written : (needed + step - 1) / step * step;
-    while (written < wanted) {
+    int step = size.stepBytes();
+    long target = needed <= allocated ? allocated : (needed + step - 1) / step * step;
+    while (allocated < target) {
       ByteBuffer zeros = ZEROS.duplicate();
-      written +=
-          out.write(zeros.limit((int) Math.min(zeros.capacity(), wanted - written)), written);
+      allocated +=
+          out.write(zeros.limit((int) Math.min(zeros.capacity(), target - allocated)), allocated);
     }
   }
 

@@ -5,5 +5,5 @@ package io.skerry.metadata.raft.log;
 /// @param fileBytes size of a full segment
 /// @param stepBytes number of bytes preallocated at a time
 record SegmentSize(int fileBytes, int stepBytes) {
-  static final SegmentSize USUAL = new SegmentSize(8 << 20, 1 << 20);
+  static final SegmentSize DEFAULT = new SegmentSize(8 << 20, 1 << 20);
 }

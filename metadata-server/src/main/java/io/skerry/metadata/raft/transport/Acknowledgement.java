@@ -6,14 +6,14 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /// Records a successful AppendEntries response before forwarding it to JRaft.
-record Acknowledgement(InvokeCallback callback, long term, Runnable accepted)
+record Acknowledgement(InvokeCallback callback, long term, Runnable onAccepted)
     implements InvokeCallback {
   @Override
   public void complete(@Nullable Object result, @Nullable Throwable failure) {
     if (result instanceof AppendEntriesResponse response
         && response.getSuccess()
         && response.getTerm() == term) {
-      accepted.run();
+      onAccepted.run();
     }
     callback.complete(result, failure);
   }

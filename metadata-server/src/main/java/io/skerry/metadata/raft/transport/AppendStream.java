@@ -26,7 +26,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
   private long lastSequence;
 
   /// When the oldest request reached the head of the queue. Its timeout counts from then.
-  private long firstSinceNanos;
+  private long headSinceNanos;
 
   private boolean failed;
 
@@ -34,7 +34,7 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
     this.endpoint = endpoint;
   }
 
-  private record Pending(List<OnceCallback> responses, long timeoutNanos) {}
+  private record Pending(List<OnceCallback> callbacks, long timeoutNanos) {}
 
   static AppendStream open(ManagedChannel channel, Endpoint endpoint) {
     AppendStream stream = new AppendStream(endpoint);
@@ -55,32 +55,32 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
     }
     long sequence = ++lastSequence;
     if (pending.isEmpty()) {
-      firstSinceNanos = System.nanoTime();
+      headSinceNanos = System.nanoTime();
     }
     long millis =
         append.timeoutMillis() + append.request().getData().size() / SLOWEST_BYTES_PER_MILLI;
-    pending.put(sequence, new Pending(append.responses(), TimeUnit.MILLISECONDS.toNanos(millis)));
+    pending.put(sequence, new Pending(append.callbacks(), TimeUnit.MILLISECONDS.toNanos(millis)));
     requests.get().onNext(new Envelope(sequence, append.request()));
     return true;
   }
 
   /// Returns whether the oldest request has timed out.
-  synchronized boolean overdue(long nowNanos) {
+  synchronized boolean isOverdue(long nowNanos) {
     return !pending.isEmpty()
-        && nowNanos - firstSinceNanos > pending.firstEntry().getValue().timeoutNanos();
+        && nowNanos - headSinceNanos > pending.firstEntry().getValue().timeoutNanos();
   }
 
   @Override
   public void onNext(Envelope response) {
-    Pending answered;
+    Pending completed;
     synchronized (this) {
       if (!pending.isEmpty() && pending.firstEntry().getKey() == response.sequence()) {
-        firstSinceNanos = System.nanoTime();
+        headSinceNanos = System.nanoTime();
       }
-      answered = pending.remove(response.sequence());
+      completed = pending.remove(response.sequence());
     }
-    if (answered != null) {
-      answered.responses().forEach(answer -> answer.complete(response.message()));
+    if (completed != null) {
+      completed.callbacks().forEach(callback -> callback.complete(response.message()));
     }
   }
 
@@ -106,8 +106,8 @@ final class AppendStream implements ClientResponseObserver<Envelope, Envelope> {
       pending.clear();
       requests.ifPresent(it -> it.cancel("failed", failure));
     }
-    for (Pending one : waiting) {
-      one.responses().forEach(response -> response.fail(failure));
+    for (Pending request : waiting) {
+      request.callbacks().forEach(response -> response.fail(failure));
     }
   }
 }

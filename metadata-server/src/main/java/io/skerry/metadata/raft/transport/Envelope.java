@@ -54,7 +54,7 @@ record Envelope(long sequence, Message message) {
   }
 
   /// Marshals AppendEntries responses and error responses.
-  static final class AnswerMarshaller extends Marshaller {
+  static final class ReplyMarshaller extends Marshaller {
     private static final ResponseMarshaller RESPONSE =
         new ResponseMarshaller(AppendEntriesResponse.getDefaultInstance());
 

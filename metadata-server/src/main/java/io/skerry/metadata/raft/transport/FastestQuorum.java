@@ -7,22 +7,22 @@ import java.util.function.Supplier;
 
 /// Tracks the followers that were the first to form a quorum with the leader for the latest
 /// replicated entry. This heuristic affects only when entries are sent, never what counts as
-/// committed (ADR 0099).
+/// committed (ADR 0002).
 final class FastestQuorum {
-  private final Supplier<List<String>> others;
-  private final Set<String> answered = new HashSet<>();
+  private final Supplier<List<String>> otherVoters;
+  private final Set<String> acknowledged = new HashSet<>();
   private Set<String> needed = Set.of();
   private long term;
   private long index;
 
   /// @param otherVoters supplies the addresses of all voters except this one
-  FastestQuorum(Supplier<List<String>> others) {
-    this.others = others;
+  FastestQuorum(Supplier<List<String>> otherVoters) {
+    this.otherVoters = otherVoters;
   }
 
   /// Records that a peer has stored the log of a term up to an index.
-  synchronized void stored(String peer, long inTerm, long upTo) {
-    List<String> voters = others.get();
+  synchronized void onStored(String peer, long inTerm, long upTo) {
+    List<String> voters = otherVoters.get();
     if (inTerm < term || (inTerm == term && upTo < index) || !voters.contains(peer)) {
       return;
     }
@@ -32,16 +32,16 @@ final class FastestQuorum {
     if (inTerm > term || upTo > index) {
       term = inTerm;
       index = upTo;
-      answered.clear();
+      acknowledged.clear();
     }
-    if (answered.add(peer) && answered.size() == majority(voters)) {
-      needed = Set.copyOf(answered);
+    if (acknowledged.add(peer) && acknowledged.size() == majority(voters)) {
+      needed = Set.copyOf(acknowledged);
     }
   }
 
   /// Returns whether entries of this term are likely to commit without the peer.
-  synchronized boolean spare(String peer, long inTerm) {
-    List<String> voters = others.get();
+  synchronized boolean canCommitWithout(String peer, long inTerm) {
+    List<String> voters = otherVoters.get();
     return inTerm == term
         && !needed.contains(peer)
         && needed.size() >= majority(voters)
@@ -49,7 +49,7 @@ final class FastestQuorum {
   }
 
   /// Returns the number of followers needed for a quorum.
-  private static int majority(List<String> others) {
-    return (others.size() + 1) / 2;
+  private static int majority(List<String> otherVoters) {
+    return (otherVoters.size() + 1) / 2;
   }
 }

@@ -22,7 +22,7 @@ public final class FormatHeader {
 
   /// Returns the highest level that the caller supports, or 0 if the header is missing or invalid.
   public static int of(Metadata headers) {
-    String told = headers.get(KEY);
-    return told != null && LEVEL.matcher(told).matches() ? Integer.parseInt(told) : 0;
+    String value = headers.get(KEY);
+    return value != null && LEVEL.matcher(value).matches() ? Integer.parseInt(value) : 0;
   }
 }

@@ -45,9 +45,9 @@ final class GroupRpcClient implements RpcClient {
   /// transfer after three timeouts.
   private static final long FILE_BLOCK_MILLIS = 60_000;
 
-  private final ConcurrentHashMap<Lane, AppendStream> streams = new ConcurrentHashMap<>();
+  private final ConcurrentHashMap<StreamKey, AppendStream> streams = new ConcurrentHashMap<>();
   private final ConcurrentHashMap<Endpoint, EntryQueue> queues = new ConcurrentHashMap<>();
-  private Supplier<List<String>> others = List::of;
+  private Supplier<List<String>> otherVoters = List::of;
   private FastestQuorum quorum = new FastestQuorum(List::of);
   private Optional<RaftTransport> transport = Optional.empty();
   private Optional<ReplicatorGroup> replicators = Optional.empty();
@@ -55,18 +55,18 @@ final class GroupRpcClient implements RpcClient {
   private volatile boolean stopped;
 
   /// Identifies one of the two streams to a peer.
-  private record Lane(Endpoint peer, boolean heartbeats) {}
+  private record StreamKey(Endpoint peer, boolean heartbeats) {}
 
   @Override
   public boolean init(RpcOptions options) {
-    if (!(options instanceof TransportOptions own)) {
+    if (!(options instanceof TransportOptions transportOptions)) {
       throw new IllegalArgumentException("the Raft node must be configured with TransportOptions");
     }
-    transport = Optional.of(own.transport());
-    lease = Optional.of(own.lease());
-    others = own.others();
-    quorum = new FastestQuorum(others);
-    own.transport().register(this);
+    transport = Optional.of(transportOptions.transport());
+    lease = Optional.of(transportOptions.lease());
+    otherVoters = transportOptions.otherVoters();
+    quorum = new FastestQuorum(otherVoters);
+    transportOptions.transport().register(this);
     return true;
   }
 
@@ -85,12 +85,12 @@ final class GroupRpcClient implements RpcClient {
     replicators = Optional.of(group);
   }
 
-  List<String> others() {
-    return others.get();
+  List<String> otherVoters() {
+    return otherVoters.get();
   }
 
   /// Resumes replication to a newly connected peer without waiting for the next probe.
-  void connected(Endpoint endpoint) {
+  void onConnected(Endpoint endpoint) {
     PeerId peer = new PeerId();
     if (peer.parse(endpoint.toString())) {
       replicators.ifPresent(group -> group.checkReplicator(peer, true));
@@ -104,18 +104,18 @@ final class GroupRpcClient implements RpcClient {
 
   @Override
   public boolean checkConnection(Endpoint endpoint, boolean createIfAbsent) {
-    return transport().reachable(endpoint, createIfAbsent);
+    return transport().isReachable(endpoint, createIfAbsent);
   }
 
   /// Closes only this group's streams. The channel is shared with other groups.
   @Override
   public void closeConnection(Endpoint endpoint) {
-    drop(endpoint, "closed");
+    closeStreams(endpoint, "closed");
   }
 
-  void drop(Endpoint endpoint, String reason) {
+  void closeStreams(Endpoint endpoint, String reason) {
     for (boolean heartbeats : new boolean[] {true, false}) {
-      AppendStream stream = streams.remove(new Lane(endpoint, heartbeats));
+      AppendStream stream = streams.remove(new StreamKey(endpoint, heartbeats));
       if (stream != null) {
         stream.fail(new RemotingException(reason));
       }
@@ -127,7 +127,7 @@ final class GroupRpcClient implements RpcClient {
       Endpoint endpoint, Object request, @Nullable InvokeContext context, long timeoutMillis)
       throws InterruptedException, RemotingException {
     CompletableFuture<Object> response = new CompletableFuture<>();
-    Answer callback =
+    DirectCallback callback =
         (result, failure) -> {
           if (failure == null) {
             response.complete(result);
@@ -155,23 +155,26 @@ final class GroupRpcClient implements RpcClient {
       throws RemotingException {
     RaftMethod method =
         RaftMethod.of(request)
-            .orElseThrow(() -> new RemotingException("unsupported Raft request: " + request.getClass().getName()));
+            .orElseThrow(
+                () ->
+                    new RemotingException(
+                        "unsupported Raft request: " + request.getClass().getName()));
     requireOpen(endpoint);
     if (request instanceof AppendEntriesRequest entries) {
       append(endpoint, entries, callback, timeoutMillis);
       return;
     }
-    RaftMethod sent = request instanceof RequestVoteRequest vote ? candidature(vote) : method;
+    RaftMethod sent = request instanceof RequestVoteRequest vote ? voteMethod(vote) : method;
     Message message =
-        request instanceof TimeoutNowRequest handOver
-            ? TimeoutNowExtension.telling(handOver, lease().handingOver(handOver.getTerm()))
+        request instanceof TimeoutNowRequest timeoutNow
+            ? TimeoutNowExtension.attach(timeoutNow, lease().beforeTransfer(timeoutNow.getTerm()))
             : (Message) request;
     long timeout = method == RaftMethod.GET_FILE ? FILE_BLOCK_MILLIS : timeoutMillis;
     unary(endpoint, new Outgoing(sent, message), callback, timeout);
   }
 
   private void requireOpen(Endpoint endpoint) throws RemotingException {
-    if (transport().blocked(endpoint.toString())) {
+    if (transport().isBlocked(endpoint.toString())) {
       throw new RemotingException("traffic to " + endpoint + " is blocked");
     }
   }
@@ -187,68 +190,71 @@ final class GroupRpcClient implements RpcClient {
                 outgoing.method().descriptor(),
                 CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS));
     ClientCalls.asyncUnaryCall(
-        call, outgoing.request(), new UnaryAnswer(new OnceCallback(callback), endpoint));
+        call, outgoing.request(), new UnaryObserver(new OnceCallback(callback), endpoint));
   }
 
   private void append(
       Endpoint endpoint, AppendEntriesRequest request, InvokeCallback callback, long timeoutMillis)
       throws RemotingException {
-    LeaderLeaseTracker book = lease();
+    LeaderLeaseTracker leaseTracker = lease();
     String peer = endpoint.toString();
     // The lease counts from the send time, the earliest at which the peer can receive this.
-    ClockReading sent = book.sending(request.getTerm(), request.getCommittedIndex());
+    ClockReading sent = leaseTracker.beforeSend(request.getTerm(), request.getCommittedIndex());
     long term = request.getTerm();
     int entries = request.getEntriesCount();
     long last = request.getPrevLogIndex() + entries;
     Runnable accepted =
         () -> {
-          book.acknowledged(peer, term, sent);
+          leaseTracker.onAcknowledged(peer, term, sent);
           if (entries > 0) {
-            quorum.stored(peer, term, last);
+            quorum.onStored(peer, term, last);
           }
         };
     OnceCallback response = new OnceCallback(new Acknowledgement(callback, term, accepted));
     Append append = new Append(request, List.of(response), timeoutMillis);
-    if (heartbeat(request)) {
-      stream(new Lane(endpoint, true), append);
+    if (isHeartbeat(request)) {
+      sendOnStream(new StreamKey(endpoint, true), append);
     } else {
-      queues.computeIfAbsent(endpoint, this::queue).add(append, quorum.spare(peer, term));
+      queues
+          .computeIfAbsent(endpoint, this::newQueue)
+          .add(append, quorum.canCommitWithout(peer, term));
     }
   }
 
-  private EntryQueue queue(Endpoint peer) {
+  private EntryQueue newQueue(Endpoint peer) {
     return new EntryQueue(
-        append -> stream(new Lane(peer, false), append),
-        transport()::later,
+        append -> sendOnStream(new StreamKey(peer, false), append),
+        transport()::schedule,
         System::nanoTime,
-        lease()::publishedIn);
+        lease()::publishedIndexIn);
   }
 
   /// Checks a vote request against the lease rules and selects its RPC method.
-  private RaftMethod candidature(RequestVoteRequest request) throws RemotingException {
-    LeaderLeaseTracker book = lease();
-    boolean invited = !request.getPreVote() && book.byInvitation(request.getTerm());
-    if (!book.mayAsk(new VoteRequest(request.getTerm(), request.getPreVote(), invited))) {
+  private RaftMethod voteMethod(RequestVoteRequest request) throws RemotingException {
+    LeaderLeaseTracker leaseTracker = lease();
+    boolean transfer = !request.getPreVote() && leaseTracker.isTransferElection(request.getTerm());
+    if (!leaseTracker.mayRequestVotes(
+        new VoteRequest(request.getTerm(), request.getPreVote(), transfer))) {
       throw new RemotingException("the leader lease rules do not allow requesting votes yet");
     }
-    return invited ? RaftMethod.REQUEST_INVITED_VOTE : RaftMethod.REQUEST_VOTE;
+    return transfer ? RaftMethod.REQUEST_TRANSFER_VOTE : RaftMethod.REQUEST_VOTE;
   }
 
-  private void stream(Lane lane, Append append) throws RemotingException {
+  private void sendOnStream(StreamKey streamKey, Append append) throws RemotingException {
     if (stopped) {
       throw new RemotingException("the group is stopping");
     }
-    requireOpen(lane.peer());
-    ManagedChannel channel = channel(lane.peer());
+    requireOpen(streamKey.peer());
+    ManagedChannel channel = channel(streamKey.peer());
     for (int attempt = 0; attempt < STREAM_ATTEMPTS; attempt++) {
       AppendStream stream =
-          streams.computeIfAbsent(lane, key -> AppendStream.open(channel, key.peer()));
+          streams.computeIfAbsent(streamKey, key -> AppendStream.open(channel, key.peer()));
       if (stream.send(append)) {
         return;
       }
-      streams.remove(lane, stream);
+      streams.remove(streamKey, stream);
     }
-    throw new RemotingException("the stream to " + lane.peer() + " closed immediately");
+    throw new RemotingException("the stream to " + streamKey.peer() + " closed immediately");
   }
 
   private ManagedChannel channel(Endpoint endpoint) throws RemotingException {
@@ -262,7 +268,7 @@ final class GroupRpcClient implements RpcClient {
   /// Fails the streams whose oldest request has timed out.
   void expire(long nowNanos) {
     for (AppendStream stream : streams.values()) {
-      if (stream.overdue(nowNanos)) {
+      if (stream.isOverdue(nowNanos)) {
         stream.fail(new InvokeTimeoutException("AppendEntries request timed out"));
       }
     }
@@ -270,7 +276,7 @@ final class GroupRpcClient implements RpcClient {
 
   /// A probe also has no entries, but it has an empty data field and must stay ordered with
   /// entries.
-  private static boolean heartbeat(AppendEntriesRequest request) {
+  private static boolean isHeartbeat(AppendEntriesRequest request) {
     return request.getEntriesCount() == 0 && !request.hasData();
   }
 
@@ -283,10 +289,10 @@ final class GroupRpcClient implements RpcClient {
   }
 
   /// A callback that runs on the completing thread.
-  private interface Answer extends InvokeCallback {}
+  private interface DirectCallback extends InvokeCallback {}
 
   /// Forwards the response of a unary call.
-  private record UnaryAnswer(OnceCallback response, Endpoint endpoint)
+  private record UnaryObserver(OnceCallback response, Endpoint endpoint)
       implements StreamObserver<Message> {
     @Override
     public void onNext(Message message) {
@@ -295,14 +301,14 @@ final class GroupRpcClient implements RpcClient {
 
     @Override
     public void onError(Throwable failure) {
-      boolean late = Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
+      boolean timedOut = Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED;
       response.fail(
-          late ? new InvokeTimeoutException("no response from " + endpoint, failure) : failure);
+          timedOut ? new InvokeTimeoutException("no response from " + endpoint, failure) : failure);
     }
 
     @Override
     public void onCompleted() {
-      if (response.open()) {
+      if (response.isPending()) {
         response.fail(new RemotingException("no response from " + endpoint));
       }
     }

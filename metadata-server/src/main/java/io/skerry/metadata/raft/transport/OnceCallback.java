@@ -20,7 +20,7 @@ final class OnceCallback {
     this.callback = callback;
   }
 
-  boolean open() {
+  boolean isPending() {
     return !done.get();
   }
 

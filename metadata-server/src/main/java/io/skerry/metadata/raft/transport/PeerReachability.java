@@ -4,9 +4,9 @@ import java.util.Set;
 
 /// The addresses of the peers with which a metadata server does or does not have two-way
 /// connectivity. A peer whose connectivity has just changed is in neither set.
-public record PeerReachability(Set<String> reached, Set<String> missed) {
+public record PeerReachability(Set<String> reachable, Set<String> unreachable) {
   public PeerReachability {
-    reached = Set.copyOf(reached);
-    missed = Set.copyOf(missed);
+    reachable = Set.copyOf(reachable);
+    unreachable = Set.copyOf(unreachable);
   }
 }

@@ -20,7 +20,7 @@ enum RaftMethod {
       RpcRequests.RequestVoteResponse.getDefaultInstance()),
   /// A vote request during a leadership transfer. Followers may grant it despite recent contact
   /// with the leader.
-  REQUEST_INVITED_VOTE(
+  REQUEST_TRANSFER_VOTE(
       "RequestInvitedVote",
       RpcRequests.RequestVoteRequest.getDefaultInstance(),
       RpcRequests.RequestVoteResponse.getDefaultInstance()),
@@ -51,13 +51,12 @@ enum RaftMethod {
           .setType(MethodDescriptor.MethodType.BIDI_STREAMING)
           .setFullMethodName(fullName("AppendStream"))
           .setRequestMarshaller(new Envelope.RequestMarshaller())
-          .setResponseMarshaller(new Envelope.AnswerMarshaller())
+          .setResponseMarshaller(new Envelope.ReplyMarshaller())
           .build();
 
   private final Message request;
 
-  @SuppressWarnings(
-      "ImmutableEnumChecker") // gRPC descriptors are immutable but not annotated
+  @SuppressWarnings("ImmutableEnumChecker") // gRPC descriptors are immutable but not annotated
   private final MethodDescriptor<Message, Message> descriptor;
 
   RaftMethod(String name, Message request, Message response) {

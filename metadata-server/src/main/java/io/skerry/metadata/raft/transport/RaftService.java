@@ -45,7 +45,7 @@ final class RaftService implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftService.class);
   private static final int THREADS = 6;
   private static final int MAX_DOWNLOADS = 1_024;
-  private static final int QUEUE = 2_048;
+  private static final int QUEUE_CAPACITY = 2_048;
   private static final int IDLE_SECONDS = 30;
   private static final String SENDER_FIELD = "server_id";
 
@@ -65,7 +65,7 @@ final class RaftService implements AutoCloseable {
           Thread.ofPlatform().daemon().name("raft-install-", 0).factory());
 
   private final UnreadableSnapshots unreadable;
-  private final PingTracker probes;
+  private final PingTracker pings;
   private final AppendEntriesRequestProcessor appendEntries;
   private final Map<RaftMethod, RpcProcessor<?>> processors = new EnumMap<>(RaftMethod.class);
 
@@ -75,8 +75,8 @@ final class RaftService implements AutoCloseable {
       Predicate<String> blocked,
       Map<String, LeaderLeaseTracker> leases,
       UnreadableSnapshots unreadable,
-      PingTracker probes) {
-    this.probes = probes;
+      PingTracker pings) {
+    this.pings = pings;
     this.unreadable = unreadable;
     this.blocked = blocked;
     this.leases = leases;
@@ -86,13 +86,13 @@ final class RaftService implements AutoCloseable {
             THREADS,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(QUEUE),
+            new ArrayBlockingQueue<>(QUEUE_CAPACITY),
             Thread.ofPlatform().daemon().name("raft-serve-", 0).factory());
     executor.allowCoreThreadTimeOut(true);
     appendEntries = new AppendEntriesRequestProcessor(executor);
     processors.put(RaftMethod.APPEND_ENTRIES, appendEntries);
     processors.put(RaftMethod.REQUEST_VOTE, new RequestVoteRequestProcessor(executor));
-    processors.put(RaftMethod.REQUEST_INVITED_VOTE, new RequestVoteRequestProcessor(executor));
+    processors.put(RaftMethod.REQUEST_TRANSFER_VOTE, new RequestVoteRequestProcessor(executor));
     processors.put(RaftMethod.INSTALL_SNAPSHOT, new InstallSnapshotRequestProcessor(downloads));
     processors.put(RaftMethod.GET_FILE, new GetFileRequestProcessor(executor));
     processors.put(RaftMethod.TIMEOUT_NOW, new TimeoutNowRequestProcessor(executor));
@@ -119,71 +119,76 @@ final class RaftService implements AutoCloseable {
     downloads.shutdownNow();
   }
 
-  private void unary(RaftMethod method, Message request, StreamObserver<Message> answer) {
+  private void unary(RaftMethod method, Message request, StreamObserver<Message> observer) {
     if (method == RaftMethod.PING) {
-      String silent = String.join("\n", probes.silent());
-      answer.onNext(ErrorResponse.newBuilder().setErrorCode(0).setErrorMsg(silent).build());
-      answer.onCompleted();
+      String unresponsive = String.join("\n", pings.unresponsivePeers());
+      observer.onNext(ErrorResponse.newBuilder().setErrorCode(0).setErrorMsg(unresponsive).build());
+      observer.onCompleted();
       return;
     }
-    if (fromBlocked(request)) {
-      answer.onError(Status.UNAVAILABLE.withDescription("blocked").asRuntimeException());
+    if (isFromBlockedPeer(request)) {
+      observer.onError(Status.UNAVAILABLE.withDescription("blocked").asRuntimeException());
       return;
     }
-    if (!written(method, request)) {
-      answer.onError(
+    if (!recordAndAdmit(method, request)) {
+      observer.onError(
           Status.FAILED_PRECONDITION
               .withDescription("cannot vote so soon after leader contact or server start")
               .asRuntimeException());
       return;
     }
-    ServerCallStreamObserver<Message> call = (ServerCallStreamObserver<Message>) answer;
+    ServerCallStreamObserver<Message> call = (ServerCallStreamObserver<Message>) observer;
     call.setOnCancelHandler(() -> {}); // silently drop the response to a cancelled call
     ResponseSink reply =
         new ResponseSink(
             new PeerConnection(() -> {}),
             response -> {
               publish(request, response);
-              call.onNext(unreadable.told(method, response));
+              call.onNext(unreadable.intercept(method, response));
               call.onCompleted();
             });
     if (!dispatch(method, request, reply)) {
-      answer.onError(Status.UNAVAILABLE.withDescription("too busy").asRuntimeException());
+      observer.onError(Status.UNAVAILABLE.withDescription("too busy").asRuntimeException());
     }
   }
 
   /// Records a request in the lease tracker before JRaft sees it. Returns false if the lease rules
   /// require rejecting it.
-  private boolean written(RaftMethod method, Message request) {
+  private boolean recordAndAdmit(RaftMethod method, Message request) {
     switch (request) {
-      case AppendEntriesRequest it -> book(it.getGroupId(), book -> book.heard(it.getTerm()));
-      case InstallSnapshotRequest it -> book(it.getGroupId(), book -> book.heard(it.getTerm()));
+      case AppendEntriesRequest it ->
+          withLeaseTracker(it.getGroupId(), tracker -> tracker.onLeaderMessage(it.getTerm()));
+      case InstallSnapshotRequest it ->
+          withLeaseTracker(it.getGroupId(), tracker -> tracker.onLeaderMessage(it.getTerm()));
       case TimeoutNowRequest it ->
-          book(
+          withLeaseTracker(
               it.getGroupId(),
-              book -> book.invited(it.getTerm(), TimeoutNowExtension.unvouched(it)));
+              tracker ->
+                  tracker.onTimeoutNow(it.getTerm(), TimeoutNowExtension.sinceLastRenewal(it)));
       case RequestVoteRequest it -> {
-        boolean invited = method == RaftMethod.REQUEST_INVITED_VOTE;
-        LeaderLeaseTracker book = leases.get(it.getGroupId());
-        return book == null
-            || book.mayVote(new VoteRequest(it.getTerm(), it.getPreVote(), invited));
+        boolean transfer = method == RaftMethod.REQUEST_TRANSFER_VOTE;
+        LeaderLeaseTracker tracker = leases.get(it.getGroupId());
+        return tracker == null
+            || tracker.mayVote(new VoteRequest(it.getTerm(), it.getPreVote(), transfer));
       }
       default -> {}
     }
     return true;
   }
 
-  private void book(String group, Consumer<LeaderLeaseTracker> entry) {
-    LeaderLeaseTracker book = leases.get(group);
-    if (book != null) {
-      entry.accept(book);
+  private void withLeaseTracker(String group, Consumer<LeaderLeaseTracker> action) {
+    LeaderLeaseTracker tracker = leases.get(group);
+    if (tracker != null) {
+      action.accept(tracker);
     }
   }
 
   /// Records the commit index in a ReadIndex response, since the peer may serve reads up to it.
   private void publish(Message request, Message response) {
-    if (request instanceof ReadIndexRequest asked && response instanceof ReadIndexResponse given) {
-      book(asked.getGroupId(), book -> book.publish(given.getIndex()));
+    if (request instanceof ReadIndexRequest readRequest
+        && response instanceof ReadIndexResponse readResponse) {
+      withLeaseTracker(
+          readRequest.getGroupId(), tracker -> tracker.publish(readResponse.getIndex()));
     }
   }
 
@@ -219,7 +224,7 @@ final class RaftService implements AutoCloseable {
     return chosen == null ? executor : chosen;
   }
 
-  private boolean fromBlocked(Message request) {
+  private boolean isFromBlockedPeer(Message request) {
     if (request instanceof AppendEntriesRequest entries) {
       return blocked.test(entries.getServerId()); // avoids reflection on the hot path
     }
@@ -235,16 +240,16 @@ final class RaftService implements AutoCloseable {
     AppendRequests(StreamObserver<Envelope> responses) {
       this.responses = (ServerCallStreamObserver<Envelope>) responses;
       // silently drop responses after cancellation
-      this.responses.setOnCancelHandler(() -> {}); 
+      this.responses.setOnCancelHandler(() -> {});
       this.connection = new PeerConnection(() -> refuse("closed"));
     }
 
     @Override
     public void onNext(Envelope envelope) {
-      if (fromBlocked(envelope.message())) {
+      if (isFromBlockedPeer(envelope.message())) {
         return; // simulates message loss; the sender times out
       }
-      written(RaftMethod.APPEND_ENTRIES, envelope.message());
+      recordAndAdmit(RaftMethod.APPEND_ENTRIES, envelope.message());
       ResponseSink reply =
           new ResponseSink(
               connection,

@@ -48,7 +48,7 @@ public final class RaftTransport implements AutoCloseable {
   private final SslContext tls;
   private final RaftService service;
   private final UnreadableSnapshots unreadable = new UnreadableSnapshots();
-  private final PingTracker probes = new PingTracker();
+  private final PingTracker pings = new PingTracker();
   private final Set<String> blocked = ConcurrentHashMap.newKeySet();
   private final Set<GroupRpcClient> clients = ConcurrentHashMap.newKeySet();
   private final ConcurrentHashMap<Endpoint, ManagedChannel> channels = new ConcurrentHashMap<>();
@@ -62,16 +62,17 @@ public final class RaftTransport implements AutoCloseable {
     try {
       this.tls = tls.clientContext();
     } catch (SSLException e) {
-      throw new UncheckedIOException("cannot create a TLS context from this server's certificate", e);
+      throw new UncheckedIOException(
+          "cannot create a TLS context from this server's certificate", e);
     }
-    this.service = new RaftService(blocked::contains, leases, unreadable, probes);
+    this.service = new RaftService(blocked::contains, leases, unreadable, pings);
     this.timer =
         Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("raft-transport-timer").factory());
     var _ =
         timer.scheduleWithFixedDelay(
             this::expire, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
-    var _ = timer.scheduleWithFixedDelay(this::probe, 1, 1, TimeUnit.SECONDS);
+    var _ = timer.scheduleWithFixedDelay(this::pingPeers, 1, 1, TimeUnit.SECONDS);
   }
 
   /// Returns the gRPC service. It must be served behind the authorization interceptor.
@@ -81,12 +82,12 @@ public final class RaftTransport implements AutoCloseable {
 
   /// Connects to peers in the background, so that the first election does not wait for handshakes.
   public void connect(Collection<String> peerAddresses) {
-    peerAddresses.forEach(address -> reachable(endpoint(address), true));
+    peerAddresses.forEach(address -> isReachable(endpoint(address), true));
   }
 
   /// Registers a group's lease tracker. Must be called before its Raft node starts.
-  public void enter(String group, LeaderLeaseTracker book) {
-    leases.put(group, book);
+  public void registerLeaseTracker(String group, LeaderLeaseTracker tracker) {
+    leases.put(group, tracker);
   }
 
   /// Registers a callback for when a peer requests an unreadable snapshot file in this directory.
@@ -95,8 +96,8 @@ public final class RaftTransport implements AutoCloseable {
     unreadable.watch(snapshots, action);
   }
 
-  public PingTracker probes() {
-    return probes;
+  public PingTracker pings() {
+    return pings;
   }
 
   /// Returns the channel to a peer, for use by non-Raft RPCs.
@@ -109,7 +110,7 @@ public final class RaftTransport implements AutoCloseable {
     if (on) {
       blocked.add(peerAddress);
       Endpoint endpoint = endpoint(peerAddress);
-      clients.forEach(client -> client.drop(endpoint, "traffic is blocked"));
+      clients.forEach(client -> client.closeStreams(endpoint, "traffic is blocked"));
     } else {
       blocked.remove(peerAddress);
     }
@@ -137,13 +138,13 @@ public final class RaftTransport implements AutoCloseable {
     clients.remove(client);
   }
 
-  boolean blocked(String peerAddress) {
+  boolean isBlocked(String peerAddress) {
     return blocked.contains(peerAddress);
   }
 
   /// Returns whether a send might succeed, and triggers a connection attempt if needed.
-  boolean reachable(Endpoint endpoint, boolean createIfAbsent) {
-    if (closed || blocked(endpoint.toString())) {
+  boolean isReachable(Endpoint endpoint, boolean createIfAbsent) {
+    if (closed || isBlocked(endpoint.toString())) {
       return false;
     }
     ManagedChannel channel = createIfAbsent ? channel(endpoint) : channels.get(endpoint);
@@ -167,8 +168,8 @@ public final class RaftTransport implements AutoCloseable {
       throw new IllegalStateException("the transport is closed");
     }
     ManagedChannel channel =
-        HeartbeatChannels.watched(
-                ChannelResolver.to(endpoint.toString(), ServerNames.ofRole(Role.METADATA)))
+        HeartbeatChannels.withKeepAlive(
+                ChannelResolver.builderFor(endpoint.toString(), ServerNames.ofRole(Role.METADATA)))
             .sslContext(tls)
             .directExecutor()
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
@@ -186,7 +187,7 @@ public final class RaftTransport implements AutoCloseable {
         () -> {
           ConnectivityState state = channel.getState(false);
           if (state == ConnectivityState.READY) {
-            later(Duration.ZERO, () -> clients.forEach(client -> client.connected(endpoint)));
+            schedule(Duration.ZERO, () -> clients.forEach(client -> client.onConnected(endpoint)));
           }
           if (state != ConnectivityState.SHUTDOWN) {
             watch(endpoint, channel, state);
@@ -195,7 +196,7 @@ public final class RaftTransport implements AutoCloseable {
   }
 
   /// Runs a short task after a delay, unless the transport is closed first.
-  void later(Duration delay, Runnable task) {
+  void schedule(Duration delay, Runnable task) {
     try {
       var _ = timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
@@ -207,10 +208,10 @@ public final class RaftTransport implements AutoCloseable {
 
   /// Pings all peers. Connections between followers are otherwise idle, and an election should not
   /// have to wait for a handshake or discover a dead connection.
-  private void probe() {
+  private void pingPeers() {
     try {
-      probes
-          .round(clients.stream().flatMap(client -> client.others().stream()).toList())
+      pings
+          .startRound(clients.stream().flatMap(client -> client.otherVoters().stream()).toList())
           .forEach(this::ping);
     } catch (RuntimeException e) {
       if (!closed) {
@@ -221,7 +222,7 @@ public final class RaftTransport implements AutoCloseable {
 
   private void ping(String address) {
     Endpoint endpoint = endpoint(address);
-    if (!reachable(endpoint, true)) {
+    if (!isReachable(endpoint, true)) {
       return;
     }
     CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(PING_SECONDS, TimeUnit.SECONDS);
@@ -231,8 +232,8 @@ public final class RaftTransport implements AutoCloseable {
         new ClientCall.Listener<>() {
           @Override
           public void onMessage(Message response) {
-            String silent = ((ErrorResponse) response).getErrorMsg();
-            probes.answered(address, silent.lines().noneMatch(selfAddress::equals));
+            String unresponsive = ((ErrorResponse) response).getErrorMsg();
+            pings.onResponse(address, unresponsive.lines().noneMatch(selfAddress::equals));
           }
         },
         new Metadata());
@@ -247,7 +248,7 @@ public final class RaftTransport implements AutoCloseable {
       clients.forEach(client -> client.expire(now));
     } catch (RuntimeException e) {
       // keep the periodic task alive
-      LOG.warn("failed to expire an append stream", e); 
+      LOG.warn("failed to expire an append stream", e);
     }
   }
 

@@ -43,7 +43,8 @@ record ResponseMarshaller(Message expected) implements MethodDescriptor.Marshall
   void write(Message message, byte[] target, int offset) {
     boolean error = message instanceof ErrorResponse && !(expected instanceof ErrorResponse);
     if (!error && message.getClass() != expected.getClass()) {
-      throw new IllegalArgumentException("unexpected response type " + message.getClass().getName());
+      throw new IllegalArgumentException(
+          "unexpected response type " + message.getClass().getName());
     }
     target[offset] = (byte) (error ? ERROR : EXPECTED);
     writeMessage(message, target, offset + 1);

@@ -10,13 +10,13 @@ import java.util.function.Supplier;
 public final class TransportOptions extends NodeOptions {
   private final RaftTransport transport;
   private final LeaderLeaseTracker lease;
-  private final Supplier<List<String>> others;
+  private final Supplier<List<String>> otherVoters;
 
   /// @param lease the tracker in which the transport records this node's messages
   /// @param otherVoters supplies the addresses of all voters except this node
   public TransportOptions(
-      RaftTransport transport, LeaderLeaseTracker lease, Supplier<List<String>> others) {
-    this.others = others;
+      RaftTransport transport, LeaderLeaseTracker lease, Supplier<List<String>> otherVoters) {
+    this.otherVoters = otherVoters;
     this.transport = transport;
     this.lease = lease;
   }
@@ -29,7 +29,7 @@ public final class TransportOptions extends NodeOptions {
     return lease;
   }
 
-  Supplier<List<String>> others() {
-    return others;
+  Supplier<List<String>> otherVoters() {
+    return otherVoters;
   }
 }

@@ -19,7 +19,7 @@ final class UnreadableSnapshots {
 
   /// On a read error, triggers a new snapshot and replaces EIO in the response. The peer would
   /// treat EIO as a failure of its own disk and stop.
-  Message told(RaftMethod method, Message response) {
+  Message intercept(RaftMethod method, Message response) {
     if (method != RaftMethod.GET_FILE
         || !(response instanceof ErrorResponse error)
         || error.getErrorCode() != RaftError.EIO.getNumber()) {

@@ -22,16 +22,16 @@ import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
-import io.skerry.proto.rpc.AcceptRestoredReply;
-import io.skerry.proto.rpc.AcceptRestoredRequest;
 import io.skerry.proto.rpc.BackupInfo;
 import io.skerry.proto.rpc.BackupReply;
 import io.skerry.proto.rpc.BackupServiceGrpc;
 import io.skerry.proto.rpc.BeginBackupRequest;
-import io.skerry.proto.rpc.CheckContentsRequest;
+import io.skerry.proto.rpc.CheckDataRequest;
 import io.skerry.proto.rpc.CheckReply;
 import io.skerry.proto.rpc.CheckRequest;
 import io.skerry.proto.rpc.CompleteBackupRequest;
+import io.skerry.proto.rpc.FinalizeRestoreReply;
+import io.skerry.proto.rpc.FinalizeRestoreRequest;
 import io.skerry.proto.rpc.ListBackupsReply;
 import io.skerry.proto.rpc.ListBackupsRequest;
 import io.skerry.proto.rpc.ReadBackupReply;
@@ -51,16 +51,16 @@ import java.util.function.Supplier;
 /// gRPC handlers for metadata backups and fsck. All calls require the admin role.
 public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBase
     implements AutoCloseable {
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final KeyRing keys;
-  private final ServerCursors<ReadBackupReply> readings = new ServerCursors<>();
-  private final ServerCursors<CheckReply> checks = new ServerCursors<>();
+  private final ServerCursors<ReadBackupReply> backupCursors = new ServerCursors<>();
+  private final ServerCursors<CheckReply> fsckCursors = new ServerCursors<>();
 
   public BackupHandlers(
-      RequestResolver access, GroupCalls calls, Mutations mutations, KeyRing keys) {
-    this.access = access;
+      RequestResolver resolver, GroupCalls calls, Mutations mutations, KeyRing keys) {
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
     this.keys = keys;
@@ -68,36 +68,36 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
 
   @Override
   public void begin(BeginBackupRequest request, StreamObserver<BackupReply> observer) {
-    long until = mutations.nowMillis() + BackupRetention.INCOMPLETE.toMillis();
+    long expiresAtMillis = mutations.nowMillis() + BackupRetention.INCOMPLETE.toMillis();
     Responses.send(
         observer,
         "BeginBackup",
         () ->
             backup(
-                change(
+                submitAudited(
                     "BeginBackup",
                     request.getId(),
-                    caller -> new BeginBackup(mutations.nowMillis(), caller, until))));
+                    caller -> new BeginBackup(mutations.nowMillis(), caller, expiresAtMillis))));
   }
 
   @Override
   public void complete(CompleteBackupRequest request, StreamObserver<BackupReply> observer) {
-    Duration asked = Duration.ofSeconds(Integer.toUnsignedLong(request.getKeepSeconds()));
-    Duration keep = asked.isZero() ? BackupRetention.COMPLETE : asked;
+    Duration requested = Duration.ofSeconds(Integer.toUnsignedLong(request.getRetentionSeconds()));
+    Duration retention = requested.isZero() ? BackupRetention.COMPLETE : requested;
     Responses.send(
         observer,
         "CompleteBackup",
         () -> {
-          if (keep.compareTo(BackupRetention.MAX) > 0) {
+          if (retention.compareTo(BackupRetention.MAX) > 0) {
             throw RequestMapper.invalid(
                 "a backup can be retained for at most " + BackupRetention.MAX.toDays() + " days");
           }
-          long until = mutations.nowMillis() + keep.toMillis();
+          long expiresAtMillis = mutations.nowMillis() + retention.toMillis();
           return backup(
-              change(
+              submitAudited(
                   "CompleteBackup " + request.getBackup(),
                   request.getId(),
-                  caller -> new CompleteBackup(caller, request.getBackup(), until)));
+                  caller -> new CompleteBackup(caller, request.getBackup(), expiresAtMillis)));
         });
   }
 
@@ -108,7 +108,7 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
         "ReleaseBackup",
         () -> {
           var _ =
-              change(
+              submitAudited(
                   "ReleaseBackup " + request.getBackup(),
                   request.getId(),
                   caller -> new ReleaseBackup(caller, request.getBackup()));
@@ -117,32 +117,34 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
   }
 
   @Override
-  public void accept(AcceptRestoredRequest request, StreamObserver<AcceptRestoredReply> observer) {
+  public void finalizeRestore(
+      FinalizeRestoreRequest request, StreamObserver<FinalizeRestoreReply> observer) {
     Responses.send(
         observer,
-        "AcceptRestored",
+        "FinalizeRestore",
         () -> {
-          var _ = change("AcceptRestored", request.getId(), FinalizeRestore::new);
-          return AcceptRestoredReply.getDefaultInstance();
+          var _ = submitAudited("FinalizeRestore", request.getId(), FinalizeRestore::new);
+          return FinalizeRestoreReply.getDefaultInstance();
         });
   }
 
   /// Submits and audits an administrative command. Returns the first ID of its outcome, or 0 if
   /// there is none.
-  private long change(String what, RequestId id, Function<Caller, Command> command) {
-    GroupReplica root = access.root();
-    Caller caller = access.admin();
+  private long submitAudited(String action, RequestId id, Function<Caller, Command> command) {
+    GroupReplica root = resolver.root();
+    Caller caller = resolver.requireAdmin();
     GroupCalls.Applied applied =
-        Audit.change(what, () -> mutations.submit(root, caller, id, command.apply(caller)));
+        Audit.recordChange(action, () -> mutations.submit(root, caller, id, command.apply(caller)));
     return applied.outcome().ids().isEmpty() ? 0 : applied.id();
   }
 
   private BackupReply backup(long id) {
     Backup row =
         calls
-            .readApplied(access.root(), view -> view.get(Backup.key(id)))
-            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the backup was released concurrently"));
-    return BackupReply.newBuilder().setBackup(message(row)).build();
+            .readApplied(resolver.root(), view -> view.get(Backup.key(id)))
+            .orElseThrow(
+                () -> new RpcException(ErrorCode.STALE, "the backup was released concurrently"));
+    return BackupReply.newBuilder().setBackup(toProto(row)).build();
   }
 
   @Override
@@ -151,22 +153,24 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
         observer,
         "ListBackups",
         () -> {
-          GroupReplica root = access.root();
-          var _ = access.admin();
+          GroupReplica root = resolver.root();
+          var _ = resolver.requireAdmin();
           ListBackupsReply.Builder reply = ListBackupsReply.newBuilder();
           calls
               .read(root, view -> view.scan(Backup.all(), Integer.MAX_VALUE))
-              .forEach(row -> reply.addBackups(message(row)));
-          return reply.setHeldBytes(BackupReport.heldBytes(access.groups().data())).build();
+              .forEach(row -> reply.addBackups(toProto(row)));
+          return reply
+              .setRetainedBytes(BackupReport.retainedBytes(resolver.groups().data()))
+              .build();
         });
   }
 
-  static BackupInfo message(Backup row) {
+  static BackupInfo toProto(Backup row) {
     return BackupInfo.newBuilder()
         .setId(row.id())
-        .setAtMillis(row.atMillis())
+        .setCreatedAtMillis(row.createdAtMillis())
         .setExpiresAtMillis(row.expiresAtMillis())
-        .setBy(row.by())
+        .setCreatedBy(row.createdBy())
         .setComplete(row.complete())
         .build();
   }
@@ -177,81 +181,90 @@ public final class BackupHandlers extends BackupServiceGrpc.BackupServiceImplBas
   }
 
   private ReadBackupReply read(ReadBackupRequest request) {
-    BlockingPolicy.here();
-    GroupReplica root = access.root();
-    var _ = access.admin();
+    BlockingPolicy.requireBlockingThread();
+    GroupReplica root = resolver.root();
+    var _ = resolver.requireAdmin();
     ClusterIdentity cluster =
-        access
-            .rows()
+        resolver
+            .snapshot()
             .cluster()
-            .orElseThrow(() -> new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping"));
+            .orElseThrow(
+                () -> new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping"));
     Backup backup =
-        access
+        resolver
             .find(
                 rows ->
                     rows.backups().stream()
                         .filter(row -> row.id() == request.getBackup())
                         .findFirst())
             .orElseThrow(
-                () -> new RpcException(ErrorCode.NOT_FOUND, "no such backup: " + request.getBackup()));
+                () ->
+                    new RpcException(
+                        ErrorCode.NOT_FOUND, "no such backup: " + request.getBackup()));
     if (backup.complete()) {
       // Chunks written after the backup was completed are not retained for it.
-      throw RequestMapper.invalid("backup " + backup.id() + " is already complete; create a new backup");
+      throw RequestMapper.invalid(
+          "backup " + backup.id() + " is already complete; create a new backup");
     }
-    return calls.work(
+    return calls.runOnScanPool(
         root,
         () ->
-            readings.part(
-                request.getReading(),
-                request.getNumber(),
-                () -> BackupSource.begin(access.groups(), keys, cluster, backup)));
+            backupCursors.page(
+                request.getCursorId(),
+                request.getPartNumber(),
+                () -> BackupSource.begin(resolver.groups(), keys, cluster, backup)));
   }
 
   @Override
   public void check(CheckRequest request, StreamObserver<CheckReply> observer) {
     Responses.send(
-        observer, "Check", () -> examined(request, () -> FsckSource.whole(access.groups())));
+        observer,
+        "Check",
+        () -> readFsckPage(request, () -> FsckSource.forMetadata(resolver.groups())));
   }
 
   @Override
-  public void checkContents(CheckContentsRequest request, StreamObserver<CheckReply> observer) {
+  public void checkData(CheckDataRequest request, StreamObserver<CheckReply> observer) {
     Responses.send(
         observer,
-        "CheckContents",
-        () -> examined(request.getPart(), () -> contents(request.getWithoutList())));
+        "CheckData",
+        () -> readFsckPage(request.getPart(), () -> openDataCheck(request.getExcludedNodesList())));
   }
 
-  private CheckReply examined(CheckRequest part, Supplier<ServerCursors.Source<CheckReply>> begin) {
-    BlockingPolicy.here();
-    GroupReplica root = access.root();
-    var _ = access.admin();
-    return calls.work(root, () -> checks.part(part.getReading(), part.getNumber(), begin));
+  private CheckReply readFsckPage(
+      CheckRequest part, Supplier<ServerCursors.Source<CheckReply>> openSource) {
+    BlockingPolicy.requireBlockingThread();
+    GroupReplica root = resolver.root();
+    var _ = resolver.requireAdmin();
+    return calls.runOnScanPool(
+        root, () -> fsckCursors.page(part.getCursorId(), part.getPartNumber(), openSource));
   }
 
-  private FsckSource contents(List<String> without) {
-    Set<Integer> absent = new HashSet<>();
-    for (String name : without) {
-      List<Integer> meant =
-          access.rows().nodes().stream()
+  private FsckSource openDataCheck(List<String> excludedNames) {
+    Set<Integer> excludedNodes = new HashSet<>();
+    for (String name : excludedNames) {
+      List<Integer> matching =
+          resolver.snapshot().nodes().stream()
               .filter(node -> node.role() == Role.STORAGE)
               .filter(
-                  node -> name.equals(node.name()) || name.equals("site/" + node.place().site()))
+                  node -> name.equals(node.name()) || name.equals("site/" + node.location().site()))
               .map(Node::id)
               .toList();
-      if (meant.isEmpty()) {
+      if (matching.isEmpty()) {
         throw RequestMapper.invalid(
-            RequestMapper.shown(name)
-                + " is neither a storage node nor a site/SITE with storage nodes; see: skerry node list");
+            RequestMapper.sanitize(name)
+                + " is neither a storage node nor a site/SITE with storage nodes; see: skerry node"
+                + " list");
       }
-      absent.addAll(meant);
+      excludedNodes.addAll(matching);
     }
-    return FsckSource.contents(access.groups(), absent);
+    return FsckSource.forData(resolver.groups(), excludedNodes);
   }
 
   /// Closes all open cursors.
   @Override
   public void close() {
-    readings.close();
-    checks.close();
+    backupCursors.close();
+    fsckCursors.close();
   }
 }

@@ -24,35 +24,38 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// Produces the pages of a backup for `ReadBackup`.
-record BackupSource(BackupScan reading) implements ServerCursors.Source<ReadBackupReply> {
+record BackupSource(BackupScan scan) implements ServerCursors.Source<ReadBackupReply> {
   private static final SecureRandom RANDOM = new SecureRandom();
 
   /// Starts a backup of the current state of all metadata groups. The backup key is wrapped by the
   /// same master key as the secrets inside the backup.
   static BackupSource begin(
       LocalGroups groups, KeyRing keys, ClusterIdentity cluster, Backup backup) {
-    List<BackupScan.Source> sources = sources(groups, cluster, backup.id());
-    boolean complete = false;
+    List<BackupScan.Source> sources = openSources(groups, cluster, backup.id());
+    boolean success = false;
     try {
       View root = sources.get(sources.size() - 1).rows();
-      int last = MetadataGroup.last(cluster, root.scan(MetadataGroup.all(), Integer.MAX_VALUE));
-      if (last != sources.size() - 1) {
-        throw new RpcException(ErrorCode.RETRY, "metadata group " + last + " was created concurrently");
+      int lastGroup =
+          MetadataGroup.highestNumber(cluster, root.scan(MetadataGroup.all(), Integer.MAX_VALUE));
+      if (lastGroup != sources.size() - 1) {
+        throw new RpcException(
+            ErrorCode.RETRY, "metadata group " + lastGroup + " was created concurrently");
       }
       byte[] key = KeyWrap.newKey(RANDOM);
-      BackupHeader head =
+      BackupHeader header =
           new BackupHeader(
               backup.id(),
               cluster.cluster(),
               cluster.incarnation(),
-              last,
-              backup.atMillis(),
-              keys.master(root.scan(Secret.of(Secret.Kind.MAC), Integer.MAX_VALUE)).wrap(key));
+              lastGroup,
+              backup.createdAtMillis(),
+              keys.activeMasterKey(root.scan(Secret.of(Secret.Kind.MAC), Integer.MAX_VALUE))
+                  .wrap(key));
       requireKeys(sources, root);
-      complete = true;
-      return new BackupSource(new BackupScan(head, key, sources));
+      success = true;
+      return new BackupSource(new BackupScan(header, key, sources));
     } finally {
-      if (!complete) {
+      if (!success) {
         sources.forEach(source -> source.rows().close());
       }
     }
@@ -62,7 +65,8 @@ record BackupSource(BackupScan reading) implements ServerCursors.Source<ReadBack
   /// newest, so it may lack a retired key that still wraps file keys in a data group's view.
   private static void requireKeys(List<BackupScan.Source> sources, View root) {
     for (Namespace namespace : root.scan(Namespace.all(), Integer.MAX_VALUE)) {
-      if (RewrapFileKeys.lacksKey(root, sources.get(namespace.group() - 1).rows(), namespace)) {
+      if (RewrapFileKeys.hasMissingVersions(
+          root, sources.get(namespace.group() - 1).rows(), namespace)) {
         throw new RpcException(
             ErrorCode.RETRY, "the key of /" + namespace.name() + " is being rotated");
       }
@@ -71,54 +75,55 @@ record BackupSource(BackupScan reading) implements ServerCursors.Source<ReadBack
 
   /// Opens a view of every data group, then of the root group. Each data group must already be
   /// retaining deleted chunks for this backup.
-  private static List<BackupScan.Source> sources(
+  private static List<BackupScan.Source> openSources(
       LocalGroups groups, ClusterIdentity cluster, long backup) {
     List<GroupReplica> ordered = new ArrayList<>(groups.data());
     ordered.add(groups.root());
     List<BackupScan.Source> sources = new ArrayList<>();
-    boolean complete = false;
+    boolean success = false;
     try {
       for (GroupReplica replica : ordered) {
         GroupIdentity identity =
             new GroupIdentity(cluster.cluster(), replica.group(), cluster.incarnation());
-        View view = ServerCursors.view(replica);
+        View view = ServerCursors.openView(replica);
         sources.add(new BackupScan.Source(identity, view));
-        if (replica.group() != groups.root().group() && !holds(view, backup)) {
+        if (replica.group() != groups.root().group() && !isPinned(view, backup)) {
           throw new RpcException(
-              ErrorCode.RETRY, "metadata group " + replica.group() + " has not imported the backup yet");
+              ErrorCode.RETRY,
+              "metadata group " + replica.group() + " has not imported the backup yet");
         }
       }
-      complete = true;
+      success = true;
       return sources;
     } finally {
-      if (!complete) {
+      if (!success) {
         sources.forEach(source -> source.rows().close());
       }
     }
   }
 
-  private static boolean holds(View view, long backup) {
-    return view.get(BackupPins.only()).stream()
-        .flatMap(row -> row.holds().stream())
-        .anyMatch(hold -> hold.backup() == backup);
+  private static boolean isPinned(View view, long backup) {
+    return view.get(BackupPins.singletonKey()).stream()
+        .flatMap(row -> row.pins().stream())
+        .anyMatch(pin -> pin.backup() == backup);
   }
 
   @Override
   public ReadBackupReply next() {
-    byte[] part = reading.next();
+    byte[] part = scan.next();
     return ReadBackupReply.newBuilder()
         .setPart(UnsafeByteOperations.unsafeWrap(part))
-        .setLast(reading.ended())
+        .setLast(scan.isFinished())
         .build();
   }
 
   @Override
-  public boolean ended() {
-    return reading.ended();
+  public boolean isFinished() {
+    return scan.isFinished();
   }
 
   @Override
   public void close() {
-    reading.close();
+    scan.close();
   }
 }

@@ -57,13 +57,13 @@ import io.skerry.proto.rpc.NamespaceReply;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.rpc.PauseJobRequest;
-import io.skerry.proto.rpc.RecodeReply;
-import io.skerry.proto.rpc.RecodeRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.RevokeUserRequest;
 import io.skerry.proto.rpc.RoleGrant;
-import io.skerry.proto.rpc.SetActingRequest;
+import io.skerry.proto.rpc.SetImpersonationRequest;
 import io.skerry.proto.rpc.SetUserGroupsRequest;
+import io.skerry.proto.rpc.TranscodeReply;
+import io.skerry.proto.rpc.TranscodeRequest;
 import io.skerry.proto.rpc.UpdateNamespaceRequest;
 import io.skerry.proto.rpc.UpgradeReply;
 import io.skerry.proto.rpc.UserInfo;
@@ -78,75 +78,81 @@ import java.util.function.Supplier;
 
 /// gRPC handlers for cluster administration, served by the root group's leader.
 public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImplBase {
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final JoinTokenIssuer tokens;
-  private final Sight sight;
+  private final ClusterStatus status;
   private final NodeCalls nodes;
   private final JobCalls jobs;
   private final NamespaceAdministration namespaces;
 
   /// The sources of cluster status on the root group's leader.
-  public record Sight(
-      AdvertisedServers voters,
-      HeartbeatTracker ledger,
+  public record ClusterStatus(
+      AdvertisedServers servers,
+      HeartbeatTracker heartbeats,
       HealthCheck health,
-      ImportedNamespaces adoption) {}
+      ImportedNamespaces importedNamespaces) {}
 
   public ClusterHandlers(
-      RequestResolver access, GroupCalls calls, Mutations mutations, KeyRing keys, Sight sight) {
-    this.access = access;
+      RequestResolver resolver,
+      GroupCalls calls,
+      Mutations mutations,
+      KeyRing keys,
+      ClusterStatus status) {
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
-    this.sight = sight;
-    this.tokens = new JoinTokenIssuer(access, mutations, keys, sight.voters());
-    this.nodes = new NodeCalls(access, mutations, sight.ledger());
-    this.jobs = new JobCalls(access, mutations);
-    this.namespaces = new NamespaceAdministration(access, calls, mutations, keys, sight.adoption());
+    this.status = status;
+    this.tokens = new JoinTokenIssuer(resolver, mutations, keys, status.servers());
+    this.nodes = new NodeCalls(resolver, mutations, status.heartbeats());
+    this.jobs = new JobCalls(resolver, mutations);
+    this.namespaces =
+        new NamespaceAdministration(resolver, calls, mutations, keys, status.importedNamespaces());
   }
 
   @Override
   public void describeCluster(
       DescribeClusterRequest request, StreamObserver<DescribeClusterReply> observer) {
-    tell(
+    serveQuery(
         observer,
         "DescribeCluster",
         rows ->
-            ClusterReplies.cluster(rows, access.groups().all(), sight.voters(), sight.ledger()));
+            ClusterReplies.cluster(
+                rows, resolver.groups().all(), status.servers(), status.heartbeats()));
   }
 
   @Override
   public void health(HealthRequest request, StreamObserver<HealthReply> observer) {
-    tell(observer, "Health", rows -> ClusterReplies.health(sight.health().report()));
+    serveQuery(observer, "Health", rows -> ClusterReplies.health(status.health().report()));
   }
 
   @Override
   public void listNamespaces(
       ListNamespacesRequest request, StreamObserver<ListNamespacesReply> observer) {
-    tell(observer, "ListNamespaces", rows -> namespaces.list());
+    serveQuery(observer, "ListNamespaces", rows -> namespaces.list());
   }
 
   @Override
   public void listUsers(ListUsersRequest request, StreamObserver<ListUsersReply> observer) {
-    tell(observer, "ListUsers", ClusterReplies::users);
+    serveQuery(observer, "ListUsers", ClusterReplies::users);
   }
 
   @Override
   public void listGroups(ListGroupsRequest request, StreamObserver<ListGroupsReply> observer) {
-    tell(observer, "ListGroups", ClusterReplies::groups);
+    serveQuery(observer, "ListGroups", ClusterReplies::groups);
   }
 
   @Override
   public void whoAmI(WhoAmIRequest request, StreamObserver<UserReply> observer) {
-    tell(
+    serveQuery(
         observer,
         "WhoAmI",
         rows -> {
           PeerIdentity identity = RequestResolver.identity();
           UserInfo user =
               rows.user(identity.name())
-                  .map(row -> ClusterReplies.user(row, identity.role().word(), rows))
+                  .map(row -> ClusterReplies.user(row, identity.role().label(), rows))
                   .orElseGet(() -> ClusterReplies.worker(identity.name()));
           return UserReply.newBuilder().setUser(user).build();
         });
@@ -161,50 +167,55 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
         "ListServers",
         () ->
             ListServersReply.newBuilder()
-                .setServers(AdvertisedServers.serverList(sight.voters().peers()))
+                .setServers(AdvertisedServers.serverList(status.servers().peers()))
                 .build());
   }
 
-  private <R> void tell(
+  private <R> void serveQuery(
       StreamObserver<R> observer, String call, Function<RootGroupSnapshot, R> response) {
-    Responses.send(observer, call, () -> response.apply(rows()));
+    Responses.send(observer, call, () -> response.apply(currentSnapshot()));
   }
 
   /// Authenticates the caller and returns a linearizable snapshot of the root group.
-  private RootGroupSnapshot rows() {
-    GroupReplica root = access.root();
-    access.caller();
+  private RootGroupSnapshot currentSnapshot() {
+    GroupReplica root = resolver.root();
+    resolver.caller();
     calls.read(root, view -> view.index());
-    return access.rows();
+    return resolver.snapshot();
   }
 
   @Override
   public void createNamespace(
       CreateNamespaceRequest request, StreamObserver<NamespaceReply> observer) {
     String name = request.getNamespace().getName();
-    change(observer, "CreateNamespace", name, () -> namespaces.create(request, nodes.electorate()));
+    serveAudited(
+        observer, "CreateNamespace", name, () -> namespaces.create(request, nodes.voterLiveness()));
   }
 
   @Override
   public void updateNamespace(
       UpdateNamespaceRequest request, StreamObserver<NamespaceReply> observer) {
     String patch = TextFormat.printer().emittingSingleLine(true).printToString(request.getPatch());
-    String what = String.join(",", request.getNamespacesList()) + ' ' + patch.strip();
-    change(observer, "UpdateNamespace", what, () -> namespaces.update(request, nodes.electorate()));
+    String arguments = String.join(",", request.getNamespacesList()) + ' ' + patch.strip();
+    serveAudited(
+        observer,
+        "UpdateNamespace",
+        arguments,
+        () -> namespaces.update(request, nodes.voterLiveness()));
   }
 
   @Override
   public void grantRole(GrantRoleRequest request, StreamObserver<NamespaceReply> observer) {
     RoleGrant grant = request.getGrant();
     String role = NamespaceRole.ofNumber(grant.getRole()).map(Object::toString).orElse("?");
-    String what = request.getNamespace() + ' ' + grant.getGrantee() + ' ' + role;
-    change(observer, "GrantRole", what, () -> namespaces.grant(request));
+    String arguments = request.getNamespace() + ' ' + grant.getGrantee() + ' ' + role;
+    serveAudited(observer, "GrantRole", arguments, () -> namespaces.grant(request));
   }
 
   @Override
-  public void recode(RecodeRequest request, StreamObserver<RecodeReply> observer) {
-    String what = request.getNamespace() + (request.getStop() ? " stop" : "");
-    change(observer, "Recode", what, () -> namespaces.transcode(request));
+  public void transcode(TranscodeRequest request, StreamObserver<TranscodeReply> observer) {
+    String arguments = request.getNamespace() + (request.getStop() ? " stop" : "");
+    serveAudited(observer, "Transcode", arguments, () -> namespaces.transcode(request));
   }
 
   @Override
@@ -227,12 +238,13 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
   }
 
   @Override
-  public void setActing(SetActingRequest request, StreamObserver<UserReply> observer) {
+  public void setImpersonation(
+      SetImpersonationRequest request, StreamObserver<UserReply> observer) {
     List<String> ranges =
         request.getRangesList().stream().map(it -> it.getFirst() + "-" + it.getLast()).toList();
     changeUser(
         observer,
-        new UserCall("SetActing", request.getName(), ranges),
+        new UserCall("SetImpersonation", request.getName(), ranges),
         request.getId(),
         caller ->
             new SetImpersonation(
@@ -259,124 +271,126 @@ public final class ClusterHandlers extends ClusterServiceGrpc.ClusterServiceImpl
       RequestId id,
       Function<Caller, Command> command) {
     String name = call.user();
-    change(
+    serveAudited(
         observer,
         call.name(),
         call.values().isEmpty() ? name : name + ' ' + call.values(),
         () -> {
-          GroupReplica root = access.root();
-          Caller caller = access.admin();
+          GroupReplica root = resolver.root();
+          Caller caller = resolver.requireAdmin();
           RequestMapper.name(name);
           mutations.submit(root, caller, id, command.apply(caller));
           return UserReply.newBuilder()
-              .setUser(ClusterReplies.user(row(root, User.key(name)), "", access.rows()))
+              .setUser(ClusterReplies.user(readRow(root, User.key(name)), "", resolver.snapshot()))
               .build();
         });
   }
 
   @Override
   public void createGroup(CreateGroupRequest request, StreamObserver<GroupReply> observer) {
-    change(
+    serveAudited(
         observer,
         "CreateGroup",
         request.getName(),
         () -> {
-          GroupReplica root = access.root();
-          Caller caller = access.admin();
+          GroupReplica root = resolver.root();
+          Caller caller = resolver.requireAdmin();
           RequestMapper.name(request.getName());
           CreateUserGroup command =
               new CreateUserGroup(caller, request.getName(), request.getGid());
           mutations.submit(root, caller, request.getId(), command);
-          UserGroup made = row(root, UserGroup.key(request.getName()));
-          return GroupReply.newBuilder().setGroup(ClusterReplies.group(made)).build();
+          UserGroup created = readRow(root, UserGroup.key(request.getName()));
+          return GroupReply.newBuilder().setGroup(ClusterReplies.group(created)).build();
         });
   }
 
   @Override
   public void createToken(CreateTokenRequest request, StreamObserver<CreateTokenReply> observer) {
-    String what = request.getRole() + '/' + request.getName();
-    change(observer, "CreateToken", what, () -> tokens.create(request));
+    String arguments = request.getRole() + '/' + request.getName();
+    serveAudited(observer, "CreateToken", arguments, () -> tokens.create(request));
   }
 
   @Override
   public void drainNode(NodeRequest request, StreamObserver<NodeReply> observer) {
-    change(observer, "DrainNode", request.getName(), () -> nodes.drain(request));
+    serveAudited(observer, "DrainNode", request.getName(), () -> nodes.drain(request));
   }
 
   @Override
   public void resumeNode(NodeRequest request, StreamObserver<NodeReply> observer) {
-    change(observer, "ResumeNode", request.getName(), () -> nodes.resume(request));
+    serveAudited(observer, "ResumeNode", request.getName(), () -> nodes.resume(request));
   }
 
   @Override
   public void maintainNode(NodeRequest request, StreamObserver<NodeReply> observer) {
-    change(observer, "MaintainNode", request.getName(), () -> nodes.maintain(request));
+    serveAudited(
+        observer, "MaintainNode", request.getName(), () -> nodes.startMaintenance(request));
   }
 
   @Override
   public void setNodeVote(NodeRequest request, StreamObserver<NodeReply> observer) {
-    String what = request.getName() + ' ' + request.getVotes();
-    change(observer, "SetNodeVote", what, () -> nodes.setVote(request));
+    String arguments = request.getName() + ' ' + request.getVoter();
+    serveAudited(observer, "SetNodeVote", arguments, () -> nodes.setVote(request));
   }
 
   @Override
   public void revokeNode(NodeRequest request, StreamObserver<NodeReply> observer) {
-    change(observer, "RevokeNode", request.getName(), () -> nodes.revoke(request));
+    serveAudited(observer, "RevokeNode", request.getName(), () -> nodes.revoke(request));
   }
 
   @Override
   public void removeNode(NodeRequest request, StreamObserver<NodeReply> observer) {
-    change(observer, "RemoveNode", request.getName(), () -> nodes.remove(request));
+    serveAudited(observer, "RemoveNode", request.getName(), () -> nodes.remove(request));
   }
 
   @Override
   public void listJobs(ListJobsRequest request, StreamObserver<ListJobsReply> observer) {
-    tell(observer, "ListJobs", rows -> jobs.list());
+    serveQuery(observer, "ListJobs", rows -> jobs.list());
   }
 
   @Override
   public void pauseJob(PauseJobRequest request, StreamObserver<ListJobsReply> observer) {
-    String what = request.getJob() + ' ' + request.getMillis();
-    change(observer, "PauseJob", what, () -> jobs.pause(request));
+    String arguments = request.getJob() + ' ' + request.getDurationMillis();
+    serveAudited(observer, "PauseJob", arguments, () -> jobs.pause(request));
   }
 
   @Override
   public void describeUpgrade(
       DescribeUpgradeRequest request, StreamObserver<UpgradeReply> observer) {
-    tell(observer, "DescribeUpgrade", rows -> upgradeStatus());
+    serveQuery(observer, "DescribeUpgrade", rows -> upgradeStatus());
   }
 
   @Override
   public void finalizeUpgrade(
       FinalizeUpgradeRequest request, StreamObserver<UpgradeReply> observer) {
-    change(observer, "FinalizeUpgrade", "cluster", () -> raiseFormatLevel(request));
+    serveAudited(observer, "FinalizeUpgrade", "cluster", () -> raiseFormatLevel(request));
   }
 
-  private <R extends Row> R row(GroupReplica root, RowKey<R> key) {
+  private <R extends Row> R readRow(GroupReplica root, RowKey<R> key) {
     return calls
         .readApplied(root, view -> view.get(key))
-        .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the user or group was removed concurrently"));
+        .orElseThrow(
+            () -> new RpcException(ErrorCode.STALE, "the user or group was removed concurrently"));
   }
 
   /// Runs an administrative change, records it in the audit log and sends the response.
-  private static <R> void change(
-      StreamObserver<R> observer, String call, String what, Supplier<R> body) {
-    Responses.send(observer, call, () -> Audit.change(call + ' ' + what, body));
+  private static <R> void serveAudited(
+      StreamObserver<R> observer, String call, String arguments, Supplier<R> body) {
+    Responses.send(observer, call, () -> Audit.recordChange(call + ' ' + arguments, body));
   }
 
   private UpgradeReply upgradeStatus() {
-    RootGroupSnapshot rows = access.rows();
+    RootGroupSnapshot rows = resolver.snapshot();
     return UpgradeReply.newBuilder()
         .setFormatLevel(rows.formatLevel())
-        .putAllSupported(sight.ledger().formatLevels(rows.nodes()))
+        .putAllSupported(status.heartbeats().formatLevels(rows.nodes()))
         .build();
   }
 
   private UpgradeReply raiseFormatLevel(FinalizeUpgradeRequest request) {
-    GroupReplica root = access.root();
-    Caller caller = access.admin();
+    GroupReplica root = resolver.root();
+    Caller caller = resolver.requireAdmin();
     Command command =
-        new FinalizeUpgrade(caller, sight.ledger().formatLevels(access.rows().nodes()));
+        new FinalizeUpgrade(caller, status.heartbeats().formatLevels(resolver.snapshot().nodes()));
     mutations.submit(root, caller, request.getId(), command);
     return upgradeStatus();
   }

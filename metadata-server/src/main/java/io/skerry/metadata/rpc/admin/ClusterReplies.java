@@ -16,8 +16,8 @@ import io.skerry.metadata.model.UserGroup;
 import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.AdvertisedServers;
 import io.skerry.metadata.rpc.RequestMapper;
-import io.skerry.proto.rpc.CodingInfo;
 import io.skerry.proto.rpc.DescribeClusterReply;
+import io.skerry.proto.rpc.ErasureCodingInfo;
 import io.skerry.proto.rpc.GroupInfo;
 import io.skerry.proto.rpc.HealthReply;
 import io.skerry.proto.rpc.ListGroupsReply;
@@ -42,27 +42,27 @@ final class ClusterReplies {
   static DescribeClusterReply cluster(
       RootGroupSnapshot rows,
       List<GroupReplica> replicas,
-      AdvertisedServers voters,
-      HeartbeatTracker ledger) {
+      AdvertisedServers servers,
+      HeartbeatTracker heartbeats) {
     DescribeClusterReply.Builder reply =
         DescribeClusterReply.newBuilder()
-            .setCluster(voters.cluster())
+            .setCluster(servers.cluster())
             .setIncarnation(rows.cluster().map(ClusterIdentity::incarnation).orElse(0L))
             .setMapVersion(rows.mapVersion());
     for (GroupReplica replica : replicas) {
       reply.addGroups(
           GroupInfo.newBuilder()
               .setGroup(replica.group())
-              .setLeader(replica.leaderAddress().map(voters::nodeOf).orElse(""))
-              .addAllMembers(replica.members().stream().map(voters::nodeOf).toList())
+              .setLeader(replica.leaderAddress().map(servers::nameOf).orElse(""))
+              .addAllMembers(replica.voters().stream().map(servers::nameOf).toList())
               .setAppliedIndex(replica.appliedIndex()));
     }
-    ledger
+    heartbeats
         .voters()
-        .forEach(voter -> reply.addNodes(node(voter, duty(voter.peer(), replicas, rows))));
-    rows.nodes().forEach(node -> reply.addNodes(node(node, ledger)));
+        .forEach(voter -> reply.addNodes(node(voter, adminState(voter.peer(), replicas, rows))));
+    rows.nodes().forEach(node -> reply.addNodes(node(node, heartbeats)));
     rows.placementGroups().stream()
-        .filter(group -> !group.dissolved())
+        .filter(group -> !group.isTombstone())
         .forEach(group -> reply.addPlacementGroups(placementGroup(group)));
     return reply.build();
   }
@@ -72,7 +72,7 @@ final class ClusterReplies {
         PlacementGroupInfo.newBuilder()
             .setPg(group.id())
             .setEpoch(group.epoch())
-            .setCopies(group.replicas())
+            .setReplicas(group.replicas())
             .setStripe(group.stripe());
     for (PlacementGroup.Member member : group.members()) {
       info.addNodes(member.node()).addStates(member.state().name().toLowerCase(Locale.ROOT));
@@ -80,69 +80,71 @@ final class ClusterReplies {
     return info.build();
   }
 
-  private static NodeInfo node(HeartbeatTracker.Voter voter, String duty) {
+  private static NodeInfo node(HeartbeatTracker.Voter voter, String adminState) {
     Peer peer = voter.peer();
     return NodeInfo.newBuilder()
         .setName(peer.name())
-        .setRole(Role.METADATA.word())
-        .setSite(peer.place().site())
-        .setRack(peer.place().rack())
+        .setRole(Role.METADATA.label())
+        .setSite(peer.location().site())
+        .setRack(peer.location().rack())
         .setAddress(peer.address())
         .setState(voter.up() ? "up" : "down")
-        .setLastSeenMillisAgo(voter.silence().toMillis())
-        .setDuty(duty)
+        .setLastSeenMillisAgo(voter.heartbeatAge().toMillis())
+        .setAdminState(adminState)
         .build();
   }
 
-  private static String duty(Peer peer, List<GroupReplica> replicas, RootGroupSnapshot rows) {
-    if (!peer.wanted()) {
+  private static String adminState(Peer peer, List<GroupReplica> replicas, RootGroupSnapshot rows) {
+    if (!peer.isActive()) {
       return "leaving";
     }
-    boolean everywhere =
+    boolean joinedAllGroups =
         replicas.stream()
-            .filter(replica -> !replica.members().isEmpty())
-            .allMatch(replica -> rows.seated(peer, replica));
-    String there = peer.votes() ? "serving" : "learner";
-    return everywhere ? there : "joining";
+            .filter(replica -> !replica.voters().isEmpty())
+            .allMatch(replica -> rows.hasDesiredRole(peer, replica));
+    String joinedState = peer.isVoter() ? "serving" : "learner";
+    return joinedAllGroups ? joinedState : "joining";
   }
 
-  static NodeInfo node(Node node, HeartbeatTracker ledger) {
-    Node.Space space = ledger.space(node.id()).orElse(node.space());
+  static NodeInfo node(Node node, HeartbeatTracker heartbeats) {
+    Node.Space space = heartbeats.space(node.id()).orElse(node.space());
     return NodeInfo.newBuilder()
         .setNode(node.id())
         .setName(node.name())
-        .setRole(node.role().word())
-        .setSite(node.place().site())
-        .setRack(node.place().rack())
+        .setRole(node.role().label())
+        .setSite(node.location().site())
+        .setRack(node.location().rack())
         .setAddress(node.address())
         .setState(node.up() ? "up" : "down")
         .setCapacityBytes(space.capacityBytes())
         .setFreeBytes(space.freeBytes())
-        .setLastSeenMillisAgo(ledger.silence(node.id()).toMillis())
-        .setDuty(duty(node, ledger))
+        .setLastSeenMillisAgo(heartbeats.heartbeatAge(node.id()).toMillis())
+        .setAdminState(adminState(node, heartbeats))
         .build();
   }
 
-  private static String duty(Node node, HeartbeatTracker ledger) {
-    boolean away = node.duty() == Node.Duty.SERVING && !ledger.absence(node.id()).isZero();
-    return away ? "maintenance" : node.duty().name().toLowerCase(Locale.ROOT);
+  private static String adminState(Node node, HeartbeatTracker heartbeats) {
+    boolean inMaintenance =
+        node.adminState() == Node.AdminState.SERVING
+            && !heartbeats.remainingMaintenance(node.id()).isZero();
+    return inMaintenance ? "maintenance" : node.adminState().name().toLowerCase(Locale.ROOT);
   }
 
   static HealthReply health(HealthCheck.Report report) {
     HealthReply.Builder reply =
         HealthReply.newBuilder()
             .setStatus(report.status().name().toLowerCase(Locale.ROOT))
-            .setDebts(report.missingReplicas())
-            .setDivergent(report.inconsistent())
+            .setMissingReplicas(report.missingReplicas())
+            .setInconsistent(report.inconsistent())
             .addAllActivities(report.activities())
             .addAllWarnings(report.warnings());
     for (HealthProblem problem : report.problems()) {
       reply.addProblems(
           Problem.newBuilder()
               .setSubject(problem.subject())
-              .setWhat(problem.what())
-              .setDoing(problem.doing())
-              .setTodo(problem.todo()));
+              .setDescription(problem.description())
+              .setAutomaticAction(problem.automaticAction())
+              .setOperatorAction(problem.operatorAction()));
     }
     return reply.build();
   }
@@ -151,13 +153,13 @@ final class ClusterReplies {
     NamespaceInfo.Builder info = NamespaceInfo.newBuilder();
     namespace
         .policy()
-        .coding()
+        .erasureRule()
         .ifPresent(
             rule ->
-                info.setCoding(
-                    CodingInfo.newBuilder()
-                        .setData(rule.coding().data())
-                        .setParity(rule.coding().parity())
+                info.setErasureCoding(
+                    ErasureCodingInfo.newBuilder()
+                        .setDataShards(rule.scheme().data())
+                        .setParityShards(rule.scheme().parity())
                         .setAfterSeconds(rule.afterSeconds())));
     return info.setId(namespace.id())
         .setName(namespace.name())
@@ -165,15 +167,15 @@ final class ClusterReplies {
         .setGroup(rows.groupName(namespace.gid()))
         .setMode(namespace.mode())
         .setMetadataGroup(namespace.group())
-        .setCopies(namespace.policy().replicas())
-        .setMinCopies(namespace.policy().minReplicas())
+        .setReplicas(namespace.policy().replicas())
+        .setMinReplicas(namespace.policy().minReplicas())
         .setBlockBytes(namespace.policy().blockBytes())
         .setChunkBytes(namespace.policy().chunkBytes())
         .setInlineBytes(namespace.policy().inlineBytes())
-        .setHomeSite(namespace.homeSite())
+        .setLeaderSite(namespace.leaderSite())
         .addAllVoters(rows.metadataGroup(namespace.group()).voters())
         .addAllRoles(roles(namespace, rows))
-        .addAllSites(namespace.policy().sites().ofReplicas())
+        .addAllSites(namespace.policy().sites().replicaSites())
         .setQuotaBytes(namespace.quota().bytes())
         .setQuotaInodes(namespace.quota().inodes())
         .setTrashSeconds(namespace.trashSeconds())
@@ -188,7 +190,7 @@ final class ClusterReplies {
     roles
         .groups()
         .forEach((gid, role) -> all.add(grant(GrantRole.GROUP + rows.groupName(gid), role)));
-    all.add(grant(GrantRole.EVERYBODY, roles.everybody()));
+    all.add(grant(GrantRole.EVERYBODY, roles.defaultRole()));
     return all;
   }
 
@@ -206,13 +208,14 @@ final class ClusterReplies {
         .addAllGroups(user.groups().stream().map(rows::groupName).toList())
         .setRole(role)
         .setRevokedAtMillis(user.revokedAtMillis())
-        .addAllActsFor(user.actsFor().stream().map(RequestMapper::range).toList())
+        .addAllImpersonationRanges(
+            user.impersonatedUids().stream().map(RequestMapper::range).toList())
         .build();
   }
 
   /// Describes a worker, which has no user row.
   static UserInfo worker(String name) {
-    return UserInfo.newBuilder().setName(name).setRole(Role.WORKER.word()).build();
+    return UserInfo.newBuilder().setName(name).setRole(Role.WORKER.label()).build();
   }
 
   static ListUsersReply users(RootGroupSnapshot rows) {

@@ -18,20 +18,20 @@ import java.util.function.BiFunction;
 /// Runs fsck on one metadata group after another, using views taken at the start. The scan advances
 /// only when the client requests a page.
 final class FsckSource implements ServerCursors.Source<CheckReply> {
-  private static final int ROWS = 1_000;
+  private static final int ROWS_PER_STEP = 1_000;
   private static final int MAX_FINDINGS = 1_000;
 
   /// Time budget per page, well below the client's request timeout.
-  private static final long MAX_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+  private static final long MAX_PAGE_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
 
   private final List<View> views = new ArrayList<>();
-  private final Deque<FsckScan> left = new ArrayDeque<>();
+  private final Deque<FsckScan> remainingScans = new ArrayDeque<>();
   private long rows;
 
   private FsckSource() {}
 
   /// Starts a consistency check of all metadata.
-  static FsckSource whole(LocalGroups groups) {
+  static FsckSource forMetadata(LocalGroups groups) {
     List<GroupReplica> all = new ArrayList<>(groups.data());
     all.addFirst(groups.root());
     int root = groups.root().group();
@@ -41,24 +41,24 @@ final class FsckSource implements ServerCursors.Source<CheckReply> {
   /// Starts an availability check of file data.
   ///
   /// @param excludedNodes storage nodes to treat as down
-  static FsckSource contents(LocalGroups groups, Set<Integer> without) {
-    return begin(groups.data(), (_, view) -> new FsckScan(view, without));
+  static FsckSource forData(LocalGroups groups, Set<Integer> excludedNodes) {
+    return begin(groups.data(), (_, view) -> new FsckScan(view, excludedNodes));
   }
 
   private static FsckSource begin(
-      List<GroupReplica> replicas, BiFunction<Integer, View, FsckScan> kind) {
+      List<GroupReplica> replicas, BiFunction<Integer, View, FsckScan> scanFactory) {
     FsckSource source = new FsckSource();
-    boolean begun = false;
+    boolean success = false;
     try {
       for (GroupReplica replica : replicas) {
-        View view = ServerCursors.view(replica);
+        View view = ServerCursors.openView(replica);
         source.views.add(view);
-        source.left.add(kind.apply(replica.group(), view));
+        source.remainingScans.add(scanFactory.apply(replica.group(), view));
       }
-      begun = true;
+      success = true;
       return source;
     } finally {
-      if (!begun) {
+      if (!success) {
         source.close();
       }
     }
@@ -66,28 +66,30 @@ final class FsckSource implements ServerCursors.Source<CheckReply> {
 
   @Override
   public CheckReply next() {
-    FsckScan now = left.getFirst();
+    FsckScan scan = remainingScans.getFirst();
     CheckReply.Builder reply = CheckReply.newBuilder();
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     do {
-      for (FsckFinding finding : now.step(ROWS)) {
+      for (FsckFinding finding : scan.step(ROWS_PER_STEP)) {
         reply.addFindings(
-            CheckFinding.newBuilder().setSubject(finding.subject()).setWhat(finding.what()));
+            CheckFinding.newBuilder()
+                .setSubject(finding.subject())
+                .setDescription(finding.description()));
       }
-    } while (!now.ended()
+    } while (!scan.isFinished()
         && reply.getFindingsCount() < MAX_FINDINGS
-        && System.nanoTime() - began < MAX_NANOS);
-    reply.setRows(rows + now.rows());
-    if (now.ended()) {
-      rows += now.rows();
-      left.removeFirst();
+        && System.nanoTime() - startNanos < MAX_PAGE_NANOS);
+    reply.setRows(rows + scan.rows());
+    if (scan.isFinished()) {
+      rows += scan.rows();
+      remainingScans.removeFirst();
     }
-    return reply.setLast(ended()).build();
+    return reply.setLast(isFinished()).build();
   }
 
   @Override
-  public boolean ended() {
-    return left.isEmpty();
+  public boolean isFinished() {
+    return remainingScans.isEmpty();
   }
 
   @Override

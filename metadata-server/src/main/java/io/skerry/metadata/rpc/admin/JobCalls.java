@@ -16,39 +16,39 @@ import java.time.Duration;
 
 /// Lists, pauses and resumes background jobs.
 final class JobCalls {
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final Mutations mutations;
 
-  JobCalls(RequestResolver access, Mutations mutations) {
-    this.access = access;
+  JobCalls(RequestResolver resolver, Mutations mutations) {
+    this.resolver = resolver;
     this.mutations = mutations;
   }
 
   ListJobsReply list() {
-    RootGroupSnapshot rows = access.rows();
+    RootGroupSnapshot rows = resolver.snapshot();
     ListJobsReply.Builder reply = ListJobsReply.newBuilder();
     for (Job job : Job.values()) {
-      Duration left = rows.pause(job, mutations.nowMillis());
+      Duration remainingPause = rows.remainingPause(job, mutations.nowMillis());
       reply.addJobs(
           JobInfo.newBuilder()
-              .setName(job.word())
-              .setWhat(job.what())
-              .setPausedMillis(left.toMillis()));
+              .setName(job.label())
+              .setDescription(job.description())
+              .setPausedMillis(remainingPause.toMillis()));
     }
     return reply.build();
   }
 
   ListJobsReply pause(PauseJobRequest request) {
-    GroupReplica root = access.root();
-    Caller caller = access.admin();
+    GroupReplica root = resolver.root();
+    Caller caller = resolver.requireAdmin();
     Job job =
-        Job.ofWord(request.getJob())
+        Job.ofLabel(request.getJob())
             .orElseThrow(
                 () ->
                     new RpcException(
                         ErrorCode.NOT_FOUND,
                         "unknown job \"" + request.getJob() + "\"; see: skerry job list"));
-    Duration pause = Duration.ofMillis(request.getMillis());
+    Duration pause = Duration.ofMillis(request.getDurationMillis());
     mutations.submit(
         root, caller, request.getId(), new PauseJob(caller, job, pause, mutations.nowMillis()));
     return list();

@@ -30,21 +30,23 @@ import java.util.function.Function;
 
 /// gRPC handlers for namespace keys and the master key. All calls require the admin role.
 public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final NamespaceAdministration namespaces;
   private final MasterKeyRotation master;
 
   public KeyHandlers(
-      RequestResolver access,
+      RequestResolver resolver,
       GroupCalls calls,
       Mutations mutations,
       KeyRing keys,
-      ClusterHandlers.Sight sight) {
-    this.access = access;
+      ClusterHandlers.ClusterStatus status) {
+    this.resolver = resolver;
     this.calls = calls;
-    this.namespaces = new NamespaceAdministration(access, calls, mutations, keys, sight.adoption());
-    this.master = new MasterKeyRotation(access, calls, mutations, keys, sight.ledger()::voters);
+    this.namespaces =
+        new NamespaceAdministration(resolver, calls, mutations, keys, status.importedNamespaces());
+    this.master =
+        new MasterKeyRotation(resolver, calls, mutations, keys, status.heartbeats()::voters);
   }
 
   @Override
@@ -53,11 +55,11 @@ public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
         observer,
         "ListKeys",
         () -> {
-          var _ = access.admin();
-          var _ = calls.read(access.root(), view -> view.index());
-          RootGroupSnapshot rows = access.rows();
+          var _ = resolver.requireAdmin();
+          var _ = calls.read(resolver.root(), view -> view.index());
+          RootGroupSnapshot rows = resolver.snapshot();
           ListKeysReply.Builder reply = ListKeysReply.newBuilder();
-          rows.namespaces().forEach(row -> reply.addNamespaces(message(row, rows)));
+          rows.namespaces().forEach(row -> reply.addNamespaces(toProto(row, rows)));
           return reply.setMaster(master.info(rows)).build();
         });
   }
@@ -76,12 +78,14 @@ public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
         "RotateNamespaceKey",
         () -> {
           Namespace changed =
-              change(
+              submitAudited(
                   "RotateNamespaceKey " + request.getNamespace(),
                   request.getId(),
                   caller ->
                       new RotateNamespaceKey(caller, request.getNamespace(), namespaces.newKey()));
-          return NamespaceKeyReply.newBuilder().setKey(message(changed, access.rows())).build();
+          return NamespaceKeyReply.newBuilder()
+              .setKey(toProto(changed, resolver.snapshot()))
+              .build();
         });
   }
 
@@ -93,37 +97,37 @@ public final class KeyHandlers extends KeyServiceGrpc.KeyServiceImplBase {
         "EraseNamespaceKeys",
         () -> {
           var _ =
-              change(
+              submitAudited(
                   "EraseNamespaceKeys " + request.getNamespace(),
                   request.getId(),
                   caller ->
                       new EraseNamespaceKeys(
                           caller, request.getNamespace(), request.getConfirmation()));
           EraseNamespaceKeysReply.Builder reply = EraseNamespaceKeysReply.newBuilder();
-          RootGroupSnapshot rows = access.rows();
-          rows.backups().forEach(row -> reply.addBackups(BackupHandlers.message(row)));
-          rows.peersEver().stream()
-              .filter(Peer::present)
+          RootGroupSnapshot rows = resolver.snapshot();
+          rows.backups().forEach(row -> reply.addBackups(BackupHandlers.toProto(row)));
+          rows.peersIncludingRemoved().stream()
+              .filter(Peer::isMember)
               .forEach(peer -> reply.addServers(peer.name()));
           return reply.build();
         });
   }
 
-  private Namespace change(String what, RequestId id, Function<Caller, Command> command) {
-    return Audit.change(what, () -> namespaces.change(id, command));
+  private Namespace submitAudited(String action, RequestId id, Function<Caller, Command> command) {
+    return Audit.recordChange(action, () -> namespaces.change(id, command));
   }
 
-  private NamespaceKeyInfo message(Namespace namespace, RootGroupSnapshot rows) {
-    long former =
-        rows.formerKeys().stream()
-            .filter(key -> key.namespace() == namespace.id() && !key.destroyed())
+  private NamespaceKeyInfo toProto(Namespace namespace, RootGroupSnapshot rows) {
+    long retiredKeys =
+        rows.retiredKeys().stream()
+            .filter(key -> key.namespace() == namespace.id() && !key.isDestroyed())
             .count();
     return NamespaceKeyInfo.newBuilder()
         .setNamespace(namespace.name())
         .setVersion(namespace.keyVersion())
-        .setErased(namespace.erased())
-        .setFormer((int) former)
-        .setPercent(RewrapProgress.of(namespace, access.groups()).percent())
+        .setErased(namespace.isErased())
+        .setRetiredVersions((int) retiredKeys)
+        .setRewrappedPercent(RewrapProgress.of(namespace, resolver.groups()).percent())
         .build();
   }
 }

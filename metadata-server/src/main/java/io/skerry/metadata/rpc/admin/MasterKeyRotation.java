@@ -36,9 +36,9 @@ import java.util.function.Supplier;
 /// Rewraps all secrets with the newest master key. Every metadata server must have that key first,
 /// because any of them may restart or become the leader.
 final class MasterKeyRotation {
-  private static final Duration PREPARED_FOR = Duration.ofMinutes(2);
+  private static final Duration REWRAP_CACHE_TTL = Duration.ofMinutes(2);
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final KeyRing keys;
@@ -46,19 +46,19 @@ final class MasterKeyRotation {
 
   /// Secrets already rewrapped by the key service, so that a retry resumes where a timed-out
   /// request stopped.
-  private final Map<Wish, byte[]> prepared = new ConcurrentHashMap<>();
+  private final Map<CacheKey, byte[]> rewrapCache = new ConcurrentHashMap<>();
 
-  private volatile long preparedSinceNanos;
+  private volatile long cacheStartNanos;
 
-  private record Wish(String key, ByteBuffer before) {}
+  private record CacheKey(String key, ByteBuffer before) {}
 
   MasterKeyRotation(
-      RequestResolver access,
+      RequestResolver resolver,
       GroupCalls calls,
       Mutations mutations,
       KeyRing keys,
       Supplier<List<HeartbeatTracker.Voter>> servers) {
-    this.access = access;
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
     this.keys = keys;
@@ -66,60 +66,61 @@ final class MasterKeyRotation {
   }
 
   MasterKeyReply rotate(RotateMasterKeyRequest request) {
-    BlockingPolicy.here();
-    GroupReplica root = access.root();
-    Caller caller = access.admin();
-    RootGroupSnapshot rows = access.rows();
-    MasterKey present = keys.master(rows.macSecrets());
-    MasterKey newest = keys.newestMaster();
-    if (present.name().equals(newest.name()) && !newest.renewable()) {
+    BlockingPolicy.requireBlockingThread();
+    GroupReplica root = resolver.root();
+    Caller caller = resolver.requireAdmin();
+    RootGroupSnapshot rows = resolver.snapshot();
+    MasterKey current = keys.activeMasterKey(rows.macSecrets());
+    MasterKey newest = keys.newestMasterKey();
+    if (current.name().equals(newest.name()) && !newest.isVersioned()) {
       return MasterKeyReply.newBuilder().setKey(info(rows)).build();
     }
-    requireEverywhere(newest.name());
-    ActiveMasterKey use =
+    requireOnAllServers(newest.name());
+    ActiveMasterKey activeKey =
         new ActiveMasterKey(rows.masterVersion() + 1, newest.name(), mutations.nowMillis());
-    List<RotateMasterKey.Rewrapped> secrets = rewrapped(root, present, newest);
-    RotateMasterKey rotation = new RotateMasterKey(caller, use, secrets);
+    List<RotateMasterKey.Rewrapped> secrets = rewrapSecrets(root, current, newest);
+    RotateMasterKey rotation = new RotateMasterKey(caller, activeKey, secrets);
     var _ =
-        Audit.change(
+        Audit.recordChange(
             "RotateMasterKey " + newest.name(),
             () -> mutations.submit(root, caller, request.getId(), rotation));
-    prepared.clear();
-    return MasterKeyReply.newBuilder().setKey(info(access.rows())).setChanged(true).build();
+    rewrapCache.clear();
+    return MasterKeyReply.newBuilder().setKey(info(resolver.snapshot())).setChanged(true).build();
   }
 
-  private List<RotateMasterKey.Rewrapped> rewrapped(
-      GroupReplica root, MasterKey present, MasterKey newest) {
+  private List<RotateMasterKey.Rewrapped> rewrapSecrets(
+      GroupReplica root, MasterKey current, MasterKey newest) {
     long now = System.nanoTime();
-    if (prepared.isEmpty() || now - preparedSinceNanos > PREPARED_FOR.toNanos()) {
-      prepared.clear(); // the key service may have deleted that key version since
-      preparedSinceNanos = now;
+    if (rewrapCache.isEmpty() || now - cacheStartNanos > REWRAP_CACHE_TTL.toNanos()) {
+      rewrapCache.clear(); // the key service may have deleted that key version since
+      cacheStartNanos = now;
     }
     List<RotateMasterKey.Rewrapped> secrets = new ArrayList<>();
-    for (byte[] before : calls.readApplied(root, MasterKeyRotation::wrapped)) {
-      Wish wish = new Wish(newest.name(), ByteBuffer.wrap(before));
+    for (byte[] before : calls.readApplied(root, MasterKeyRotation::wrappedSecrets)) {
+      CacheKey cacheKey = new CacheKey(newest.name(), ByteBuffer.wrap(before));
       byte[] after =
-          prepared.computeIfAbsent(wish, missing -> keys.rewrap(before, present, newest));
+          rewrapCache.computeIfAbsent(cacheKey, missing -> keys.rewrap(before, current, newest));
       secrets.add(new RotateMasterKey.Rewrapped(before, after));
     }
     return secrets;
   }
 
-  private void requireEverywhere(String key) {
+  private void requireOnAllServers(String key) {
     for (HeartbeatTracker.Voter server : servers.get()) {
       if (!server.up() || server.report().isEmpty()) {
         throw new RpcException(
             ErrorCode.INVALID_ARGUMENT,
-            ("metadata server %1$s is down and needs the new key; start it or, if it is lost, run: skerry node remove %1$s --lost")
+            ("metadata server %1$s is down and needs the new key; start it or, if it is lost, run:"
+                 + " skerry node remove %1$s --lost")
                 .formatted(server.name()));
       }
-      String problem = held(server).problem();
+      String problem = availableKeys(server).problem();
       if (!problem.isEmpty()) {
         throw new RpcException(
             ErrorCode.INVALID_ARGUMENT,
             "metadata server %s cannot use its master keys: %s".formatted(server.name(), problem));
       }
-      if (!held(server).masters().contains(key)) {
+      if (!availableKeys(server).keyNames().contains(key)) {
         throw new RpcException(
             ErrorCode.INVALID_ARGUMENT,
             "metadata server %s does not have the new master key %s; copy the master key file to it"
@@ -128,41 +129,41 @@ final class MasterKeyRotation {
     }
   }
 
-  private static AvailableMasterKeys held(HeartbeatTracker.Voter server) {
+  private static AvailableMasterKeys availableKeys(HeartbeatTracker.Voter server) {
     return server.report().map(HeartbeatTracker.Report::keys).orElse(AvailableMasterKeys.UNKNOWN);
   }
 
   /// Returns all secrets in the root group that are wrapped by the master key.
-  private static List<byte[]> wrapped(StateReader state) {
+  private static List<byte[]> wrappedSecrets(StateReader state) {
     List<byte[]> wrapped = new ArrayList<>();
-    for (Secret.Kind kind : List.of(Secret.Kind.AUTHORITY_KEY, Secret.Kind.MAC)) {
+    for (Secret.Kind kind : List.of(Secret.Kind.CA_KEY, Secret.Kind.MAC)) {
       state.scan(Secret.of(kind), Integer.MAX_VALUE).forEach(row -> wrapped.add(row.wrapped()));
     }
     state.scan(Namespace.all(), Integer.MAX_VALUE).stream()
-        .filter(row -> !row.erased())
+        .filter(row -> !row.isErased())
         .forEach(row -> wrapped.add(row.wrappedKey()));
     state.scan(RetiredKey.all(), Integer.MAX_VALUE).stream()
-        .filter(row -> !row.destroyed())
+        .filter(row -> !row.isDestroyed())
         .forEach(row -> wrapped.add(row.wrapped()));
     return wrapped;
   }
 
   /// Describes the active master key and the keys available on each server.
   MasterKeyInfo info(RootGroupSnapshot rows) {
-    Optional<ActiveMasterKey> use = rows.masterKey();
+    Optional<ActiveMasterKey> activeKey = rows.masterKey();
     MasterKeyInfo.Builder info =
         MasterKeyInfo.newBuilder()
-            .setName(keys.master(rows.macSecrets()).name())
+            .setName(keys.activeMasterKey(rows.macSecrets()).name())
             .setVersion(rows.masterVersion())
-            .setSinceMillis(use.map(ActiveMasterKey::sinceMillis).orElse(0L));
+            .setSinceMillis(activeKey.map(ActiveMasterKey::sinceMillis).orElse(0L));
     for (HeartbeatTracker.Voter server : servers.get()) {
-      AvailableMasterKeys held = held(server);
+      AvailableMasterKeys available = availableKeys(server);
       info.addServers(
           MasterKeyServer.newBuilder()
               .setName(server.name())
               .setUp(server.up())
-              .addAllKeys(held.masters())
-              .setVersion(held.version()));
+              .addAllKeys(available.keyNames())
+              .setVersion(available.version()));
     }
     return info.build();
   }

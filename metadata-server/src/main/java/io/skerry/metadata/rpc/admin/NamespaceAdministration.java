@@ -28,9 +28,9 @@ import io.skerry.proto.rpc.ListNamespacesReply;
 import io.skerry.proto.rpc.NamespaceInfo;
 import io.skerry.proto.rpc.NamespacePatch;
 import io.skerry.proto.rpc.NamespaceReply;
-import io.skerry.proto.rpc.RecodeReply;
-import io.skerry.proto.rpc.RecodeRequest;
 import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.rpc.TranscodeReply;
+import io.skerry.proto.rpc.TranscodeRequest;
 import io.skerry.proto.rpc.UpdateNamespaceRequest;
 import io.skerry.proto.types.Compression;
 import io.skerry.proto.types.ErasureScheme;
@@ -49,77 +49,77 @@ import org.slf4j.LoggerFactory;
 /// response then waits briefly for the namespace's metadata group to import it.
 final class NamespaceAdministration {
   private static final Logger LOG = LoggerFactory.getLogger(NamespaceAdministration.class);
-  private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration IMPORT_TIMEOUT = Duration.ofSeconds(3);
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final KeyRing keys;
-  private final ImportedNamespaces adoption;
+  private final ImportedNamespaces importedNamespaces;
 
   NamespaceAdministration(
-      RequestResolver access,
+      RequestResolver resolver,
       GroupCalls calls,
       Mutations mutations,
       KeyRing keys,
-      ImportedNamespaces adoption) {
-    this.access = access;
+      ImportedNamespaces importedNamespaces) {
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
     this.keys = keys;
-    this.adoption = adoption;
+    this.importedNamespaces = importedNamespaces;
   }
 
   /// @param liveness used to choose the initial voters of a dedicated group
-  NamespaceReply create(CreateNamespaceRequest request, VoterLiveness seen) {
-    NamespaceInfo wish = request.getNamespace();
+  NamespaceReply create(CreateNamespaceRequest request, VoterLiveness liveness) {
+    NamespaceInfo spec = request.getNamespace();
     Namespace.Policy policy =
         new Namespace.Policy(
-            wish.getCopies(),
-            wish.getMinCopies(),
-            wish.getBlockBytes(),
-            wish.getChunkBytes(),
-            wish.hasInlineBytes() ? wish.getInlineBytes() : CreateNamespace.INLINE_BY_DEFAULT,
-            wish.hasCompression() ? compression(wish.getCompression()) : Compression.ZSTD,
+            spec.getReplicas(),
+            spec.getMinReplicas(),
+            spec.getBlockBytes(),
+            spec.getChunkBytes(),
+            spec.hasInlineBytes() ? spec.getInlineBytes() : CreateNamespace.INLINE_BY_DEFAULT,
+            spec.hasCompression() ? compression(spec.getCompression()) : Compression.ZSTD,
             Optional.empty(),
-            new SiteReplicas(wish.getSitesList()));
-    return changed(
+            new SiteReplicas(spec.getSitesList()));
+    return changeAndReply(
         request.getId(),
         caller -> {
-          RequestMapper.name(wish.getName());
+          RequestMapper.name(spec.getName());
           return new CreateNamespace(
               caller,
-              wish.getName(),
-              wish.getOwner(),
-              wish.getGroup(),
-              RequestMapper.mode(wish.getMode()),
+              spec.getName(),
+              spec.getOwner(),
+              spec.getGroup(),
+              RequestMapper.mode(spec.getMode()),
               policy,
               newKey(),
-              request.getOwnGroup() ? Optional.of(seen) : Optional.empty());
+              request.getDedicatedGroup() ? Optional.of(liveness) : Optional.empty());
         });
   }
 
   /// Lists all namespaces with their erasure coding progress.
   ListNamespacesReply list() {
-    RootGroupSnapshot rows = access.rows();
+    RootGroupSnapshot rows = resolver.snapshot();
     ListNamespacesReply.Builder reply = ListNamespacesReply.newBuilder();
     for (Namespace row : rows.namespaces()) {
       reply.addNamespaces(
           ClusterReplies.namespace(row, rows).toBuilder()
-              .setCodedBytes(count(Counter.Kind.CODED_BYTES, row))
-              .setRecodingBytes(count(Counter.Kind.RECODING, row)));
+              .setErasureCodedBytes(readCounter(Counter.Kind.ERASURE_CODED_BYTES, row))
+              .setPendingTranscodeBytes(readCounter(Counter.Kind.TRANSCODE_REMAINING, row)));
     }
     return reply.build();
   }
 
-  private long count(Counter.Kind kind, Namespace namespace) {
-    return access
+  private long readCounter(Counter.Kind kind, Namespace namespace) {
+    return resolver
         .groups()
         .group(namespace.group())
         .map(
             replica -> {
               try (View view = replica.appliedView()) {
-                return view.get(Counter.key(kind, namespace.id())).map(Counter::last).orElse(0L);
+                return view.get(Counter.key(kind, namespace.id())).map(Counter::value).orElse(0L);
               }
             })
         .orElse(0L);
@@ -127,12 +127,12 @@ final class NamespaceAdministration {
 
   /// Generates a namespace key, wrapped by the active master key.
   WrappedKey newKey() {
-    RootGroupSnapshot rows = access.rows();
+    RootGroupSnapshot rows = resolver.snapshot();
     return keys.newNamespaceKey(rows.macSecrets(), rows.masterVersion());
   }
 
   NamespaceReply update(UpdateNamespaceRequest request, VoterLiveness liveness) {
-    return changed(
+    return changeAndReply(
         request.getId(),
         caller ->
             new UpdateNamespace(
@@ -170,29 +170,32 @@ final class NamespaceAdministration {
 
   /// Grants a role. This is the only change that does not require an administrator.
   NamespaceReply grant(GrantRoleRequest request) {
-    GroupReplica root = access.root();
+    GroupReplica root = resolver.root();
     Caller caller =
-        RequestResolver.identity().role() == Role.USER ? access.caller() : access.admin();
+        RequestResolver.identity().role() == Role.USER
+            ? resolver.caller()
+            : resolver.requireAdmin();
     NamespaceRole role =
         NamespaceRole.ofNumber(request.getGrant().getRole())
             .orElseThrow(() -> RequestMapper.invalid("unknown namespace role"));
     Command command =
         new GrantRole(caller, request.getNamespace(), request.getGrant().getGrantee(), role);
-    return reply(adopted(root, mutations.submit(root, caller, request.getId(), command).id()));
+    return reply(awaitImport(root, mutations.submit(root, caller, request.getId(), command).id()));
   }
 
   /// Starts or stops transcoding. This server must lead the namespace's metadata group.
-  RecodeReply transcode(RecodeRequest request) {
-    Caller caller = access.admin();
-    RequestResolver.Place place = access.place(request.getNamespace());
+  TranscodeReply transcode(TranscodeRequest request) {
+    Caller caller = resolver.requireAdmin();
+    RequestResolver.Location location = resolver.locate(request.getNamespace());
     Transcode transcode =
-        Transcode.of(access.confirmed().namespace(request.getNamespace()).orElseThrow());
+        Transcode.of(
+            resolver.linearizableSnapshot().namespace(request.getNamespace()).orElseThrow());
     Command command =
         request.getStop()
             ? new StopTranscode(caller, transcode)
             : new StartTranscode(caller, transcode);
-    long bytes = mutations.submit(place.replica(), caller, request.getId(), command).id();
-    return RecodeReply.newBuilder().setBytes(bytes).build();
+    long bytes = mutations.submit(location.replica(), caller, request.getId(), command).id();
+    return TranscodeReply.newBuilder().setBytes(bytes).build();
   }
 
   private static Compression compression(int number) {
@@ -204,13 +207,13 @@ final class NamespaceAdministration {
                     "unknown compression type " + Integer.toUnsignedString(number)));
   }
 
-  private NamespaceReply changed(RequestId id, Function<Caller, Command> command) {
+  private NamespaceReply changeAndReply(RequestId id, Function<Caller, Command> command) {
     return reply(change(id, command));
   }
 
   private NamespaceReply reply(Namespace namespace) {
     return NamespaceReply.newBuilder()
-        .setNamespace(ClusterReplies.namespace(namespace, access.rows()))
+        .setNamespace(ClusterReplies.namespace(namespace, resolver.snapshot()))
         .build();
   }
 
@@ -219,19 +222,22 @@ final class NamespaceAdministration {
   ///
   /// @param command must return the namespace ID as its outcome
   Namespace change(RequestId id, Function<Caller, Command> command) {
-    GroupReplica root = access.root();
-    Caller caller = access.admin();
-    return adopted(root, mutations.submit(root, caller, id, command.apply(caller)).id());
+    GroupReplica root = resolver.root();
+    Caller caller = resolver.requireAdmin();
+    return awaitImport(root, mutations.submit(root, caller, id, command.apply(caller)).id());
   }
 
-  private Namespace adopted(GroupReplica root, long changed) {
+  private Namespace awaitImport(GroupReplica root, long namespaceId) {
     Namespace namespace =
         calls
-            .readApplied(root, view -> view.get(Namespace.key((int) changed)))
-            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the namespace was removed concurrently"));
-    GroupReplica replica = access.groups().all().get(namespace.group());
-    if (!adoption.awaitAdopted(replica, namespace, ADOPTION_TIMEOUT)) {
-      LOG.atWarn().addKeyValue("namespace", namespace.name()).log("timed out waiting for namespace import");
+            .readApplied(root, view -> view.get(Namespace.key((int) namespaceId)))
+            .orElseThrow(
+                () -> new RpcException(ErrorCode.STALE, "the namespace was removed concurrently"));
+    GroupReplica replica = resolver.groups().all().get(namespace.group());
+    if (!importedNamespaces.awaitImported(replica, namespace, IMPORT_TIMEOUT)) {
+      LOG.atWarn()
+          .addKeyValue("namespace", namespace.name())
+          .log("timed out waiting for namespace import");
     }
     return namespace;
   }

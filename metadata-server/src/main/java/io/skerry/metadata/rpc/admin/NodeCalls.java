@@ -34,44 +34,48 @@ import java.util.function.Predicate;
 /// removal.
 final class NodeCalls {
   private static final Duration REPLICAS_TIMEOUT = Duration.ofSeconds(5);
-  private static final Duration REPLICAS_POLL = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /// In-flight writes alone never leave this many replicas missing, so it indicates a repair
   /// backlog.
-  private static final int MAX_OWED = 1_000;
+  private static final int MAX_MISSING_REPLICAS = 1_000;
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final Mutations mutations;
-  private final HeartbeatTracker ledger;
+  private final HeartbeatTracker heartbeats;
   private final PeerAdministration peers;
 
-  NodeCalls(RequestResolver access, Mutations mutations, HeartbeatTracker ledger) {
-    this.access = access;
+  NodeCalls(RequestResolver resolver, Mutations mutations, HeartbeatTracker heartbeats) {
+    this.resolver = resolver;
     this.mutations = mutations;
-    this.ledger = ledger;
-    this.peers = new PeerAdministration(access, mutations, ledger);
+    this.heartbeats = heartbeats;
+    this.peers = new PeerAdministration(resolver, mutations, heartbeats);
   }
 
   /// Returns the liveness of the metadata servers as observed by this server.
-  VoterLiveness electorate() {
-    return peers.seen();
+  VoterLiveness voterLiveness() {
+    return peers.voterLiveness();
   }
 
   NodeReply drain(NodeRequest request) {
-    return duty(request, Node.Duty.DRAINING);
+    return setAdminState(request, Node.AdminState.DRAINING);
   }
 
   NodeReply resume(NodeRequest request) {
-    return duty(request, Node.Duty.SERVING);
+    return setAdminState(request, Node.AdminState.SERVING);
   }
 
-  NodeReply maintain(NodeRequest request) {
-    GroupReplica root = access.root();
-    Caller caller = access.admin();
-    Node node = node(request.getName());
-    Duration away = Duration.ofMillis(request.getAwayMillis());
+  NodeReply startMaintenance(NodeRequest request) {
+    GroupReplica root = resolver.root();
+    Caller caller = resolver.requireAdmin();
+    Node node = storageNode(request.getName());
+    Duration duration = Duration.ofMillis(request.getMaintenanceMillis());
     awaitOtherReplicas(node);
-    submit(root, caller, request, new StartNodeMaintenance(node.id(), away, mutations.nowMillis()));
+    submit(
+        root,
+        caller,
+        request,
+        new StartNodeMaintenance(node.id(), duration, mutations.nowMillis()));
     return reply(node, groupsOf(node).size());
   }
 
@@ -79,57 +83,58 @@ final class NodeCalls {
   /// down may still be catching up, so stopping this node could leave a single replica. Waits
   /// briefly for the last replicas of recent writes.
   private void awaitOtherReplicas(Node node) {
-    List<PlacementGroup> own = groupsOf(node);
+    List<PlacementGroup> nodeGroups = groupsOf(node);
     List<PlacementGroup> shared =
-        access.rows().placementGroups().stream()
-            .filter(group -> own.stream().anyMatch(group::sharesChunks))
+        resolver.snapshot().placementGroups().stream()
+            .filter(group -> nodeGroups.stream().anyMatch(group::sharesChunks))
             .toList();
-    List<GroupReplica> data = access.groups().data();
-    if (RepairState.of(data, facts -> facts.differingBeside(node.id(), shared))) {
+    List<GroupReplica> dataGroups = resolver.groups().data();
+    if (RepairState.of(dataGroups, state -> state.hasInconsistentPeer(node.id(), shared))) {
       throw new RpcException(
           ErrorCode.NOT_PERMITTED,
           "other storage nodes may be missing chunks that %s stores; wait until skerry health reports ok"
               .formatted(node.name()));
     }
-    long end = System.nanoTime() + REPLICAS_TIMEOUT.toNanos();
-    List<MissingReplica> owed =
-        RepairState.of(data, facts -> facts.owedBeside(node.id(), shared, MAX_OWED));
-    while (!owed.isEmpty()) {
-      if (owed.size() == MAX_OWED || System.nanoTime() - end > 0) {
+    long deadlineNanos = System.nanoTime() + REPLICAS_TIMEOUT.toNanos();
+    List<MissingReplica> missing =
+        RepairState.of(
+            dataGroups, state -> state.missingOnPeers(node.id(), shared, MAX_MISSING_REPLICAS));
+    while (!missing.isEmpty()) {
+      if (missing.size() == MAX_MISSING_REPLICAS || System.nanoTime() - deadlineNanos > 0) {
         throw new RpcException(
             ErrorCode.NOT_PERMITTED,
             "other storage nodes are still replicating chunks that %s stores; wait until skerry health reports ok"
                 .formatted(node.name()));
       }
-      LockSupport.parkNanos(REPLICAS_POLL.toNanos());
-      List<MissingReplica> before = owed;
-      owed = RepairState.of(data, facts -> facts.stillOwed(before));
+      LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+      List<MissingReplica> before = missing;
+      missing = RepairState.of(dataGroups, state -> state.stillMissing(before));
     }
   }
 
-  private NodeReply duty(NodeRequest request, Node.Duty duty) {
-    GroupReplica root = access.root();
-    Caller caller = access.admin();
-    Node node = node(request.getName());
-    submit(root, caller, request, new SetNodeAdminState(node.id(), duty));
-    return reply(node.withDuty(duty), groupsOf(node).size());
+  private NodeReply setAdminState(NodeRequest request, Node.AdminState adminState) {
+    GroupReplica root = resolver.root();
+    Caller caller = resolver.requireAdmin();
+    Node node = storageNode(request.getName());
+    submit(root, caller, request, new SetNodeAdminState(node.id(), adminState));
+    return reply(node.withAdminState(adminState), groupsOf(node).size());
   }
 
   NodeReply setVote(NodeRequest request) {
-    return peers.setVote(request, access.admin());
+    return peers.setVote(request, resolver.requireAdmin());
   }
 
   NodeReply revoke(NodeRequest request) {
-    GroupReplica root = access.root();
-    Caller caller = access.admin();
-    if (access.rows().peer(request.getName()).filter(Peer::present).isPresent()) {
+    GroupReplica root = resolver.root();
+    Caller caller = resolver.requireAdmin();
+    if (resolver.snapshot().peer(request.getName()).filter(Peer::isMember).isPresent()) {
       submit(root, caller, request, new RevokePeerTokens(request.getName()));
-      return revoked(request, "");
+      return revocationReply(request, "");
     }
-    if (access.rows().nodes().stream().noneMatch(it -> it.name().equals(request.getName()))) {
+    if (resolver.snapshot().nodes().stream().noneMatch(it -> it.name().equals(request.getName()))) {
       Command command = new RevokeUnregisteredNode(request.getName());
       boolean removed = mutations.submit(root, caller, request.getId(), command).id() != 0;
-      return revoked(request, removed ? "removed" : "");
+      return revocationReply(request, removed ? "removed" : "");
     }
     Node node = anyNode(request.getName());
     submit(root, caller, request, new RevokeNode(node.id(), mutations.nowMillis()));
@@ -137,16 +142,16 @@ final class NodeCalls {
   }
 
   /// @param adminState empty if only join tokens were revoked
-  private static NodeReply revoked(NodeRequest request, String duty) {
+  private static NodeReply revocationReply(NodeRequest request, String adminState) {
     return NodeReply.newBuilder()
-        .setNode(NodeInfo.newBuilder().setName(request.getName()).setDuty(duty))
+        .setNode(NodeInfo.newBuilder().setName(request.getName()).setAdminState(adminState))
         .build();
   }
 
   NodeReply remove(NodeRequest request) {
-    GroupReplica root = access.root();
-    Caller caller = access.admin();
-    Optional<Peer> peer = access.rows().peer(request.getName());
+    GroupReplica root = resolver.root();
+    Caller caller = resolver.requireAdmin();
+    Optional<Peer> peer = resolver.snapshot().peer(request.getName());
     if (peer.isPresent()) {
       return peers.remove(request, caller);
     }
@@ -154,33 +159,36 @@ final class NodeCalls {
     List<PlacementGroup> groups = groupsOf(node);
     List<Integer> unneeded =
         RepairState.of(
-            access.groups().data(),
-            facts ->
+            resolver.groups().data(),
+            state ->
                 groups.stream()
-                    .filter(group -> facts.unneeded(node.id(), List.of(group)))
+                    .filter(group -> state.isUnneeded(node.id(), List.of(group)))
                     .map(PlacementGroup::id)
                     .toList());
     List<PlacementGroup> needed =
         groups.stream().filter(group -> !unneeded.contains(group.id())).toList();
     if (request.getLost() && !node.up() && !needed.isEmpty()) {
-      refuseLoss(node, needed);
+      requireNoDataLoss(node, needed);
     }
     submit(root, caller, request, new RemoveNode(node.id(), request.getLost(), unneeded));
-    return reply(node.withDuty(Node.Duty.REMOVED), 0);
+    return reply(node.withAdminState(Node.AdminState.REMOVED), 0);
   }
 
-  private void refuseLoss(Node node, List<PlacementGroup> needed) {
+  private void requireNoDataLoss(Node node, List<PlacementGroup> needed) {
     long lost =
-        RepairState.of(access.groups().data(), facts -> facts.lastReplicasOn(node.id(), needed));
+        RepairState.of(resolver.groups().data(), state -> state.lastReplicasOn(node.id(), needed));
     if (lost > 0) {
       throw new RpcException(
           ErrorCode.NOT_PERMITTED,
-          ("%d chunks would lose their last replica if node %s were removed; restart the node, or delete the affected files and release the backups that retain them (list them with: skerry fsck --data); replicas on nodes that skerry health reports as inconsistent count only once those are repaired")
+          ("%d chunks would lose their last replica if node %s were removed; restart the node, or"
+               + " delete the affected files and release the backups that retain them (list them"
+               + " with: skerry fsck --data); replicas on nodes that skerry health reports as"
+               + " inconsistent count only once those are repaired")
               .formatted(lost, node.name()));
     }
   }
 
-  private Node node(String name) {
+  private Node storageNode(String name) {
     return find(name, node -> node.role() == Role.STORAGE, "storage node");
   }
 
@@ -189,22 +197,22 @@ final class NodeCalls {
   }
 
   /// Finds a node by name. A miss is confirmed with a linearizable read.
-  private Node find(String name, Predicate<Node> which, String what) {
-    return access
+  private Node find(String name, Predicate<Node> filter, String kind) {
+    return resolver
         .find(
             rows ->
                 rows.nodes().stream()
-                    .filter(node -> which.test(node) && node.name().equals(name))
+                    .filter(node -> filter.test(node) && node.name().equals(name))
                     .findFirst())
         .orElseThrow(
             () ->
                 new RpcException(
                     ErrorCode.NOT_FOUND,
-                    "unknown %s \"%s\"; see: skerry node list".formatted(what, name)));
+                    "unknown %s \"%s\"; see: skerry node list".formatted(kind, name)));
   }
 
   private List<PlacementGroup> groupsOf(Node node) {
-    return access.rows().placementGroups().stream()
+    return resolver.snapshot().placementGroups().stream()
         .filter(group -> group.member(node.id()).isPresent())
         .toList();
   }
@@ -215,7 +223,7 @@ final class NodeCalls {
 
   private NodeReply reply(Node node, int placementGroups) {
     return NodeReply.newBuilder()
-        .setNode(ClusterReplies.node(node, ledger))
+        .setNode(ClusterReplies.node(node, heartbeats))
         .setPlacementGroups(placementGroups)
         .build();
   }

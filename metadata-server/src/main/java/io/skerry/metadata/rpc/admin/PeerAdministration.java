@@ -17,50 +17,57 @@ import java.util.List;
 
 /// Removes a metadata server or changes its voter status, provided that a quorum remains.
 final class PeerAdministration {
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final Mutations mutations;
-  private final HeartbeatTracker ledger;
+  private final HeartbeatTracker heartbeats;
 
-  PeerAdministration(RequestResolver access, Mutations mutations, HeartbeatTracker ledger) {
-    this.access = access;
+  PeerAdministration(RequestResolver resolver, Mutations mutations, HeartbeatTracker heartbeats) {
+    this.resolver = resolver;
     this.mutations = mutations;
-    this.ledger = ledger;
+    this.heartbeats = heartbeats;
   }
 
   NodeReply remove(NodeRequest request, Caller caller) {
     return submit(
-        request, caller, new RemovePeer(caller, request.getName(), request.getLost(), seen()));
+        request,
+        caller,
+        new RemovePeer(caller, request.getName(), request.getLost(), voterLiveness()));
   }
 
   NodeReply setVote(NodeRequest request, Caller caller) {
     return submit(
-        request, caller, new SetPeerVote(caller, request.getName(), request.getVotes(), seen()));
+        request,
+        caller,
+        new SetPeerVote(caller, request.getName(), request.getVoter(), voterLiveness()));
   }
 
   private NodeReply submit(NodeRequest request, Caller caller, Command command) {
-    mutations.submit(access.root(), caller, request.getId(), command);
+    mutations.submit(resolver.root(), caller, request.getId(), command);
     return NodeReply.newBuilder()
-        .setNode(NodeInfo.newBuilder().setName(request.getName()).setRole(Role.METADATA.word()))
+        .setNode(NodeInfo.newBuilder().setName(request.getName()).setRole(Role.METADATA.label()))
         .build();
   }
 
-  VoterLiveness seen() {
+  VoterLiveness voterLiveness() {
     List<String> up =
-        ledger.voters().stream().filter(ledger::running).map(HeartbeatTracker.Voter::name).toList();
-    return new VoterLiveness(up, votersEverywhere());
+        heartbeats.voters().stream()
+            .filter(heartbeats::isRunning)
+            .map(HeartbeatTracker.Voter::name)
+            .toList();
+    return new VoterLiveness(up, votersInAllGroups());
   }
 
   /// Returns the servers known to vote in all groups. Groups that may have a custom voter set are
   /// skipped because they protect their own quorum.
-  private List<String> votersEverywhere() {
-    return ledger.voters().stream()
+  private List<String> votersInAllGroups() {
+    return heartbeats.voters().stream()
         .map(HeartbeatTracker.Voter::peer)
         .filter(
             peer ->
-                peer.votes()
-                    && access.groups().all().stream()
-                        .filter(group -> !access.rows().special(group.group()))
-                        .allMatch(group -> access.rows().seated(peer, group)))
+                peer.isVoter()
+                    && resolver.groups().all().stream()
+                        .filter(group -> !resolver.snapshot().hasCustomConfig(group.group()))
+                        .allMatch(group -> resolver.snapshot().hasDesiredRole(peer, group)))
         .map(Peer::name)
         .toList();
   }

@@ -23,66 +23,66 @@ import java.util.function.Supplier;
 /// @param <P> the page type
 final class ServerCursors<P> implements AutoCloseable {
   /// Each open cursor prevents compaction of the rows deleted since it was opened.
-  private static final int MAX_READINGS = 8;
+  private static final int MAX_OPEN_CURSORS = 8;
 
   private static final Duration MAX_IDLE = Duration.ofMinutes(2);
 
   /// Number of finished cursors that retain their last page in case the client retries.
-  private static final int MAX_ENDED = 16;
+  private static final int MAX_FINISHED_CURSORS = 16;
 
-  private static final long VIEW_MILLIS = 4_000;
+  private static final long VIEW_TIMEOUT_MILLIS = 4_000;
 
-  private final Map<Long, Open> readings = new ConcurrentHashMap<>();
-  private final Deque<Open> retired = new ArrayDeque<>();
+  private final Map<Long, Cursor> cursors = new ConcurrentHashMap<>();
+  private final Deque<Cursor> retired = new ArrayDeque<>();
 
   /// Produces the pages of one cursor.
   interface Source<P> extends AutoCloseable {
     P next();
 
     /// Returns whether the last page has been produced.
-    boolean ended();
+    boolean isFinished();
 
     @Override
     void close();
   }
 
   /// A source and its most recent page.
-  private final class Open {
+  private final class Cursor {
     private final Source<P> source;
-    private P part;
+    private P page;
     private long number;
-    private long usedNanos = System.nanoTime();
+    private long lastUsedNanos = System.nanoTime();
     private boolean broken;
 
-    Open(Source<P> source) {
+    Cursor(Source<P> source) {
       this.source = source;
-      this.part = source.next();
+      this.page = source.next();
     }
 
-    synchronized P part(long wanted) {
-      usedNanos = System.nanoTime();
-      boolean next = wanted == number + 1 && !source.ended();
-      if (broken || (wanted != number && !next)) {
-        throw lost();
+    synchronized P page(long requested) {
+      lastUsedNanos = System.nanoTime();
+      boolean next = requested == number + 1 && !source.isFinished();
+      if (broken || (requested != number && !next)) {
+        throw cursorExpired();
       }
-      if (wanted != number) {
+      if (requested != number) {
         broken = true; // if next() throws, the source's position is unknown
-        part = source.next();
-        number = wanted;
+        page = source.next();
+        number = requested;
         broken = false;
       }
-      if (source.ended()) {
+      if (source.isFinished()) {
         source.close();
       }
-      return part;
+      return page;
     }
 
-    synchronized boolean idle() {
-      return System.nanoTime() - usedNanos > MAX_IDLE.toNanos();
+    synchronized boolean isIdle() {
+      return System.nanoTime() - lastUsedNanos > MAX_IDLE.toNanos();
     }
 
-    synchronized boolean ended() {
-      return source.ended();
+    synchronized boolean isFinished() {
+      return source.isFinished();
     }
 
     synchronized void close() {
@@ -90,73 +90,75 @@ final class ServerCursors<P> implements AutoCloseable {
     }
   }
 
-  private static RpcException lost() {
+  private static RpcException cursorExpired() {
     return new RpcException(
-        ErrorCode.PLACE_LOST, "the cursor expired or was lost in a failover; start the operation again");
+        ErrorCode.CURSOR_EXPIRED,
+        "the cursor expired or was lost in a failover; start the operation again");
   }
 
   /// Returns the next page, or the previous page again on a retry.
   ///
   /// @param id cursor ID chosen by the client
   /// @param number page number; 0 opens the cursor
-  P part(long id, long number, Supplier<Source<P>> begin) {
-    Open known = readings.get(id);
-    if (known == null) {
+  P page(long id, long number, Supplier<Source<P>> openSource) {
+    Cursor cursor = cursors.get(id);
+    if (cursor == null) {
       if (number != 0) {
-        throw lost();
+        throw cursorExpired();
       }
-      if (readings.values().stream().filter(open -> !open.ended()).count() >= MAX_READINGS) {
+      if (cursors.values().stream().filter(open -> !open.isFinished()).count()
+          >= MAX_OPEN_CURSORS) {
         throw new RpcException(
             ErrorCode.NOT_PERMITTED,
             "too many backups or checks are in progress; retry in a few minutes");
       }
-      Open mine = begun(begin.get());
-      Open other = readings.putIfAbsent(id, mine);
-      if (other == null) {
-        watch(id, mine);
-        known = mine;
+      Cursor created = openCursor(openSource.get());
+      Cursor existing = cursors.putIfAbsent(id, created);
+      if (existing == null) {
+        scheduleExpiry(id, created);
+        cursor = created;
       } else {
-        mine.close(); // a concurrent retry opened the cursor first
-        known = other;
+        created.close(); // a concurrent retry opened the cursor first
+        cursor = existing;
       }
     }
-    P part = known.part(number);
-    if (known.ended()) {
-      retire(known);
+    P page = cursor.page(number);
+    if (cursor.isFinished()) {
+      retire(cursor);
     }
-    return part;
+    return page;
   }
 
-  private synchronized void retire(Open open) {
+  private synchronized void retire(Cursor open) {
     if (!retired.contains(open)) {
       retired.addLast(open);
     }
-    if (retired.size() > MAX_ENDED) {
-      readings.values().remove(retired.removeFirst());
+    if (retired.size() > MAX_FINISHED_CURSORS) {
+      cursors.values().remove(retired.removeFirst());
     }
   }
 
-  private Open begun(Source<P> source) {
-    boolean begun = false;
+  private Cursor openCursor(Source<P> source) {
+    boolean success = false;
     try {
-      Open open = new Open(source);
-      begun = true;
+      Cursor open = new Cursor(source);
+      success = true;
       return open;
     } finally {
-      if (!begun) {
+      if (!success) {
         source.close();
       }
     }
   }
 
   /// Closes the cursor once it has been idle for too long.
-  private void watch(long id, Open open) {
+  private void scheduleExpiry(long id, Cursor open) {
     CompletableFuture.delayedExecutor(MAX_IDLE.toSeconds() + 1, TimeUnit.SECONDS)
         .execute(
             () -> {
-              if (!open.idle()) {
-                watch(id, open);
-              } else if (readings.remove(id, open)) {
+              if (!open.isIdle()) {
+                scheduleExpiry(id, open);
+              } else if (cursors.remove(id, open)) {
                 open.close();
               }
             });
@@ -164,14 +166,14 @@ final class ServerCursors<P> implements AutoCloseable {
 
   @Override
   public void close() {
-    readings.values().forEach(Open::close);
-    readings.clear();
+    cursors.values().forEach(Cursor::close);
+    cursors.clear();
   }
 
   /// Blocks until a linearizable view of the group is available. The caller must close it.
-  static View view(GroupReplica replica) {
+  static View openView(GroupReplica replica) {
     try {
-      return replica.linearizableView().get(VIEW_MILLIS, TimeUnit.MILLISECONDS);
+      return replica.linearizableView().get(VIEW_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new RpcException(
           ErrorCode.RETRY, "metadata group " + replica.group() + " did not respond in time");
@@ -179,7 +181,7 @@ final class ServerCursors<P> implements AutoCloseable {
       Thread.currentThread().interrupt();
       throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");
     } catch (ExecutionException e) {
-      throw GroupCalls.failure(e);
+      throw GroupCalls.unwrap(e);
     }
   }
 }

@@ -35,11 +35,11 @@ public final class AdmissionControl implements ServerInterceptor {
   private final PerUserPermits streams = new PerUserPermits(MAX_STREAMS);
 
   /// Separate limits, by method name, for streams and long polls.
-  private final Map<String, PerUserPermits> apart =
+  private final Map<String, PerUserPermits> longLivedPermits =
       Map.of(
           SessionServiceGrpc.getDelegateMethod().getFullMethodName(), streams,
-          CallServiceGrpc.getCallsMethod().getFullMethodName(), streams,
-          FeedServiceGrpc.getFollowMethod().getFullMethodName(), streams,
+          CallServiceGrpc.getMultiplexMethod().getFullMethodName(), streams,
+          FeedServiceGrpc.getWatchMethod().getFullMethodName(), streams,
           LockServiceGrpc.getAwaitLockMethod().getFullMethodName(),
               new PerUserPermits(LockWaiters.MAX_WAITS));
 
@@ -48,8 +48,8 @@ public final class AdmissionControl implements ServerInterceptor {
   }
 
   /// Returns the number of calls in progress, excluding streams and long polls.
-  public int calls() {
-    return (int) calls.taken();
+  public int activeCalls() {
+    return (int) calls.inUse();
   }
 
   @Override
@@ -58,15 +58,15 @@ public final class AdmissionControl implements ServerInterceptor {
     if (AuthorizationInterceptor.RAFT_SERVICE.equals(call.getMethodDescriptor().getServiceName())) {
       return next.startCall(call, headers);
     }
-    PerUserPermits places =
-        apart.getOrDefault(call.getMethodDescriptor().getFullMethodName(), calls);
+    PerUserPermits permits =
+        longLivedPermits.getOrDefault(call.getMethodDescriptor().getFullMethodName(), calls);
     Optional<String> user = user(call);
-    if (!places.take(user, 1)) {
+    if (!permits.tryAcquire(user, 1)) {
       return ErrorTrailer.refuse(
           call, ErrorCode.BUSY, "this metadata server has too many requests in progress");
     }
-    Counted<A, B> counted = new Counted<>(call, () -> places.giveBack(user, 1));
-    return new Ending<>(next.startCall(counted, headers), counted::end);
+    ReleasingCall<A, B> admitted = new ReleasingCall<>(call, () -> permits.release(user, 1));
+    return new ReleasingListener<>(next.startCall(admitted, headers), admitted::release);
   }
 
   /// Returns the user that the call is charged to: empty for servers and administrators, and the
@@ -76,45 +76,45 @@ public final class AdmissionControl implements ServerInterceptor {
     if (identity != null) {
       return identity.role() == Role.USER ? Optional.of(identity.name()) : Optional.empty();
     }
-    @Nullable SocketAddress from = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
-    return Optional.of(from instanceof InetSocketAddress machine ? machine.getHostString() : "");
+    @Nullable SocketAddress remote = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
+    return Optional.of(remote instanceof InetSocketAddress address ? address.getHostString() : "");
   }
 
   /// Releases the permit when the call is closed.
-  private static final class Counted<A, B> extends SimpleForwardingServerCall<A, B> {
-    private final Runnable giveBack;
+  private static final class ReleasingCall<A, B> extends SimpleForwardingServerCall<A, B> {
+    private final Runnable releasePermit;
     private final AtomicBoolean open = new AtomicBoolean(true);
 
-    Counted(ServerCall<A, B> call, Runnable giveBack) {
+    ReleasingCall(ServerCall<A, B> call, Runnable releasePermit) {
       super(call);
-      this.giveBack = giveBack;
+      this.releasePermit = releasePermit;
     }
 
-    void end() {
+    void release() {
       if (open.compareAndSet(true, false)) {
-        giveBack.run();
+        releasePermit.run();
       }
     }
 
     @Override
     public void close(Status status, Metadata trailers) {
-      end();
+      release();
       super.close(status, trailers);
     }
   }
 
   /// Releases the permit when the call is cancelled.
-  private static final class Ending<A> extends SimpleForwardingServerCallListener<A> {
-    private final Runnable end;
+  private static final class ReleasingListener<A> extends SimpleForwardingServerCallListener<A> {
+    private final Runnable releasePermit;
 
-    Ending(ServerCall.Listener<A> listener, Runnable end) {
+    ReleasingListener(ServerCall.Listener<A> listener, Runnable releasePermit) {
       super(listener);
-      this.end = end;
+      this.releasePermit = releasePermit;
     }
 
     @Override
     public void onCancel() {
-      end.run();
+      releasePermit.run();
       super.onCancel();
     }
   }

@@ -5,29 +5,29 @@ import java.util.concurrent.TimeUnit;
 /// Counts failures in fixed one-second windows, so that callers can reject requests once a window's
 /// limit is reached. Thread-safe.
 public final class FailureRateLimiter {
-  private final int perSecond;
-  private long secondBegan = System.nanoTime();
-  private int spent;
+  private final int maxPerSecond;
+  private long windowStartNanos = System.nanoTime();
+  private int failures;
 
-  public FailureRateLimiter(int perSecond) {
-    this.perSecond = perSecond;
+  public FailureRateLimiter(int maxPerSecond) {
+    this.maxPerSecond = maxPerSecond;
   }
 
-  public synchronized boolean exhausted() {
-    roll();
-    return spent >= perSecond;
+  public synchronized boolean isExhausted() {
+    advanceWindow();
+    return failures >= maxPerSecond;
   }
 
-  public synchronized void spend() {
-    roll();
-    spent++;
+  public synchronized void recordFailure() {
+    advanceWindow();
+    failures++;
   }
 
-  private void roll() {
+  private void advanceWindow() {
     long now = System.nanoTime();
-    if (now - secondBegan >= TimeUnit.SECONDS.toNanos(1)) {
-      secondBegan = now;
-      spent = 0;
+    if (now - windowStartNanos >= TimeUnit.SECONDS.toNanos(1)) {
+      windowStartNanos = now;
+      failures = 0;
     }
   }
 }

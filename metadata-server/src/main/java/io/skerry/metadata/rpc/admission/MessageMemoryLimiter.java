@@ -10,7 +10,7 @@ import io.skerry.transport.security.PeerCertificate;
 import io.skerry.transport.security.PeerIdentity;
 import java.util.Optional;
 
-/// Limits the memory used by users' large requests and responses (ADR 0086).
+/// Limits the memory used by users' large requests and responses (ADR 0014).
 ///
 /// gRPC has a single message size limit per port, which must admit Raft's messages, and it buffers
 /// data out of sight of interceptors. A stream tracer sees every frame and can abort the stream by
@@ -20,23 +20,23 @@ public final class MessageMemoryLimiter extends ServerStreamTracer.Factory {
   static final long MAX_REQUEST_BYTES = 5 << 20;
 
   /// Bytes per message that are not charged; the limit on concurrent calls already bounds them.
-  private static final long FREE_BYTES = 16 << 10;
+  private static final long UNCHARGED_BYTES = 16 << 10;
 
   /// Larger requests are rare and may grow many times over when decoded.
-  private static final long USUAL_BYTES = 512 << 10;
+  private static final long LARGE_REQUEST_BYTES = 512 << 10;
 
   private static final int DECODED_FACTOR = 16;
 
   /// Large enough for the largest request to fit into one user's share.
-  private static final long MIN_PLACES = 112 << 20;
+  private static final long MIN_BUDGET_BYTES = 112 << 20;
 
   private static final Context.Key<Meter> METER = Context.key("skerry-message-memory");
 
-  private final PerUserPermits places;
+  private final PerUserPermits budget;
 
   /// @param heapBytes heap size of the process; one third of it is the budget for messages
   public MessageMemoryLimiter(long heapBytes) {
-    this.places = new PerUserPermits(Math.max(MIN_PLACES, heapBytes / 3));
+    this.budget = new PerUserPermits(Math.max(MIN_BUDGET_BYTES, heapBytes / 3));
   }
 
   @Override
@@ -48,22 +48,22 @@ public final class MessageMemoryLimiter extends ServerStreamTracer.Factory {
   /// stream ends.
   ///
   /// @return releases the charge; must run exactly once
-  public static Runnable keep() {
+  public static Runnable retainRequest() {
     Meter meter = METER.get();
-    return meter == null ? () -> {} : meter.keep();
+    return meter == null ? () -> {} : meter.retainRequest();
   }
 
   /// Charges the responses of the current call even though it is a stream.
   ///
   /// @return releases the charge; run it whenever all responses so far have been sent
-  public static Runnable countReplies() {
+  public static Runnable chargeReplies() {
     Meter meter = METER.get();
-    return meter == null ? () -> {} : meter.countReplies();
+    return meter == null ? () -> {} : meter.chargeReplies();
   }
 
   private static long weight(long requestBytes) {
-    return Math.max(0, requestBytes - FREE_BYTES)
-        + (DECODED_FACTOR - 1) * Math.max(0, requestBytes - USUAL_BYTES);
+    return Math.max(0, requestBytes - UNCHARGED_BYTES)
+        + (DECODED_FACTOR - 1) * Math.max(0, requestBytes - LARGE_REQUEST_BYTES);
   }
 
   /// Accounts for one stream. A request is charged until the next one starts, and a unary response
@@ -71,10 +71,10 @@ public final class MessageMemoryLimiter extends ServerStreamTracer.Factory {
   private final class Meter extends ServerStreamTracer {
     private volatile Optional<String> user = Optional.empty();
     private MethodType type = MethodType.UNKNOWN;
-    private long arrived;
-    private long request;
-    private long reply;
-    private boolean repliesCount;
+    private long receivedBytes;
+    private long requestCharge;
+    private long replyCharge;
+    private boolean chargesReplies;
     private boolean closed;
 
     @Override
@@ -95,32 +95,32 @@ public final class MessageMemoryLimiter extends ServerStreamTracer.Factory {
     @Override
     public synchronized void inboundMessage(int number) {
       if (!type.clientSendsOneMessage()) {
-        keep().run();
+        retainRequest().run();
       }
     }
 
     @Override
     public synchronized void inboundWireSize(long bytes) {
-      arrived += bytes;
-      if (user.isPresent() && arrived > MAX_REQUEST_BYTES) {
+      receivedBytes += bytes;
+      if (user.isPresent() && receivedBytes > MAX_REQUEST_BYTES) {
         throw refusal(
             Status.RESOURCE_EXHAUSTED, "request is larger than " + MAX_REQUEST_BYTES + " bytes");
       }
-      request += take(weight(arrived) - request);
+      requestCharge += charge(weight(receivedBytes) - requestCharge);
     }
 
     @Override
     public synchronized void outboundWireSize(long bytes) {
-      if (type.serverSendsOneMessage() || repliesCount) {
-        reply += take(bytes - FREE_BYTES);
+      if (type.serverSendsOneMessage() || chargesReplies) {
+        replyCharge += charge(bytes - UNCHARGED_BYTES);
       }
     }
 
-    private long take(long count) {
+    private long charge(long count) {
       if (count <= 0 || closed || user.isEmpty()) {
         return 0;
       }
-      if (!places.take(user, count)) {
+      if (!budget.tryAcquire(user, count)) {
         throw refusal(Status.UNAVAILABLE, "too many large messages in flight");
       }
       return count;
@@ -132,34 +132,34 @@ public final class MessageMemoryLimiter extends ServerStreamTracer.Factory {
           .asRuntimeException();
     }
 
-    synchronized Runnable keep() {
-      long kept = request;
-      request = 0;
-      arrived = 0;
-      return () -> giveBack(kept);
+    synchronized Runnable retainRequest() {
+      long retained = requestCharge;
+      requestCharge = 0;
+      receivedBytes = 0;
+      return () -> release(retained);
     }
 
-    synchronized Runnable countReplies() {
-      repliesCount = true;
-      return this::sent;
+    synchronized Runnable chargeReplies() {
+      chargesReplies = true;
+      return this::releaseReplies;
     }
 
-    private synchronized void sent() {
-      giveBack(reply);
-      reply = 0;
+    private synchronized void releaseReplies() {
+      release(replyCharge);
+      replyCharge = 0;
     }
 
-    private void giveBack(long count) {
+    private void release(long count) {
       if (count > 0) {
-        places.giveBack(user, count);
+        budget.release(user, count);
       }
     }
 
     @Override
     public synchronized void streamClosed(Status status) {
       closed = true;
-      keep().run();
-      sent();
+      retainRequest().run();
+      releaseReplies();
     }
   }
 }

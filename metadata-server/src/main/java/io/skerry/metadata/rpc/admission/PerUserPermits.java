@@ -10,7 +10,7 @@ import java.util.Optional;
 final class PerUserPermits {
   private final long max;
   private final Map<String, Long> byUser = new HashMap<>();
-  private long taken;
+  private long inUse;
 
   PerUserPermits(long max) {
     this.max = max;
@@ -18,26 +18,28 @@ final class PerUserPermits {
 
   /// @param user empty for servers and administrators
   /// @return whether the permits were acquired
-  synchronized boolean take(Optional<String> user, long count) {
-    boolean room =
+  synchronized boolean tryAcquire(Optional<String> user, long count) {
+    boolean available =
         user.isEmpty()
-            ? taken + count <= max
-            : taken + count <= max - max / 8
+            ? inUse + count <= max
+            : inUse + count <= max - max / 8
                 && byUser.getOrDefault(user.get(), 0L) + count <= max - max / 4;
-    if (room) {
-      taken += count;
+    if (available) {
+      inUse += count;
       user.ifPresent(name -> byUser.merge(name, count, Long::sum));
     }
-    return room;
+    return available;
   }
 
-  synchronized void giveBack(Optional<String> user, long count) {
-    taken -= count;
+  synchronized void release(Optional<String> user, long count) {
+    inUse -= count;
     user.ifPresent(
-        name -> byUser.computeIfPresent(name, (same, has) -> has == count ? null : has - count));
+        name ->
+            byUser.computeIfPresent(
+                name, (key, current) -> current == count ? null : current - count));
   }
 
-  synchronized long taken() {
-    return taken;
+  synchronized long inUse() {
+    return inUse;
   }
 }

@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
 public final class Audit implements ServerInterceptor {
   private static final Logger LOG = LoggerFactory.getLogger("audit");
 
-  private static final String MAY_BE_DONE = "; outcome unknown";
-  private static final Set<String> ON_FILES =
+  private static final String OUTCOME_UNKNOWN = "; outcome unknown";
+  private static final Set<String> FILE_SERVICES =
       Set.of(
           NamespaceServiceGrpc.SERVICE_NAME,
           AttributeServiceGrpc.SERVICE_NAME,
@@ -55,31 +55,31 @@ public final class Audit implements ServerInterceptor {
   /// Writes one audit record.
   ///
   /// @param action the method and its arguments; must not contain secrets
-  public static void record(String who, String what, String from, String result) {
+  public static void record(String principal, String action, String remoteAddress, String result) {
     LOG.atInfo()
-        .addKeyValue("principal", who)
-        .addKeyValue("action", what)
-        .addKeyValue("remoteAddress", from)
+        .addKeyValue("principal", principal)
+        .addKeyValue("action", action)
+        .addKeyValue("remoteAddress", remoteAddress)
         .addKeyValue("result", result)
         .log("audit");
   }
 
   /// Runs an administrative change and records its result under the current caller.
-  public static <R> R change(String what, Supplier<R> body) {
+  public static <R> R recordChange(String action, Supplier<R> body) {
     PeerIdentity identity = RequestResolver.identity();
     try {
       R reply = body.get();
-      record(identity.principal(), what, RemoteAddressInterceptor.address(), "done");
+      record(identity.principal(), action, RemoteAddressInterceptor.address(), "done");
       return reply;
     } catch (RpcException e) {
-      boolean open = e.code() == ErrorCode.RETRY;
-      if ((open || !e.code().retryable()) && identity.role() == Role.ADMIN) {
+      boolean outcomeUnknown = e.code() == ErrorCode.RETRY;
+      if ((outcomeUnknown || !e.code().retryable()) && identity.role() == Role.ADMIN) {
         String result = e.code() + ": " + e.getMessage();
         record(
             identity.principal(),
-            what,
+            action,
             RemoteAddressInterceptor.address(),
-            open ? result + MAY_BE_DONE : result);
+            outcomeUnknown ? result + OUTCOME_UNKNOWN : result);
       }
       throw e;
     }
@@ -88,25 +88,25 @@ public final class Audit implements ServerInterceptor {
   @Override
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
-    Watched<A, B> watched = new Watched<>(call, caller(call) + impersonation(headers));
-    ServerCall.Listener<A> listener = next.startCall(watched, headers);
+    AuditedCall<A, B> audited = new AuditedCall<>(call, caller(call) + impersonation(headers));
+    ServerCall.Listener<A> listener = next.startCall(audited, headers);
     if (level == AuditLevel.ADMIN
-        || !ON_FILES.contains(String.valueOf(call.getMethodDescriptor().getServiceName()))) {
+        || !FILE_SERVICES.contains(String.valueOf(call.getMethodDescriptor().getServiceName()))) {
       return listener;
     }
     return new SimpleForwardingServerCallListener<>(listener) {
       @Override
       public void onMessage(A message) {
-        if (MalformedRequests.request(message).orElse(null) instanceof Message request
-            && (level == AuditLevel.ALL || AuditSubject.changes(request))) {
-          watched.subject = AuditSubject.of(request);
+        if (MalformedRequests.unwrap(message).orElse(null) instanceof Message request
+            && (level == AuditLevel.ALL || AuditSubject.isMutation(request))) {
+          audited.subject = AuditSubject.of(request);
         }
         super.onMessage(message);
       }
 
       @Override
       public void onCancel() {
-        watched.ended("cancelled by the caller" + MAY_BE_DONE);
+        audited.writeIfAudited("cancelled by the caller" + OUTCOME_UNKNOWN);
         super.onCancel();
       }
     };
@@ -117,7 +117,9 @@ public final class Audit implements ServerInterceptor {
     byte @Nullable [] header = headers.get(Impersonation.HEADER);
     return header == null
         ? ""
-        : Impersonation.parse(header).map(claim -> " as uid " + claim.uid()).orElse(" with a malformed impersonation header");
+        : Impersonation.parse(header)
+            .map(claim -> " as uid " + claim.uid())
+            .orElse(" with a malformed impersonation header");
   }
 
   private static String caller(ServerCall<?, ?> call) {
@@ -127,24 +129,25 @@ public final class Audit implements ServerInterceptor {
   }
 
   /// Records the result of a call when it is closed.
-  private static final class Watched<A, B> extends SimpleForwardingServerCall<A, B> {
-    private final String who;
+  private static final class AuditedCall<A, B> extends SimpleForwardingServerCall<A, B> {
+    private final String principal;
     private final AtomicBoolean written = new AtomicBoolean();
 
     /// Non-null if the call is audited regardless of its result.
     private volatile @Nullable String subject;
 
-    private volatile String done = "done";
+    private volatile String successResult = "done";
 
-    Watched(ServerCall<A, B> call, String who) {
+    AuditedCall(ServerCall<A, B> call, String principal) {
       super(call);
-      this.who = who;
+      this.principal = principal;
     }
 
     @Override
     public void sendMessage(B reply) {
       if (subject != null && reply instanceof Message message) {
-        done = AuditSubject.inode(message).map(inode -> "done, inode " + inode).orElse("done");
+        successResult =
+            AuditSubject.inode(message).map(inode -> "done, inode " + inode).orElse("done");
       }
       super.sendMessage(reply);
     }
@@ -159,14 +162,14 @@ public final class Audit implements ServerInterceptor {
       }
       String reason = Optional.ofNullable(status.getDescription()).orElse(code.name());
       // Logging can block on a slow log consumer.
-      EventLoopStat.aside(
+      EventLoopStat.runOffEventLoop(
           () -> {
-            write(status.isOk() ? done : (denied ? "denied: " : "failed: ") + reason);
+            write(status.isOk() ? successResult : (denied ? "denied: " : "failed: ") + reason);
             super.close(status, trailers);
           });
     }
 
-    void ended(String result) {
+    void writeIfAudited(String result) {
       if (subject != null) {
         write(result);
       }
@@ -176,7 +179,7 @@ public final class Audit implements ServerInterceptor {
       if (!written.getAndSet(true)) {
         String method = getMethodDescriptor().getFullMethodName();
         record(
-            who,
+            principal,
             subject == null ? method : method + ' ' + subject,
             RemoteAddressInterceptor.of(delegate()),
             result);

@@ -17,7 +17,7 @@ import java.util.Set;
 /// attribute values, handles or keys.
 final class AuditSubject {
   /// String and numeric fields to log. File references, ACL entries and flags are always logged.
-  private static final Set<String> TOLD =
+  private static final Set<String> LOGGED_FIELDS =
       Set.of(
           "namespace",
           "inode",
@@ -40,7 +40,7 @@ final class AuditSubject {
   private AuditSubject() {}
 
   /// Returns whether the request is a mutation, which is the case if it has a request ID.
-  static boolean changes(Message request) {
+  static boolean isMutation(Message request) {
     return request.getDescriptorForType().getFields().stream()
         .anyMatch(
             field ->
@@ -50,16 +50,17 @@ final class AuditSubject {
 
   /// Returns text such as `source=/demo/a target=/demo/#17/b`, where `#17` is an inode ID.
   static String of(Message request) {
-    List<String> words = new ArrayList<>();
+    List<String> pairs = new ArrayList<>();
     for (Map.Entry<FieldDescriptor, Object> field : request.getAllFields().entrySet()) {
       String name = field.getKey().getName();
-      List<?> values = field.getValue() instanceof List<?> many ? many : List.of(field.getValue());
+      List<?> values =
+          field.getValue() instanceof List<?> repeated ? repeated : List.of(field.getValue());
       values.stream()
           .limit(MAX_VALUES)
           .flatMap(value -> text(name, value).stream())
-          .forEach(text -> words.add(name + '=' + shortened(text)));
+          .forEach(text -> pairs.add(name + '=' + truncate(text)));
     }
-    return String.join(" ", words);
+    return String.join(" ", pairs);
   }
 
   private static Optional<String> text(String field, Object value) {
@@ -67,15 +68,17 @@ final class AuditSubject {
       case FileRef file -> Optional.of(path(file));
       case AclEntry entry ->
           Optional.of(
-              "%s:%s:%d".formatted(entry.getTag(), escaped(entry.getName()), entry.getRights()));
+              "%s:%s:%d"
+                  .formatted(entry.getTag(), escape(entry.getName()), entry.getPermissions()));
       case Boolean flag -> Optional.of(flag.toString());
       case Integer mode when field.equals("mode") -> Optional.of("0" + Integer.toOctalString(mode));
-      case String _, Number _ when TOLD.contains(field) -> Optional.of(escaped(value.toString()));
+      case String _, Number _ when LOGGED_FIELDS.contains(field) ->
+          Optional.of(escape(value.toString()));
       default -> Optional.empty();
     };
   }
 
-  private static String shortened(String text) {
+  private static String truncate(String text) {
     int half = MAX_CHARACTERS / 2;
     return text.length() <= MAX_CHARACTERS
         ? text
@@ -83,16 +86,16 @@ final class AuditSubject {
   }
 
   private static String path(FileRef file) {
-    StringBuilder path = new StringBuilder("/").append(escaped(file.getNamespace()));
+    StringBuilder path = new StringBuilder("/").append(escape(file.getNamespace()));
     if (file.getBase() != 0) {
       path.append("/#").append(file.getBase());
     }
-    file.getNamesList().forEach(name -> path.append('/').append(escaped(name)));
+    file.getNamesList().forEach(name -> path.append('/').append(escape(name)));
     return path.toString();
   }
 
   /// Escapes a name so that it cannot be mistaken for another field or an inode ID.
-  private static String escaped(String name) {
+  private static String escape(String name) {
     return name.replace("%", "%25").replace(" ", "%20").replace("#", "%23");
   }
 

@@ -29,20 +29,20 @@ import java.util.concurrent.atomic.LongAdder;
 public final class CapabilityIssuer {
   /// Maximum TTL of a user's read capability. It may be based on permissions that are 30 s old
   /// (from the root group or a read handle), and a revocation must take effect within 60 s (P5).
-  static final int MAX_READ_MILLIS = 25_000;
+  static final int MAX_READ_TTL_MILLIS = 25_000;
 
   private final KeyRing keys;
   private final InstantSource clock;
   private final long incarnation;
-  private final int validityMillis;
-  private final LongAdder receiptsRefused = new LongAdder();
+  private final int ttlMillis;
+  private final LongAdder receiptsRejected = new LongAdder();
 
   /// @param clock the clock against which storage nodes check expiry
-  public CapabilityIssuer(KeyRing keys, InstantSource clock, long incarnation, int validityMillis) {
+  public CapabilityIssuer(KeyRing keys, InstantSource clock, long incarnation, int ttlMillis) {
     this.keys = keys;
     this.clock = clock;
     this.incarnation = incarnation;
-    this.validityMillis = validityMillis;
+    this.ttlMillis = ttlMillis;
   }
 
   /// Returns an issuer of read handles that uses the same secrets and clock.
@@ -51,41 +51,41 @@ public final class CapabilityIssuer {
   }
 
   /// Returns the maximum TTL of a capability.
-  public int validityMillis() {
-    return validityMillis;
+  public int ttlMillis() {
+    return ttlMillis;
   }
 
   /// Returns the number of receipts that failed verification.
-  public long receiptsRefused() {
-    return receiptsRefused.sum();
+  public long receiptsRejected() {
+    return receiptsRejected.sum();
   }
 
   /// Permission for one operation on one chunk.
   ///
   /// @param principal the identity that may use it
   /// @param members IDs of the storage nodes that must accept it
-  public record Right(
+  public record ChunkAccess(
       ChunkId chunk, ChunkOperation operation, String principal, List<Integer> members) {}
 
-  public ChunkGrant grant(Right right, PlacementGroup group, RootGroupSnapshot rows) {
+  public ChunkGrant grant(ChunkAccess access, PlacementGroup group, RootGroupSnapshot rows) {
     Secret secret = KeyRing.newest(rows.macSecrets());
-    long expiresAtMillis = expiresAtMillis(right);
+    long expiresAtMillis = expiresAtMillis(access);
     ChunkGrant.Builder grant =
         ChunkGrant.newBuilder()
-            .setChunk(RequestMapper.chunk(right.chunk()))
+            .setChunk(RequestMapper.chunk(access.chunk()))
             .setPg(group.id())
             .setEpoch(group.epoch())
-            .setOperation(right.operation().number())
-            .setPrincipal(right.principal())
+            .setOperation(access.operation().number())
+            .setPrincipal(access.principal())
             .setExpiresAtMillis(expiresAtMillis);
-    for (int node : right.members()) {
+    for (int node : access.members()) {
       Capability capability =
           new Capability(
-              right.chunk(),
+              access.chunk(),
               group.id(),
               group.epoch(),
-              right.operation(),
-              right.principal(),
+              access.operation(),
+              access.principal(),
               node,
               expiresAtMillis);
       byte[] mac = Macs.sign(keys.capabilityKey(secret, node), capability.canonicalBytes());
@@ -100,11 +100,11 @@ public final class CapabilityIssuer {
 
   /// Returns the expiry of a grant issued now. Workers and storage nodes get the full TTL because
   /// they cannot renew a grant.
-  long expiresAtMillis(Right right) {
-    String role = right.principal().substring(0, right.principal().indexOf('/'));
-    boolean server = Role.ofWord(role).filter(Role::server).isPresent();
-    boolean brief = right.operation() == ChunkOperation.READ && !server;
-    return clock.millis() + (brief ? Math.min(validityMillis, MAX_READ_MILLIS) : validityMillis);
+  long expiresAtMillis(ChunkAccess access) {
+    String role = access.principal().substring(0, access.principal().indexOf('/'));
+    boolean server = Role.parse(role).filter(Role::isServer).isPresent();
+    boolean userRead = access.operation() == ChunkOperation.READ && !server;
+    return clock.millis() + (userRead ? Math.min(ttlMillis, MAX_READ_TTL_MILLIS) : ttlMillis);
   }
 
   /// Returns the distinct addresses of the members of these placement groups.
@@ -121,8 +121,8 @@ public final class CapabilityIssuer {
                           .setNode(node.id())
                           .setName(node.name())
                           .setAddress(node.address())
-                          .setSite(node.place().site())
-                          .setRack(node.place().rack())
+                          .setSite(node.location().site())
+                          .setRack(node.location().rack())
                           .setUp(node.up())
                           .build()));
     }
@@ -131,9 +131,9 @@ public final class CapabilityIssuer {
 
   /// Returns the receipts that have a valid MAC from their node and belong to this incarnation. All
   /// others are dropped.
-  public List<ChunkReceipt> verified(List<Receipt> shown, RootGroupSnapshot rows) {
+  public List<ChunkReceipt> verifyReceipts(List<Receipt> receipts, RootGroupSnapshot rows) {
     List<ChunkReceipt> verified = new ArrayList<>();
-    for (Receipt receipt : shown) {
+    for (Receipt receipt : receipts) {
       ChunkReceipt claim =
           new ChunkReceipt(
               receipt.getIncarnation(),
@@ -143,23 +143,23 @@ public final class CapabilityIssuer {
               RequestMapper.chunk(receipt.getChunk()),
               receipt.getLength(),
               receipt.getChecksum());
-      if (valid(claim, receipt, rows)) {
+      if (isValid(claim, receipt, rows)) {
         verified.add(claim);
       } else {
-        receiptsRefused.increment();
+        receiptsRejected.increment();
       }
     }
     return verified;
   }
 
-  private boolean valid(ChunkReceipt claim, Receipt receipt, RootGroupSnapshot rows) {
+  private boolean isValid(ChunkReceipt claim, Receipt receipt, RootGroupSnapshot rows) {
     Optional<Secret> secret =
         rows.macSecrets().stream()
             .filter(mac -> mac.version() == receipt.getKeyVersion())
             .findFirst();
     return claim.incarnation() == incarnation
         && secret.isPresent()
-        && Macs.valid(
+        && Macs.verify(
             keys.receiptKey(secret.get(), claim.node()),
             claim.canonicalBytes(),
             receipt.getMac().toByteArray());

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /// Parses the impersonation header into the gRPC context. Only file operations support
 /// impersonation.
 public final class ImpersonationInterceptor implements ServerInterceptor {
-  private static final Set<String> ON_FILES =
+  private static final Set<String> FILE_SERVICES =
       Set.of(
           "skerry.rpc.v1.NamespaceService",
           "skerry.rpc.v1.AttributeService",
@@ -31,9 +31,11 @@ public final class ImpersonationInterceptor implements ServerInterceptor {
       return next.startCall(call, headers);
     }
     Optional<Impersonation> claim = Impersonation.parse(header);
-    if (claim.isEmpty() || !ON_FILES.contains(call.getMethodDescriptor().getServiceName())) {
+    if (claim.isEmpty() || !FILE_SERVICES.contains(call.getMethodDescriptor().getServiceName())) {
       String reason =
-          claim.isEmpty() ? "malformed impersonation header" : "impersonation is supported only for file operations";
+          claim.isEmpty()
+              ? "malformed impersonation header"
+              : "impersonation is supported only for file operations";
       return ErrorTrailer.refuse(call, ErrorCode.INVALID_ARGUMENT, reason);
     }
     Context context = Context.current().withValue(Impersonation.CLAIM, claim.get());

@@ -14,34 +14,44 @@ import java.util.TreeSet;
 /// groups under the caller's own principal, never with superuser privileges.
 final class ImpersonationPolicy {
   /// The conventional `nogroup` gid, used when the user has no valid primary group.
-  static final int NOBODY = 65_534;
+  static final int NOGROUP_GID = 65_534;
 
   private ImpersonationPolicy() {}
 
   /// @param authenticated the caller as identified by its certificate
   /// @param user the authenticated caller's row
   /// @throws RpcException `NOT_PERMITTED` if the caller may not impersonate the claimed uid
-  static Caller of(Caller own, User user, Impersonation claim, RootGroupSnapshot rows) {
+  static Caller effectiveCaller(
+      Caller authenticated, User user, Impersonation claim, RootGroupSnapshot rows) {
     if (claim.uid() == 0) {
-      throw refused(own, "uid 0, the initial administrator");
+      throw notPermitted(authenticated, "uid 0, the initial administrator");
     }
-    if (!own.superuser() && !user.mayActFor(claim.uid())) {
-      throw refused(own, "uid " + claim.uid());
+    if (!authenticated.superuser() && !user.mayImpersonate(claim.uid())) {
+      throw notPermitted(authenticated, "uid " + claim.uid());
     }
-    Optional<User> known = rows.userOf(claim.uid());
+    Optional<User> impersonated = rows.userByUid(claim.uid());
     TreeSet<Integer> groups = new TreeSet<>();
-    known.ifPresent(row -> groups.addAll(row.groups()));
-    known.ifPresent(row -> groups.add(row.gid()));
+    impersonated.ifPresent(row -> groups.addAll(row.groups()));
+    impersonated.ifPresent(row -> groups.add(row.gid()));
     // Ignore claimed membership in cluster-defined groups, for which the cluster is authoritative.
-    claim.groups().stream().filter(gid -> !rows.knowsGroup(gid)).forEach(groups::add);
-    boolean granted = groups.contains(claim.gid()) || !rows.knowsGroup(claim.gid());
-    int gid = granted ? claim.gid() : known.map(User::gid).orElse(NOBODY);
-    return new Caller(own.principal(), claim.uid(), gid, List.copyOf(groups), false, own.scope());
+    claim.groups().stream().filter(gid -> !rows.hasUserGroup(gid)).forEach(groups::add);
+    boolean granted = groups.contains(claim.gid()) || !rows.hasUserGroup(claim.gid());
+    int gid = granted ? claim.gid() : impersonated.map(User::gid).orElse(NOGROUP_GID);
+    return new Caller(
+        authenticated.principal(),
+        claim.uid(),
+        gid,
+        List.copyOf(groups),
+        false,
+        authenticated.scope());
   }
 
-  private static RpcException refused(Caller own, String whom) {
+  private static RpcException notPermitted(Caller authenticated, String target) {
     return new RpcException(
         ErrorCode.NOT_PERMITTED,
-        own.principal() + " may not impersonate " + whom + "; for the permitted uids, see: skerry user list");
+        authenticated.principal()
+            + " may not impersonate "
+            + target
+            + "; for the permitted uids, see: skerry user list");
   }
 }

@@ -11,9 +11,9 @@ import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.rpc.RequestMapper;
 import io.skerry.metadata.rpc.Responses;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.proto.rpc.Delegated;
-import io.skerry.proto.rpc.Foreseen;
+import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.rpc.SelfInvalidationInfo;
 import io.skerry.proto.types.NamespaceRole;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -44,62 +44,68 @@ public final class Mutations {
     GroupCalls.Applied applied =
         calls.submit(
             replica,
-            new Submission(caller, Optional.of(request), command, foreseen(replica, caller, id)));
+            new Submission(
+                caller, Optional.of(request), command, applySelfInvalidation(replica, caller, id)));
     var _ = leases(replica).renew(request.session());
     return applied;
   }
 
   /// Submits a command without blocking and responds once it is applied.
-  public <R> void submit(Order order, Responses.Open<R> call, GroupCalls.Reply<R> reply) {
-    TokenScopeCheck.requirePermitted(order.replica(), order.command());
-    if (!TokenScopeCheck.harmless(order.command())) {
-      order.place().require(order.caller(), NamespaceRole.WRITER);
+  public <R> void submit(
+      Mutation mutation, Responses.PendingCall<R> call, GroupCalls.ReplyBuilder<R> reply) {
+    TokenScopeCheck.requirePermitted(mutation.replica(), mutation.command());
+    if (!TokenScopeCheck.isAllowedReadOnly(mutation.command())) {
+      mutation.location().requireRole(mutation.caller(), NamespaceRole.WRITER);
     }
-    RequestKey request = RequestMapper.request(order.id());
+    RequestKey request = RequestMapper.request(mutation.id());
     calls.submit(
-        order.replica(),
+        mutation.replica(),
         new Submission(
-            order.caller(),
+            mutation.caller(),
             Optional.of(request),
-            order.command(),
-            foreseen(order.replica(), order.caller(), order.id())),
+            mutation.command(),
+            applySelfInvalidation(mutation.replica(), mutation.caller(), mutation.id())),
         call,
         (applied, view) -> {
-          var _ = leases(order.replica()).renew(request.session());
-          return reply.make(applied, view);
+          var _ = leases(mutation.replica()).renew(request.session());
+          return reply.build(applied, view);
         });
   }
 
   /// Releases the delegations that the client returned with this request, and returns the name that
   /// it has already invalidated in its own cache.
-  private static Optional<SelfInvalidatedName> foreseen(
+  private static Optional<SelfInvalidatedName> applySelfInvalidation(
       GroupReplica replica, Caller caller, RequestId id) {
-    Foreseen told = id.getForeseen();
-    long lease = told.getDelegationLease();
-    if (lease == 0 || !replica.delegations().owned(lease, caller.sessionOwner())) {
+    SelfInvalidationInfo invalidation = id.getSelfInvalidation();
+    long lease = invalidation.getDelegationLease();
+    if (lease == 0 || !replica.delegations().isOwnedBy(lease, caller.sessionOwner())) {
       return Optional.empty();
     }
-    for (Delegated one : told.getReturnedList()) {
-      replica.delegations().returned(lease, one.getNumber(), one.getInodesList());
+    for (DelegationInfo delegation : invalidation.getReleasedList()) {
+      replica
+          .delegations()
+          .release(lease, delegation.getSequence(), delegation.getInvalidationKeysList());
     }
-    return told.getDirectory() == 0
+    return invalidation.getDirectory() == 0
         ? Optional.empty()
         : Optional.of(
             new SelfInvalidatedName(
                 lease,
-                RequestMapper.inode(told.getDirectory()),
-                RequestMapper.name(told.getName())));
+                RequestMapper.inode(invalidation.getDirectory()),
+                RequestMapper.name(invalidation.getName())));
   }
 
   /// A client's command on a namespace.
-  public record Order(RequestResolver.Place place, Caller caller, RequestId id, Command command) {
+  public record Mutation(
+      RequestResolver.Location location, Caller caller, RequestId id, Command command) {
     GroupReplica replica() {
-      return place.replica();
+      return location.replica();
     }
   }
 
   /// Submits a command that needs no session, without deduplication.
-  public GroupCalls.Applied submitFree(GroupReplica replica, Caller caller, Command command) {
+  public GroupCalls.Applied submitWithoutSession(
+      GroupReplica replica, Caller caller, Command command) {
     return calls.submit(replica, new Submission(caller, Optional.empty(), command));
   }
 

@@ -23,40 +23,41 @@ import java.util.Optional;
 public final class PeerInterceptor implements ServerInterceptor {
   private volatile Optional<Peers> peers = Optional.empty();
 
-  public void know(Peers known) {
-    peers = Optional.of(known);
+  public void setPeers(Peers currentPeers) {
+    peers = Optional.of(currentPeers);
   }
 
   @Override
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
-    Optional<Peers> known = peers;
+    Optional<Peers> currentPeers = peers;
     if (!AuthorizationInterceptor.RAFT_SERVICE.equals(
         call.getMethodDescriptor().getServiceName())) {
-      return next.startCall(known.isEmpty() ? call : new Hinted<>(call, known.get()), headers);
+      return next.startCall(
+          currentPeers.isEmpty() ? call : new ServerHintCall<>(call, currentPeers.get()), headers);
     }
-    int level = known.map(Peers::formatLevel).orElse(FormatLevel.INITIAL);
+    int level = currentPeers.map(Peers::formatLevel).orElse(FormatLevel.INITIAL);
     Optional<String> reason =
         FormatLevel.incompatibility(level, FormatHeader.of(headers))
-            .or(() -> known.flatMap(PeerInterceptor::removed));
+            .or(() -> currentPeers.flatMap(PeerInterceptor::removalReason));
     if (reason.isEmpty()) {
       return next.startCall(call, headers);
     }
     return ErrorTrailer.refuse(call, ErrorCode.ROLE_REFUSED, reason.get());
   }
 
-  private static Optional<String> removed(Peers known) {
+  private static Optional<String> removalReason(Peers currentPeers) {
     return Optional.ofNullable(PeerIdentity.CALLER.get())
         .map(PeerIdentity::name)
-        .filter(known::removed)
+        .filter(currentPeers::isRemoved)
         .map(name -> "metadata server " + name + " was removed from the cluster");
   }
 
   /// Attaches the server list to `UNAVAILABLE` errors so that the client can try another server.
-  private static final class Hinted<A, B> extends SimpleForwardingServerCall<A, B> {
+  private static final class ServerHintCall<A, B> extends SimpleForwardingServerCall<A, B> {
     private final Peers peers;
 
-    Hinted(ServerCall<A, B> call, Peers peers) {
+    ServerHintCall(ServerCall<A, B> call, Peers peers) {
       super(call);
       this.peers = peers;
     }
@@ -64,7 +65,7 @@ public final class PeerInterceptor implements ServerInterceptor {
     @Override
     public void close(Status status, Metadata trailers) {
       if (status.getCode() == Status.Code.UNAVAILABLE) {
-        ErrorTrailer.name(trailers, AdvertisedServers.serverList(peers));
+        ErrorTrailer.addServerList(trailers, AdvertisedServers.serverList(peers));
       }
       super.close(status, trailers);
     }

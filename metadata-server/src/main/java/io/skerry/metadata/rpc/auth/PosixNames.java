@@ -12,10 +12,10 @@ import java.util.regex.Pattern;
 public final class PosixNames {
   private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
 
-  public PosixNames(RequestResolver access) {
-    this.access = access;
+  public PosixNames(RequestResolver resolver) {
+    this.resolver = resolver;
   }
 
   public int uid(String name) {
@@ -28,12 +28,12 @@ public final class PosixNames {
 
   /// Tries the numeric form first: names never start with a digit, and a lookup miss costs a round
   /// trip to the root group's leader.
-  private int id(String name, String what, Function<RootGroupSnapshot, Optional<Integer>> lookup) {
+  private int id(String name, String kind, Function<RootGroupSnapshot, Optional<Integer>> lookup) {
     if (NUMBER.matcher(name).matches()) {
       return Integer.parseInt(name);
     }
-    return access
+    return resolver
         .find(lookup)
-        .orElseThrow(() -> RequestMapper.invalid("unknown " + what + " \"" + name + '"'));
+        .orElseThrow(() -> RequestMapper.invalid("unknown " + kind + " \"" + name + '"'));
   }
 }

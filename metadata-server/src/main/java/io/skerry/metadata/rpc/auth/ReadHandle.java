@@ -19,9 +19,9 @@ record ReadHandle(
     long version,
     String principal,
     long expiresAtMillis,
-    boolean writes) {
-  private static final byte FORMAT = 3;
-  private static final byte FORMAT_OF_WRITERS = 5;
+    boolean writable) {
+  private static final byte READ_FORMAT = 3;
+  private static final byte WRITE_FORMAT = 5;
   private static final int FIXED_BYTES = 1 + 4 + 8 + 4 + 8 + 8 + 8;
   private static final int MAX_PRINCIPAL_BYTES = 512;
 
@@ -30,7 +30,7 @@ record ReadHandle(
   byte[] canonicalBytes() {
     byte[] name = principal.getBytes(StandardCharsets.UTF_8);
     return ByteBuffer.allocate(FIXED_BYTES + name.length)
-        .put(writes ? FORMAT_OF_WRITERS : FORMAT)
+        .put(writable ? WRITE_FORMAT : READ_FORMAT)
         .putInt(keyVersion)
         .putLong(incarnation)
         .putInt(namespace)
@@ -43,12 +43,12 @@ record ReadHandle(
 
   /// Decodes a handle. Returns empty if it is malformed.
   static Optional<ReadHandle> parse(byte[] canonical) {
-    int name = canonical.length - FIXED_BYTES;
-    if (name < 1 || name > MAX_PRINCIPAL_BYTES) {
+    int principalLength = canonical.length - FIXED_BYTES;
+    if (principalLength < 1 || principalLength > MAX_PRINCIPAL_BYTES) {
       return Optional.empty();
     }
     byte format = canonical[0];
-    if (format != FORMAT && format != FORMAT_OF_WRITERS) {
+    if (format != READ_FORMAT && format != WRITE_FORMAT) {
       return Optional.empty();
     }
     ByteBuffer bytes = ByteBuffer.wrap(canonical, 1, FIXED_BYTES - 1);
@@ -61,7 +61,7 @@ record ReadHandle(
     if (inode <= 0) {
       return Optional.empty();
     }
-    String principal = new String(canonical, FIXED_BYTES, name, StandardCharsets.UTF_8);
+    String principal = new String(canonical, FIXED_BYTES, principalLength, StandardCharsets.UTF_8);
     return Optional.of(
         new ReadHandle(
             keyVersion,
@@ -71,6 +71,6 @@ record ReadHandle(
             version,
             principal,
             expiresAtMillis,
-            format == FORMAT_OF_WRITERS));
+            format == WRITE_FORMAT));
   }
 }

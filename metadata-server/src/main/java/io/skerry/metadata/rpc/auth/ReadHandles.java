@@ -23,7 +23,7 @@ import java.util.Optional;
 public final class ReadHandles {
   /// When access to an ancestor directory is revoked, readers of an open file lose access after at
   /// most this time plus the capability TTL.
-  public static final long VALIDITY_MILLIS = 30_000;
+  public static final long TTL_MILLIS = 30_000;
 
   private static final int MAC_BYTES = 32;
   private static final byte PROOF_FORMAT = 4;
@@ -41,24 +41,24 @@ public final class ReadHandles {
 
   /// Returns the TTL for a handle obtained through another handle or a retried request. It is 0 if
   /// the caller can no longer reach the file, so that chaining handles cannot outlast a revocation.
-  public static long lifeMillis(StateReader state, Caller caller, Inode file) {
-    return new PathWalk(state, caller).admits(file) ? VALIDITY_MILLIS : 0;
+  public static long ttlMillis(StateReader state, Caller caller, Inode file) {
+    return new PathWalk(state, caller).canStillReach(file) ? TTL_MILLIS : 0;
   }
 
   /// Issues a handle for the version of the file that the principal just opened.
   ///
   /// @param ttlMillis 0 for an expired handle, which only proves that the principal opened the file
-  public ByteString give(Inode file, String principal, List<Secret> macs, long lifeMillis) {
-    return give(file, principal, macs, lifeMillis, /* writable= */ false);
+  public ByteString issue(Inode file, String principal, List<Secret> macs, long ttlMillis) {
+    return issue(file, principal, macs, ttlMillis, /* writable= */ false);
   }
 
   /// Like [#issue], for a file opened for writing.
-  public ByteString giveWriter(Inode file, String principal, List<Secret> macs, long lifeMillis) {
-    return give(file, principal, macs, lifeMillis, /* writable= */ true);
+  public ByteString issueWritable(Inode file, String principal, List<Secret> macs, long ttlMillis) {
+    return issue(file, principal, macs, ttlMillis, /* writable= */ true);
   }
 
-  private ByteString give(
-      Inode file, String principal, List<Secret> macs, long lifeMillis, boolean writes) {
+  private ByteString issue(
+      Inode file, String principal, List<Secret> macs, long ttlMillis, boolean writable) {
     Secret secret = KeyRing.newest(macs);
     ReadHandle handle =
         new ReadHandle(
@@ -68,8 +68,8 @@ public final class ReadHandles {
             file.id(),
             file.version(),
             principal,
-            clock.millis() + lifeMillis,
-            writes);
+            clock.millis() + ttlMillis,
+            writable);
     byte[] bytes = handle.canonicalBytes();
     byte[] mac = Macs.sign(keys.readHandleKey(secret), bytes);
     return ByteString.copyFrom(bytes).concat(ByteString.copyFrom(mac));
@@ -77,49 +77,50 @@ public final class ReadHandles {
 
   /// Returns a MAC proving that the chunks belong to this version of the file. It is not bound to a
   /// principal.
-  public ByteString proof(Inode file, List<ChunkId> chunks, List<Secret> macs) {
+  public ByteString chunkProof(Inode file, List<ChunkId> chunks, List<Secret> macs) {
     Secret secret = KeyRing.newest(macs);
     byte[] mac =
         Macs.sign(
             keys.readHandleKey(secret),
-            proven(file.namespace(), file.id(), file.version(), chunks));
+            proofInput(file.namespace(), file.id(), file.version(), chunks));
     return ByteString.copyFrom(mac);
   }
 
   /// The contents of an authentic handle, which may have expired.
   ///
   /// @param writable whether the file was opened for writing
-  public record Opened(
-      int namespace, InodeId inode, long version, boolean lately, boolean writes) {}
+  public record VerifiedHandle(
+      int namespace, InodeId inode, long version, boolean unexpired, boolean writable) {}
 
   /// Verifies a handle, accepting expired ones.
   ///
   /// @throws RpcException `CAPABILITY_REFUSED` unless this cluster issued the handle to the
   ///   principal
-  public Opened opened(ByteString handle, String principal, List<Secret> macs) {
-    ReadHandle valid = valid(handle.toByteArray(), macs);
+  public VerifiedHandle verify(ByteString handle, String principal, List<Secret> macs) {
+    ReadHandle valid = authenticate(handle.toByteArray(), macs);
     if (valid.incarnation() != incarnation || !valid.principal().equals(principal)) {
       throw refused("was issued to another principal or before a restore");
     }
-    boolean lately = valid.expiresAtMillis() > clock.millis();
-    return new Opened(valid.namespace(), valid.inode(), valid.version(), lately, valid.writes());
+    boolean unexpired = valid.expiresAtMillis() > clock.millis();
+    return new VerifiedHandle(
+        valid.namespace(), valid.inode(), valid.version(), unexpired, valid.writable());
   }
 
   /// @throws RpcException `CAPABILITY_REFUSED` unless the proof ties the chunks to the opened
   ///   version
-  public void requireProven(
-      Opened opened, List<ChunkId> chunks, ByteString proof, List<Secret> macs) {
-    byte[] bytes = proven(opened.namespace(), opened.inode(), opened.version(), chunks);
+  public void verifyChunkProof(
+      VerifiedHandle opened, List<ChunkId> chunks, ByteString proof, List<Secret> macs) {
+    byte[] bytes = proofInput(opened.namespace(), opened.inode(), opened.version(), chunks);
     boolean valid =
         macs.stream()
-            .anyMatch(mac -> Macs.valid(keys.readHandleKey(mac), bytes, proof.toByteArray()));
+            .anyMatch(mac -> Macs.verify(keys.readHandleKey(mac), bytes, proof.toByteArray()));
     if (!valid) {
       throw refused("does not cover these chunks");
     }
   }
 
   /// Encodes, big-endian: format tag (4), incarnation, namespace, inode, version, chunk IDs.
-  private byte[] proven(int namespace, InodeId inode, long version, List<ChunkId> chunks) {
+  private byte[] proofInput(int namespace, InodeId inode, long version, List<ChunkId> chunks) {
     ByteBuffer bytes =
         ByteBuffer.allocate(PROOF_FIXED_BYTES + chunks.size() * ChunkId.BYTES)
             .put(PROOF_FORMAT)
@@ -132,20 +133,20 @@ public final class ReadHandles {
   }
 
   /// The principal and file that a handle must match.
-  public record Shown(String principal, int namespace, InodeId inode) {}
+  public record Subject(String principal, int namespace, InodeId inode) {}
 
   /// Verifies a handle and returns the file version that it grants access to.
   ///
   /// @throws RpcException `CAPABILITY_REFUSED` unless the handle is authentic, unexpired, and for
   ///   this principal and file
-  public long version(ByteString handle, Shown shown, List<Secret> macs) {
-    ReadHandle valid = valid(handle.toByteArray(), macs);
-    boolean fits =
+  public long version(ByteString handle, Subject subject, List<Secret> macs) {
+    ReadHandle valid = authenticate(handle.toByteArray(), macs);
+    boolean matches =
         valid.incarnation() == incarnation
-            && valid.principal().equals(shown.principal())
-            && valid.namespace() == shown.namespace()
-            && valid.inode().equals(shown.inode());
-    if (!fits) {
+            && valid.principal().equals(subject.principal())
+            && valid.namespace() == subject.namespace()
+            && valid.inode().equals(subject.inode());
+    if (!matches) {
       throw refused("was issued for another principal or file, or before a restore");
     }
     if (valid.expiresAtMillis() <= clock.millis()) {
@@ -154,7 +155,7 @@ public final class ReadHandles {
     return valid.version();
   }
 
-  private ReadHandle valid(byte[] handle, List<Secret> macs) {
+  private ReadHandle authenticate(byte[] handle, List<Secret> macs) {
     int end = Math.max(0, handle.length - MAC_BYTES);
     byte[] bytes = Arrays.copyOf(handle, end);
     byte[] mac = Arrays.copyOfRange(handle, end, handle.length);
@@ -162,10 +163,10 @@ public final class ReadHandles {
     Optional<Secret> secret =
         claim.flatMap(
             read -> macs.stream().filter(m -> m.version() == read.keyVersion()).findFirst());
-    if (secret.isPresent() && !keys.holds(secret.get())) {
-      EventLoopStat.notHere();
+    if (secret.isPresent() && !keys.isCached(secret.get())) {
+      EventLoopStat.requireOffEventLoop();
     }
-    if (secret.isEmpty() || !Macs.valid(keys.readHandleKey(secret.get()), bytes, mac)) {
+    if (secret.isEmpty() || !Macs.verify(keys.readHandleKey(secret.get()), bytes, mac)) {
       throw refused("was not issued by this cluster");
     }
     return claim.get();

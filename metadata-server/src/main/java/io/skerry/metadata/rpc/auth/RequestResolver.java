@@ -31,46 +31,46 @@ import java.util.function.Function;
 
 /// Resolves a call's user, namespace and metadata group, and checks that this server may serve it.
 public final class RequestResolver {
-  private static final Duration ADOPTION_TIMEOUT = Duration.ofSeconds(3);
+  private static final Duration IMPORT_TIMEOUT = Duration.ofSeconds(3);
 
   /// Maximum inline data per metadata group (about four million small files). A server that joins
   /// the group must copy all of it.
   private static final long MAX_INLINE_BYTES = 16L << 30;
 
   private final LocalGroups groups;
-  private final RootGroupCache directory;
-  private final ImportedNamespaces adoption;
+  private final RootGroupCache rootCache;
+  private final ImportedNamespaces importedNamespaces;
 
   public RequestResolver(
-      LocalGroups groups, RootGroupCache directory, ImportedNamespaces adoption) {
+      LocalGroups groups, RootGroupCache rootCache, ImportedNamespaces importedNamespaces) {
     this.groups = groups;
-    this.directory = directory;
-    this.adoption = adoption;
+    this.rootCache = rootCache;
+    this.importedNamespaces = importedNamespaces;
   }
 
   /// A namespace and the local replica of its metadata group.
-  public record Place(Namespace namespace, GroupReplica replica) {
+  public record Location(Namespace namespace, GroupReplica replica) {
     /// @throws RpcException `PERMISSION_DENIED` unless the caller has at least this role in the
     ///   namespace
-    public void require(Caller caller, NamespaceRole needed) {
+    public void requireRole(Caller caller, NamespaceRole needed) {
       try {
         Permissions.requireRole(caller, namespace, needed);
       } catch (RejectedException e) {
-        throw RpcException.unexamined(e.code(), String.valueOf(e.getMessage()));
+        throw RpcException.beforeDeduplication(e.code(), String.valueOf(e.getMessage()));
       }
     }
 
     /// Returns the group's capacity for inline data. It never exceeds the remaining free disk
     /// space, because other metadata needs space too.
-    public InlineCapacity inlineRoom() {
-      int voters = replica.members().size();
-      long bytes = Math.min(MAX_INLINE_BYTES, replica.disk().freeBytes());
+    public InlineCapacity inlineCapacity() {
+      int voters = replica.voters().size();
+      long bytes = Math.min(MAX_INLINE_BYTES, replica.diskSpace().freeBytes());
       return voters == 0 ? InlineCapacity.NONE : new InlineCapacity(voters / 2 + 1, bytes);
     }
   }
 
-  public boolean paused(Job job) {
-    return directory.paused(job);
+  public boolean isPaused(Job job) {
+    return rootCache.isPaused(job);
   }
 
   /// Returns the identity in the current call's certificate.
@@ -82,18 +82,18 @@ public final class RequestResolver {
   /// Returns the effective caller, with uid and groups from the root group and impersonation
   /// applied.
   public Caller caller() {
-    refuseStale();
+    requireFreshSnapshot();
     PeerIdentity identity = identity();
     if (identity.role() == Role.WORKER) {
       if (Impersonation.CLAIM.get() != null) {
         throw new RpcException(ErrorCode.ROLE_REFUSED, "a worker cannot impersonate users");
       }
-      if (find(rows -> rows.nodeEver(Role.WORKER, identity.name())).isEmpty()) {
+      if (find(rows -> rows.nodeIncludingRemoved(Role.WORKER, identity.name())).isEmpty()) {
         // An unregistered worker would receive keys without appearing in the node list.
         throw new RpcException(
             ErrorCode.RETRY, "worker " + identity.name() + " has not registered yet");
       }
-      refuseGone();
+      requireNotRevoked();
       return new Caller(identity.principal(), 0, 0, List.of(), true);
     }
     User user =
@@ -102,49 +102,51 @@ public final class RequestResolver {
                 () ->
                     new RpcException(
                         ErrorCode.UNAUTHENTICATED, "user " + identity.name() + " does not exist"));
-    refuseGone();
+    requireNotRevoked();
     boolean superuser = identity.role() == Role.ADMIN;
-    Caller own =
+    Caller authenticated =
         new Caller(
             identity.principal(),
             user.uid(),
             user.gid(),
             user.groups(),
             superuser,
-            TokenScopeCheck.words());
+            TokenScopeCheck.describeScope());
     return Optional.ofNullable(Impersonation.CLAIM.get())
-        .map(claim -> ImpersonationPolicy.of(own, user, claim, rows()))
-        .orElse(own);
+        .map(claim -> ImpersonationPolicy.effectiveCaller(authenticated, user, claim, snapshot()))
+        .orElse(authenticated);
   }
 
   /// Rejects revoked certificates and those of removed storage nodes and workers.
-  public void refuseGone() {
-    Optional<RpcException> reason = RevocationCheck.why(rows(), PeerCertificate.SHOWN.get());
+  public void requireNotRevoked() {
+    Optional<RpcException> reason =
+        RevocationCheck.check(snapshot(), PeerCertificate.CURRENT.get());
     if (reason.isPresent()) {
       throw reason.get();
     }
   }
 
   /// Returns the caller, rejecting the call unless it has the admin role.
-  public Caller admin() {
+  public Caller requireAdmin() {
     PeerIdentity identity = identity();
     if (identity.role() != Role.ADMIN) {
       throw new RpcException(
-          ErrorCode.ROLE_REFUSED, identity.principal() + " is not an administrator of this cluster");
+          ErrorCode.ROLE_REFUSED,
+          identity.principal() + " is not an administrator of this cluster");
     }
     return caller();
   }
 
   /// Locates a namespace. Verifies that the caller has a role in it, that this server leads its
   /// metadata group, and that the group has imported it.
-  public Place place(String name) {
-    return place(name, Optional.empty());
+  public Location locate(String name) {
+    return locate(name, Optional.empty());
   }
 
   /// Like [#locate(String)], but accepts a follower if the caller allows stale reads.
   ///
   /// @param staleness maximum age of the result; empty requires the leader
-  public Place place(String name, Optional<Duration> staleness) {
+  public Location locate(String name, Optional<Duration> staleness) {
     TokenScopeCheck.requireNamespace(name);
     Namespace namespace =
         find(rows -> rows.namespace(name))
@@ -152,22 +154,22 @@ public final class RequestResolver {
                 () -> new RpcException(ErrorCode.NOT_FOUND, "unknown namespace \"" + name + "\""));
     GroupReplica replica =
         staleness.isPresent() ? replica(namespace.group()) : leader(namespace.group());
-    refuseStale();
-    Place place = new Place(namespace, replica);
-    if (!namespace.roles().everybody().includes(NamespaceRole.READER)) {
-      place.require(caller(), NamespaceRole.READER);
+    requireFreshSnapshot();
+    Location location = new Location(namespace, replica);
+    if (!namespace.roles().defaultRole().includes(NamespaceRole.READER)) {
+      location.requireRole(caller(), NamespaceRole.READER);
     }
-    if (!adoption.known(namespace.id())) {
-      EventLoopStat.notHere();
+    if (!importedNamespaces.isCached(namespace.id())) {
+      EventLoopStat.requireOffEventLoop();
     }
-    if (adoption.isAdopted(replica, namespace.id())) {
-      return place;
+    if (importedNamespaces.isImported(replica, namespace.id())) {
+      return location;
     }
-    BlockingPolicy.here();
-    if (!adoption.awaitAdopted(replica, namespace, ADOPTION_TIMEOUT)) {
+    BlockingPolicy.requireBlockingThread();
+    if (!importedNamespaces.awaitImported(replica, namespace, IMPORT_TIMEOUT)) {
       throw new RpcException(ErrorCode.RETRY, "namespace \"" + name + "\" is not ready yet");
     }
-    return place;
+    return location;
   }
 
   /// Returns the local replica of a group. Fails with `RETRY` if the group is new and not open yet.
@@ -180,7 +182,8 @@ public final class RequestResolver {
         || find(rows -> Optional.of(rows.lastGroup()).filter(last -> last >= group)).isEmpty()) {
       throw new RpcException(ErrorCode.INVALID_ARGUMENT, "unknown metadata group " + group);
     }
-    throw new RpcException(ErrorCode.RETRY, "metadata group " + group + " is still starting on this server");
+    throw new RpcException(
+        ErrorCode.RETRY, "metadata group " + group + " is still starting on this server");
   }
 
   /// Returns the local replica of a group that this server leads. During a leader change, waits so
@@ -189,15 +192,15 @@ public final class RequestResolver {
   /// @throws RpcException `NOT_LEADER` if this server is not the leader
   public GroupReplica leader(int group) {
     GroupReplica replica = replica(group);
-    if (!replica.leading()) {
+    if (!replica.isLeader()) {
       // Looking up the leader takes a lock that Raft holds while it persists a vote.
-      EventLoopStat.notHere(); 
+      EventLoopStat.requireOffEventLoop();
     }
-    if (replica.succession().pending()) {
-      BlockingPolicy.here();
-      replica.succession().await();
+    if (replica.leadership().isLeaderChangePending()) {
+      BlockingPolicy.requireBlockingThread();
+      replica.leadership().awaitLeader();
     }
-    if (!replica.leading()) {
+    if (!replica.isLeader()) {
       throw new RpcException(
           ErrorCode.NOT_LEADER,
           "this server is not the leader of group " + group,
@@ -216,26 +219,26 @@ public final class RequestResolver {
   }
 
   /// Returns the local snapshot of the root group, which may be stale.
-  public RootGroupSnapshot rows() {
-    Optional<RootGroupSnapshot> ready = directory.ready();
+  public RootGroupSnapshot snapshot() {
+    Optional<RootGroupSnapshot> ready = rootCache.currentIfCached();
     if (ready.isPresent()) {
       return ready.get();
     }
-    EventLoopStat.notHere();
-    return directory.current();
+    EventLoopStat.requireOffEventLoop();
+    return rootCache.current();
   }
 
   /// Looks up a root group row. A miss is confirmed with a linearizable read.
   public <R> Optional<R> find(Function<RootGroupSnapshot, Optional<R>> lookup) {
-    Optional<R> here = lookup.apply(rows());
-    return here.isPresent() ? here : lookup.apply(confirmed());
+    Optional<R> local = lookup.apply(snapshot());
+    return local.isPresent() ? local : lookup.apply(linearizableSnapshot());
   }
 
   /// Returns a linearizable snapshot of the root group. Requires a thread that may block.
-  public RootGroupSnapshot confirmed() {
-    BlockingPolicy.here();
+  public RootGroupSnapshot linearizableSnapshot() {
+    BlockingPolicy.requireBlockingThread();
     try {
-      RootGroupSnapshot rows = directory.confirmed();
+      RootGroupSnapshot rows = rootCache.readLinearizable();
       if (rows.cluster().isEmpty()) {
         throw new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping");
       }
@@ -246,12 +249,12 @@ public final class RequestResolver {
       Thread.currentThread().interrupt();
       throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");
     } catch (ExecutionException e) {
-      throw GroupCalls.failure(e);
+      throw GroupCalls.unwrap(e);
     }
   }
 
-  private void refuseStale() {
-    if (!directory.fresh()) {
+  private void requireFreshSnapshot() {
+    if (!rootCache.isFresh()) {
       throw new RpcException(
           ErrorCode.UNAVAILABLE,
           "this metadata server has lost contact with the quorum and cannot check permissions");

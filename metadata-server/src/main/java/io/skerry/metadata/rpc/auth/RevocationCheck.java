@@ -18,36 +18,37 @@ final class RevocationCheck {
 
   /// Returns the error for a certificate that was revoked or whose node was removed; otherwise
   /// empty.
-  static Optional<RpcException> why(RootGroupSnapshot rows, PeerCertificate shown) {
-    PeerIdentity who = shown.identity().orElseThrow();
-    return who.role().server()
-        ? rows.nodeEver(who.role(), who.name()).flatMap(node -> why(node, shown))
-        : rows.user(who.name()).flatMap(user -> why(rows, user, shown));
+  static Optional<RpcException> check(RootGroupSnapshot rows, PeerCertificate certificate) {
+    PeerIdentity identity = certificate.identity().orElseThrow();
+    return identity.role().isServer()
+        ? rows.nodeIncludingRemoved(identity.role(), identity.name())
+            .flatMap(node -> check(node, certificate))
+        : rows.user(identity.name()).flatMap(user -> check(rows, user, certificate));
   }
 
-  private static Optional<RpcException> why(Node node, PeerCertificate shown) {
-    if (node.duty() == Node.Duty.REMOVED) {
+  private static Optional<RpcException> check(Node node, PeerCertificate certificate) {
+    if (node.adminState() == Node.AdminState.REMOVED) {
       return refusal(
           ErrorCode.ROLE_REFUSED,
           "node %s was removed from the cluster; stop it, or join under another name"
               .formatted(node.name()));
     }
-    if (Revocations.revoked(shown.since(), node.revokedAtMillis())) {
+    if (Revocations.predatesRevocation(certificate.notBefore(), node.revokedAtMillis())) {
       return refusal(
           ErrorCode.UNAUTHENTICATED,
           "the certificate of %s was revoked; rejoin with a token from: skerry token create %s %s"
-              .formatted(node.name(), node.role().word(), node.name()));
+              .formatted(node.name(), node.role().label(), node.name()));
     }
     return Optional.empty();
   }
 
-  private static Optional<RpcException> why(
-      RootGroupSnapshot rows, User user, PeerCertificate shown) {
-    if (shown.token().map(PresentedToken::id).filter(rows::tokenRevoked).isPresent()) {
+  private static Optional<RpcException> check(
+      RootGroupSnapshot rows, User user, PeerCertificate certificate) {
+    if (certificate.token().map(PresentedToken::id).filter(rows::isTokenRevoked).isPresent()) {
       return refusal(
           ErrorCode.UNAUTHENTICATED, "the access token of " + user.name() + " was revoked");
     }
-    if (Revocations.revoked(shown.since(), user.revokedAtMillis())) {
+    if (Revocations.predatesRevocation(certificate.notBefore(), user.revokedAtMillis())) {
       return refusal(
           ErrorCode.UNAUTHENTICATED,
           "the certificate of "

@@ -26,7 +26,7 @@ public final class RevocationInterceptor implements ServerInterceptor {
   /// still gets its response.
   private static final int GRACE_SWEEPS = 5;
 
-  private final Set<Watched<?, ?>> open = ConcurrentHashMap.newKeySet();
+  private final Set<AbortableCall<?, ?>> openCalls = ConcurrentHashMap.newKeySet();
 
   /// The snapshot from the last sweep, cached because the event loop must not read the database.
   private volatile Optional<RootGroupSnapshot> rows = Optional.empty();
@@ -35,50 +35,52 @@ public final class RevocationInterceptor implements ServerInterceptor {
   public <A, B> ServerCall.Listener<A> interceptCall(
       ServerCall<A, B> call, Metadata headers, ServerCallHandler<A, B> next) {
     // Multiplexed calls are tracked through their stream; their own contexts are never cancelled.
-    if (MultiplexedCall.begins() || RequestResolver.identity().role() == Role.METADATA) {
+    if (MultiplexedCall.isStarting() || RequestResolver.identity().role() == Role.METADATA) {
       return next.startCall(call, headers);
     }
-    PeerCertificate shown = PeerCertificate.SHOWN.get();
-    Optional<RpcException> reason = rows.flatMap(known -> RevocationCheck.why(known, shown));
+    PeerCertificate certificate = PeerCertificate.CURRENT.get();
+    Optional<RpcException> reason =
+        rows.flatMap(snapshot -> RevocationCheck.check(snapshot, certificate));
     if (reason.isPresent()) {
       return ErrorTrailer.refuse(
           call, reason.get().code(), String.valueOf(reason.get().getMessage()));
     }
-    Watched<A, B> watched = new Watched<>(call, shown);
-    open.add(watched);
+    AbortableCall<A, B> abortable = new AbortableCall<>(call, certificate);
+    openCalls.add(abortable);
     // gRPC cancels the context when the call ends, whatever the outcome.
-    Context.current().addListener(_ -> open.remove(watched), Runnable::run);
-    return next.startCall(watched, headers);
+    Context.current().addListener(_ -> openCalls.remove(abortable), Runnable::run);
+    return next.startCall(abortable, headers);
   }
 
   /// Aborts calls whose certificates have expired or been revoked. Must be called once per second
   /// from a single thread.
-  public void sweep(RootGroupSnapshot present) {
-    rows = Optional.of(present);
+  public void sweep(RootGroupSnapshot snapshot) {
+    rows = Optional.of(snapshot);
     Instant now = Instant.now();
-    for (Watched<?, ?> call : open) {
-      boolean ended =
-          call.shown.lapsed(now) || RevocationCheck.why(present, call.shown).isPresent();
-      if (ended && call.sweepsSinceEnd++ == GRACE_SWEEPS) {
-        call.cut();
+    for (AbortableCall<?, ?> call : openCalls) {
+      boolean invalid =
+          call.certificate.isExpiredForUser(now)
+              || RevocationCheck.check(snapshot, call.certificate).isPresent();
+      if (invalid && call.sweepsSinceInvalid++ == GRACE_SWEEPS) {
+        call.abort();
       }
     }
   }
 
   /// A call that can be aborted without involving its handler.
-  private static final class Watched<A, B> extends SimpleForwardingServerCall<A, B> {
-    private final PeerCertificate shown;
-    private int sweepsSinceEnd;
+  private static final class AbortableCall<A, B> extends SimpleForwardingServerCall<A, B> {
+    private final PeerCertificate certificate;
+    private int sweepsSinceInvalid;
     private boolean closed;
 
-    Watched(ServerCall<A, B> call, PeerCertificate shown) {
+    AbortableCall(ServerCall<A, B> call, PeerCertificate certificate) {
       super(call);
-      this.shown = shown;
+      this.certificate = certificate;
     }
 
     /// Fails the call like a dropped connection: a mutation may have been applied, and the client
     /// may be able to retry with a newer certificate.
-    void cut() {
+    void abort() {
       close(
           Status.UNAVAILABLE.withDescription("the client certificate has expired or was revoked"),
           new Metadata());

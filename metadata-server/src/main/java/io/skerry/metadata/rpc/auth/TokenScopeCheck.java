@@ -17,25 +17,25 @@ import java.util.Optional;
 /// Enforces the scope of the caller's access token. Certificates that were not obtained with an
 /// access token have full scope.
 final class TokenScopeCheck {
-  private static final int ROOT = 0;
+  private static final int ROOT_GROUP = 0;
 
   private TokenScopeCheck() {}
 
-  private static TokenScope shown() {
-    return Optional.ofNullable(PeerCertificate.SHOWN.get())
+  private static TokenScope currentScope() {
+    return Optional.ofNullable(PeerCertificate.CURRENT.get())
         .flatMap(PeerCertificate::token)
         .map(PresentedToken::scope)
         .orElse(TokenScope.FULL);
   }
 
   /// Describes the caller's scope. Returns an empty string for full scope.
-  static String words() {
-    TokenScope scope = shown();
+  static String describeScope() {
+    TokenScope scope = currentScope();
     return scope.equals(TokenScope.FULL) ? "" : scope.toString();
   }
 
   static void requireNamespace(String name) {
-    TokenScope scope = shown();
+    TokenScope scope = currentScope();
     if (!scope.covers(name)) {
       throw new RpcException(
           ErrorCode.PERMISSION_DENIED,
@@ -45,26 +45,27 @@ final class TokenScopeCheck {
 
   /// Rejects a command outside the token's scope. Called for every client command.
   static void requirePermitted(GroupReplica replica, Command command) {
-    TokenScope scope = shown();
+    TokenScope scope = currentScope();
     if (scope.equals(TokenScope.FULL)) {
       return;
     }
     boolean permitted =
-        replica.group() == ROOT
+        replica.group() == ROOT_GROUP
             ? command instanceof RevokeAccessToken // a scoped token can revoke only itself
-            : !scope.readOnly() || harmless(command);
+            : !scope.readOnly() || isAllowedReadOnly(command);
     if (!permitted) {
       throw new RpcException(
-          ErrorCode.PERMISSION_DENIED, "the operation is outside the access token's scope: " + scope);
+          ErrorCode.PERMISSION_DENIED,
+          "the operation is outside the access token's scope: " + scope);
     }
   }
 
   /// Returns whether the command is allowed without write access: shared locks, and cleanup by a
   /// client that has lost write access.
-  static boolean harmless(Command command) {
+  static boolean isAllowedReadOnly(Command command) {
     return command instanceof ReleaseLocks
         || command instanceof CloseForWrite
         || command instanceof ReleaseAllocations
-        || (command instanceof AcquireLock take && !take.wish().exclusive());
+        || (command instanceof AcquireLock acquire && !acquire.request().exclusive());
   }
 }

@@ -39,18 +39,21 @@ import java.util.Optional;
 
 /// gRPC handlers for extended attributes and ACLs.
 public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServiceImplBase {
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final DelegatedReads reads;
   private final Mutations mutations;
   private final FileCalls files;
 
   /// @param capabilities verifies the handles of open files
   public AttributeHandlers(
-      RequestResolver access, GroupCalls calls, Mutations mutations, CapabilityIssuer grants) {
-    this.access = access;
+      RequestResolver resolver,
+      GroupCalls calls,
+      Mutations mutations,
+      CapabilityIssuer capabilities) {
+    this.resolver = resolver;
     this.reads = new DelegatedReads(calls);
     this.mutations = mutations;
-    this.files = new FileCalls(access, mutations, grants.readHandles());
+    this.files = new FileCalls(resolver, mutations, capabilities.readHandles());
   }
 
   @Override
@@ -62,20 +65,20 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
         () -> {
           Optional<Duration> staleness =
               RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
-          FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
+          FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
           ReadExtendedAttributes query =
-              new ReadExtendedAttributes(ask.caller(), ask.target(), Optional.empty());
+              new ReadExtendedAttributes(resolved.caller(), resolved.target(), Optional.empty());
           return reads.read(
-              DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
+              DelegatedReads.ReadContext.of(resolved, request.getDelegationLease(), staleness),
               (view, index) -> {
                 ListExtendedAttributesReply.Builder reply =
                     ListExtendedAttributesReply.newBuilder().setIndex(index);
-                for (ExtendedAttribute row : query.answer(view)) {
+                for (ExtendedAttribute row : query.execute(view)) {
                   reply.addNames(row.name());
                 }
                 return reply.build();
               },
-              (reply, granted) -> reply.toBuilder().setDelegated(granted).build());
+              (reply, granted) -> reply.toBuilder().setDelegation(granted).build());
         });
   }
 
@@ -88,59 +91,60 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
         () -> {
           Optional<Duration> staleness =
               RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
-          FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
+          FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
           ReadExtendedAttributes query =
               new ReadExtendedAttributes(
-                  ask.caller(), ask.target(), Optional.of(request.getName()));
+                  resolved.caller(), resolved.target(), Optional.of(request.getName()));
           return reads.read(
-              DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
+              DelegatedReads.ReadContext.of(resolved, request.getDelegationLease(), staleness),
               (view, index) ->
                   GetExtendedAttributeReply.newBuilder()
-                      .setValue(ByteString.copyFrom(query.answer(view).getFirst().value()))
+                      .setValue(ByteString.copyFrom(query.execute(view).getFirst().value()))
                       .setIndex(index)
                       .build(),
-              (reply, granted) -> reply.toBuilder().setDelegated(granted).build());
+              (reply, granted) -> reply.toBuilder().setDelegation(granted).build());
         });
   }
 
   @Override
   public void setExtendedAttribute(
       SetExtendedAttributeRequest request, StreamObserver<StatReply> observer) {
-    files.changed(
+    files.mutateAndStat(
         observer,
         "SetExtendedAttribute",
-        new FileCalls.Asked(request.getId(), request.getFile()),
-        ask ->
+        new FileCalls.FileRequest(request.getId(), request.getFile()),
+        resolved ->
             new SetExtendedAttribute(
                 mutations.nowNanos(),
-                ask.caller(),
-                ask.target(),
+                resolved.caller(),
+                resolved.target(),
                 request.getName(),
                 request.getValue().toByteArray(),
-                when(request)));
+                precondition(request)));
   }
 
-  private static SetExtendedAttribute.When when(SetExtendedAttributeRequest request) {
+  private static SetExtendedAttribute.Precondition precondition(
+      SetExtendedAttributeRequest request) {
     if (request.getCreate() && request.getReplace()) {
       throw RequestMapper.invalid("the create and replace flags are mutually exclusive");
     }
     return request.getCreate()
-        ? SetExtendedAttribute.When.ABSENT
+        ? SetExtendedAttribute.Precondition.ABSENT
         : request.getReplace()
-            ? SetExtendedAttribute.When.PRESENT
-            : SetExtendedAttribute.When.ALWAYS;
+            ? SetExtendedAttribute.Precondition.PRESENT
+            : SetExtendedAttribute.Precondition.ALWAYS;
   }
 
   @Override
   public void removeExtendedAttribute(
       RemoveExtendedAttributeRequest request, StreamObserver<StatReply> observer) {
-    files.changed(
+    files.mutateAndStat(
         observer,
         "RemoveExtendedAttribute",
-        new FileCalls.Asked(request.getId(), request.getFile()),
-        ask ->
+        new FileCalls.FileRequest(request.getId(), request.getFile()),
+        resolved ->
             new RemoveExtendedAttribute(
-                mutations.nowNanos(), ask.caller(), ask.target(), request.getName()));
+                mutations.nowNanos(), resolved.caller(), resolved.target(), request.getName()));
   }
 
   @Override
@@ -151,29 +155,29 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
   private GetAclReply acl(GetAclRequest request) {
     Optional<Duration> staleness =
         RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
-    FileCalls.Ask ask = files.resolve(request.getFile(), staleness);
-    FileTarget target = ask.target();
-    RootGroupSnapshot rows = access.rows();
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile(), staleness);
+    FileTarget target = resolved.target();
+    RootGroupSnapshot rows = resolver.snapshot();
     return reads.read(
-        DelegatedReads.Asked.of(ask, request.getDelegationLease(), staleness),
+        DelegatedReads.ReadContext.of(resolved, request.getDelegationLease(), staleness),
         (view, index) -> {
-          ReadAcl.Lists lists = new ReadAcl(ask.caller(), target).answer(view);
+          ReadAcl.Result acls = new ReadAcl(resolved.caller(), target).execute(view);
           GetAclReply.Builder reply =
               GetAclReply.newBuilder()
-                  .setAttributes(Replies.attributes(lists.inode(), rows))
+                  .setAttributes(Replies.attributes(acls.inode(), rows))
                   .setIndex(index);
-          lists.access().forEach(entry -> reply.addAccess(entry(entry, rows)));
-          lists.defaults().forEach(entry -> reply.addDefaults(entry(entry, rows)));
+          acls.access().forEach(entry -> reply.addAccess(entry(entry, rows)));
+          acls.defaults().forEach(entry -> reply.addDefaults(entry(entry, rows)));
           return reply.build();
         },
-        (reply, granted) -> reply.toBuilder().setDelegated(granted).build());
+        (reply, granted) -> reply.toBuilder().setDelegation(granted).build());
   }
 
   private static AclEntry entry(Acl.Entry entry, RootGroupSnapshot rows) {
     AclEntry.Builder message =
         AclEntry.newBuilder()
             .setTag(AclTag.forNumber(entry.tag().number()))
-            .setRights(entry.rights())
+            .setPermissions(entry.permissions())
             .setId(entry.id());
     if (entry.tag() == Acl.Tag.USER) {
       message.setName(rows.userName(entry.id()));
@@ -185,16 +189,16 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
 
   @Override
   public void setAcl(SetAclRequest request, StreamObserver<StatReply> observer) {
-    files.changed(
+    files.mutateAndStat(
         observer,
         "SetAcl",
-        new FileCalls.Asked(request.getId(), request.getFile()),
-        ask ->
+        new FileCalls.FileRequest(request.getId(), request.getFile()),
+        resolved ->
             new SetAcl(
                 mutations.nowNanos(),
-                ask.caller(),
-                ask.target(),
-                request.getByDefault(),
+                resolved.caller(),
+                resolved.target(),
+                request.getDefaultAcl(),
                 entries(request.getEntriesList())));
   }
 
@@ -202,7 +206,7 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
     if (messages.size() > AclRules.MAX_ENTRIES) {
       throw RequestMapper.invalid("an ACL can have at most " + AclRules.MAX_ENTRIES + " entries");
     }
-    PosixNames names = new PosixNames(access);
+    PosixNames names = new PosixNames(resolver);
     List<Acl.Entry> entries = new ArrayList<>(messages.size());
     for (AclEntry message : messages) {
       Acl.Tag tag = tag(message.getTagValue());
@@ -212,7 +216,7 @@ public final class AttributeHandlers extends AttributeServiceGrpc.AttributeServi
             case GROUP -> names.gid(message.getName());
             case OWNER, OWNING_GROUP, MASK, OTHER -> 0;
           };
-      entries.add(new Acl.Entry(tag, id, message.getRights()));
+      entries.add(new Acl.Entry(tag, id, message.getPermissions()));
     }
     return entries;
   }

@@ -33,9 +33,9 @@ import io.skerry.proto.rpc.CloneTreeRequest;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.ConcatenateRequest;
 import io.skerry.proto.rpc.CreateFileRequest;
+import io.skerry.proto.rpc.ExtentMappingInfo;
 import io.skerry.proto.rpc.FileRef;
-import io.skerry.proto.rpc.FirstContent;
-import io.skerry.proto.rpc.Jump;
+import io.skerry.proto.rpc.InitialFileData;
 import io.skerry.proto.rpc.OpenForWriteRequest;
 import io.skerry.proto.rpc.RequestId;
 import io.skerry.proto.rpc.StatReply;
@@ -55,105 +55,110 @@ public final class ContentCalls {
   /// Maximum number of chunks per commit. Larger files need several commits.
   private static final int MAX_COMMIT_CHUNKS = 2_048;
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final Mutations mutations;
   private final FileCalls files;
   private final KeyRing keys;
-  private final CapabilityIssuer grants;
+  private final CapabilityIssuer capabilities;
   private final Replies replies;
   private final SecureRandom random = new SecureRandom();
 
   public ContentCalls(
-      RequestResolver access, Mutations mutations, KeyRing keys, CapabilityIssuer grants) {
-    this.access = access;
+      RequestResolver resolver, Mutations mutations, KeyRing keys, CapabilityIssuer capabilities) {
+    this.resolver = resolver;
     this.mutations = mutations;
-    this.files = new FileCalls(access, mutations, grants.readHandles());
+    this.files = new FileCalls(resolver, mutations, capabilities.readHandles());
     this.keys = keys;
-    this.grants = grants;
-    this.replies = new Replies(keys, grants);
+    this.capabilities = capabilities;
+    this.replies = new Replies(keys, capabilities);
   }
 
-  void createFile(CreateFileRequest request, Responses.Open<WriteHandleReply> call) {
-    FileCalls.Ask ask = files.resolve(request.getFile());
+  void createFile(CreateFileRequest request, Responses.PendingCall<WriteHandleReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     CreateFile command =
         new CreateFile(
             mutations.nowNanos(),
-            ask.caller(),
-            ask.target(),
+            resolved.caller(),
+            resolved.target(),
             RequestMapper.mode(request.getMode(), request.getUmask()),
-            start(request, ask.place()));
-    handle(ask, new FileCalls.Wanted(request.getId(), command), call);
+            initialState(request, resolved.location()));
+    submitForHandle(resolved, new FileCalls.ClientCommand(request.getId(), command), call);
   }
 
-  private CreateFile.Start start(CreateFileRequest request, RequestResolver.Place place) {
+  private CreateFile.InitialData initialState(
+      CreateFileRequest request, RequestResolver.Location location) {
     RequestId id = request.getId();
-    if (!request.hasContent()) {
+    if (!request.hasInitialData()) {
       return new CreateFile.Empty(
-          keys.newFileKey(place.namespace()), demand(id, request.getChunks()));
+          keys.newFileKey(location.namespace()), allocationRequest(id, request.getChunks()));
     }
     if (request.getChunks() != 0) {
       throw RequestMapper.invalid("cannot allocate chunks when creating a file with initial data");
     }
-    FirstContent content = request.getContent();
+    InitialFileData content = request.getInitialData();
     return new CreateFile.Content(
         id.getSession(),
         content.getKey(),
-        newChunks(content.getChunksList(), place),
+        newChunks(content.getChunksList(), location),
         content.getMtimeNanos());
   }
 
-  void openForWrite(OpenForWriteRequest request, Responses.Open<WriteHandleReply> call) {
-    FileCalls.Ask ask = files.resolve(request.getFile());
+  void openForWrite(OpenForWriteRequest request, Responses.PendingCall<WriteHandleReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     OpenForWrite command =
         new OpenForWrite(
             mutations.nowNanos(),
-            ask.caller(),
-            ask.target(),
-            keys.newFileKey(ask.place().namespace()),
-            demand(request.getId(), request.getChunks()));
-    handle(ask, new FileCalls.Wanted(request.getId(), command), call);
+            resolved.caller(),
+            resolved.target(),
+            keys.newFileKey(resolved.location().namespace()),
+            allocationRequest(request.getId(), request.getChunks()));
+    submitForHandle(resolved, new FileCalls.ClientCommand(request.getId(), command), call);
   }
 
-  private void handle(
-      FileCalls.Ask ask, FileCalls.Wanted wanted, Responses.Open<WriteHandleReply> call) {
+  private void submitForHandle(
+      FileCalls.ResolvedFile resolved,
+      FileCalls.ClientCommand mutation,
+      Responses.PendingCall<WriteHandleReply> call) {
     files.submit(
-        ask,
-        wanted,
+        resolved,
+        mutation,
         call,
         (applied, view) ->
             replies.writeHandle(
                 view,
-                ask.place(),
-                ask.caller(),
+                resolved.location(),
+                resolved.caller(),
                 applied,
-                new Replies.Writer(wanted.id().getSession(), access.rows())));
+                new Replies.Writer(mutation.id().getSession(), resolver.snapshot())));
   }
 
-  void allocateChunks(AllocateChunksRequest request, Responses.Open<AllocateChunksReply> call) {
-    RequestResolver.Place place = access.place(request.getNamespace());
-    Caller caller = access.caller();
-    boolean small = request.getSmall() || request.getKeys() > 0;
-    AllocationRequest demand =
-        demand(request.getId(), request.getChunks(), request.getAvoidNodesList(), small);
-    Namespace namespace = place.namespace();
+  void allocateChunks(
+      AllocateChunksRequest request, Responses.PendingCall<AllocateChunksReply> call) {
+    RequestResolver.Location location = resolver.locate(request.getNamespace());
+    Caller caller = resolver.caller();
+    boolean small = request.getInlineEligible() || request.getKeys() > 0;
+    AllocationRequest allocation =
+        allocationRequest(request.getId(), request.getChunks(), request.getAvoidNodesList(), small);
+    Namespace namespace = location.namespace();
     List<WrappedKey> newKeys =
         Stream.generate(() -> keys.newFileKey(namespace))
-            .limit(RequestMapper.chunks(request.getKeys()))
+            .limit(RequestMapper.chunkCount(request.getKeys()))
             .toList();
-    AllocateChunks command = new AllocateChunks(caller, namespace.id(), demand, newKeys);
+    AllocateChunks command = new AllocateChunks(caller, namespace.id(), allocation, newKeys);
     mutations.submit(
-        new Mutations.Order(place, caller, request.getId(), command),
+        new Mutations.Mutation(location, caller, request.getId(), command),
         call,
         (applied, view) -> {
-          Replies.Writer writer = new Replies.Writer(request.getId().getSession(), access.rows());
-          Replies.Handout handout =
-              replies.handout(view, applied.outcome().chunks(), caller, writer);
+          Replies.Writer writer =
+              new Replies.Writer(request.getId().getSession(), resolver.snapshot());
+          Replies.ChunkGrants allocated =
+              replies.allocationGrants(view, applied.outcome().chunks(), caller, writer);
           return AllocateChunksReply.newBuilder()
-              .addAllGrants(handout.grants())
-              .addAllNodes(handout.nodes())
+              .addAllGrants(allocated.grants())
+              .addAllNodes(allocated.nodes())
               .addAllKeys(replies.keys(view, namespace, applied.outcome().ids()))
-              .setMinCopies(namespace.policy().minReplicas())
-              .setInlineBytes(place.inlineRoom().maxFileBytes(view, namespace.policy()))
+              .setMinReplicas(namespace.policy().minReplicas())
+              .setInlineBytes(location.inlineCapacity().maxFileBytes(view, namespace.policy()))
               .setCompression(namespace.policy().compression().number())
               .setBlockBytes(namespace.policy().blockBytes())
               .setChunkBytes(namespace.policy().chunkBytes())
@@ -161,49 +166,51 @@ public final class ContentCalls {
         });
   }
 
-  void commitFile(CommitFileRequest request, Responses.Open<StatReply> call) {
-    RequestResolver.Place place = access.place(request.getNamespace());
-    Caller caller = access.caller();
+  void commitFile(CommitFileRequest request, Responses.PendingCall<StatReply> call) {
+    RequestResolver.Location location = resolver.locate(request.getNamespace());
+    Caller caller = resolver.caller();
     CommitFile command =
         new CommitFile(
             mutations.nowNanos(),
             caller,
             request.getId().getSession(),
-            place.namespace().id(),
+            location.namespace().id(),
             RequestMapper.inode(request.getInode()),
             request.getKey(),
-            newChunks(request.getChunksList(), place),
-            where(request),
-            given(request),
+            newChunks(request.getChunksList(), location),
+            commitMode(request),
+            commitAttributes(request),
             request.getIfVersion());
     mutations.submit(
-        new Mutations.Order(place, caller, request.getId(), command),
+        new Mutations.Mutation(location, caller, request.getId(), command),
         call,
         (applied, view) -> {
-          if (request.getCloses()) {
-            place
+          if (request.getReleaseLease()) {
+            location
                 .replica()
-                .holds()
-                .closed(place.namespace().id(), command.inode(), request.getId().getSession());
+                .openFiles()
+                .closed(location.namespace().id(), command.inode(), request.getId().getSession());
           }
-          if (request.getNeedsName()) {
-            requireName(view, command);
+          if (request.getRequireLinked()) {
+            requireLinked(view, command);
           }
-          return files.stat(place, applied, view).toBuilder()
+          return files.stat(location, applied, view).toBuilder()
               .setCommittedVersion(applied.outcome().ids().get(1))
               .build();
         });
   }
 
-  private static void requireName(StateReader view, CommitFile command) {
+  private static void requireLinked(StateReader view, CommitFile command) {
     PathWalk walk = new PathWalk(view, command.caller());
-    if (view.get(Inode.key(command.namespace(), command.inode())).filter(walk::named).isEmpty()) {
+    if (view.get(Inode.key(command.namespace(), command.inode()))
+        .filter(walk::hasReachableLink)
+        .isEmpty()) {
       throw new RpcException(ErrorCode.STALE, "the file was deleted while it was being written");
     }
   }
 
-  private static CommitFile.Given given(CommitFileRequest request) {
-    return new CommitFile.Given(
+  private static CommitFile.Attributes commitAttributes(CommitFileRequest request) {
+    return new CommitFile.Attributes(
         request.hasMode()
             ? OptionalInt.of(RequestMapper.mode(request.getMode()))
             : OptionalInt.empty(),
@@ -211,31 +218,31 @@ public final class ContentCalls {
         request.getMtimeNanos());
   }
 
-  private static CommitFile.Where where(CommitFileRequest request) {
+  private static CommitFile.WriteMode commitMode(CommitFileRequest request) {
     if (request.getReplace() && request.getAppend()) {
       throw RequestMapper.invalid("a commit cannot both replace and append");
     }
     return request.getAppend()
-        ? CommitFile.Where.APPENDED
-        : request.getReplace() ? CommitFile.Where.INSTEAD : CommitFile.Where.OVER;
+        ? CommitFile.WriteMode.APPEND
+        : request.getReplace() ? CommitFile.WriteMode.REPLACE : CommitFile.WriteMode.OVERWRITE;
   }
 
-  void cloneFile(CloneFileRequest request, Responses.Open<StatReply> call) {
-    FileCalls.Ask ask = files.resolve(request.getSource());
+  void cloneFile(CloneFileRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getSource());
     CloneFile command =
         new CloneFile(
             mutations.nowNanos(),
-            ask.caller(),
-            ask.target(),
-            files.second(request.getTarget(), request.getSource(), ask),
+            resolved.caller(),
+            resolved.target(),
+            files.resolveSecond(request.getTarget(), request.getSource(), resolved),
             RequestMapper.mode(request.getMode(), request.getUmask()),
-            keys.newFileKey(ask.place().namespace()));
-    changed(ask, new FileCalls.Wanted(request.getId(), command), call);
+            keys.newFileKey(resolved.location().namespace()));
+    submitForStat(resolved, new FileCalls.ClientCommand(request.getId(), command), call);
   }
 
-  void cloneTree(CloneTreeRequest request, Responses.Open<CloneTreeReply> call) {
-    FileCalls.Ask ask = files.resolve(request.getSource());
-    Namespace namespace = ask.place().namespace();
+  void cloneTree(CloneTreeRequest request, Responses.PendingCall<CloneTreeReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getSource());
+    Namespace namespace = resolved.location().namespace();
     // Generate the first key eagerly, outside the commit loop, so that a key error reaches the
     // caller.
     Iterator<WrappedKey> newKeys =
@@ -243,109 +250,121 @@ public final class ContentCalls {
     CloneTree command =
         new CloneTree(
             mutations.nowNanos(),
-            ask.caller(),
-            ask.target(),
-            files.second(request.getTarget(), request.getSource(), ask),
+            resolved.caller(),
+            resolved.target(),
+            files.resolveSecond(request.getTarget(), request.getSource(), resolved),
             RequestMapper.mode(0, request.getUmask()).umask(),
-            request.getKeepTimes(),
+            request.getPreserveTimes(),
             newKeys::next);
     files.submit(
-        ask,
-        new FileCalls.Wanted(request.getId(), command),
+        resolved,
+        new FileCalls.ClientCommand(request.getId(), command),
         call,
         (applied, view) -> {
-          List<Long> made = applied.outcome().ids();
+          List<Long> results = applied.outcome().ids();
           return CloneTreeReply.newBuilder()
-              .setDirectory(files.stat(ask.place(), applied, view))
-              .setFiles(made.get(2).intValue())
-              .setDirectories(made.get(3).intValue())
-              .setOthers(made.get(4).intValue())
-              .setBytes(made.get(5))
+              .setDirectory(files.stat(resolved.location(), applied, view))
+              .setFiles(results.get(2).intValue())
+              .setDirectories(results.get(3).intValue())
+              .setOthers(results.get(4).intValue())
+              .setBytes(results.get(5))
               .build();
         });
   }
 
-  void cloneRange(CloneRangeRequest request, Responses.Open<StatReply> call) {
-    FileCalls.Ask ask = files.resolve(request.getSource());
+  void cloneRange(CloneRangeRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getSource());
     CloneRange command =
         new CloneRange(
             mutations.nowNanos(),
-            ask.caller(),
-            ask.target(),
+            resolved.caller(),
+            resolved.target(),
             RequestMapper.size(request.getOffset()),
             RequestMapper.size(request.getLength()),
-            files.second(request.getTarget(), request.getSource(), ask),
+            files.resolveSecond(request.getTarget(), request.getSource(), resolved),
             RequestMapper.size(request.getTargetOffset()),
             request.getId().getSession());
-    changed(ask, new FileCalls.Wanted(request.getId(), command), call);
+    submitForStat(resolved, new FileCalls.ClientCommand(request.getId(), command), call);
   }
 
-  void concatenate(ConcatenateRequest request, Responses.Open<StatReply> call) {
-    FileCalls.Ask ask = files.resolve(request.getFile());
+  void concatenate(ConcatenateRequest request, Responses.PendingCall<StatReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
     if (request.getSourcesCount() > Concatenate.MAX_SOURCES) {
-      throw RequestMapper.invalid("cannot concatenate more than " + Concatenate.MAX_SOURCES + " files at once");
+      throw RequestMapper.invalid(
+          "cannot concatenate more than " + Concatenate.MAX_SOURCES + " files at once");
     }
     List<FileTarget> sources = new ArrayList<>(request.getSourcesCount());
     for (FileRef source : request.getSourcesList()) {
-      sources.add(files.second(source, request.getFile(), ask));
+      sources.add(files.resolveSecond(source, request.getFile(), resolved));
     }
     Concatenate command =
-        new Concatenate(mutations.nowNanos(), ask.caller(), ask.target(), sources);
-    changed(ask, new FileCalls.Wanted(request.getId(), command), call);
+        new Concatenate(mutations.nowNanos(), resolved.caller(), resolved.target(), sources);
+    submitForStat(resolved, new FileCalls.ClientCommand(request.getId(), command), call);
   }
 
-  private void changed(FileCalls.Ask ask, FileCalls.Wanted wanted, Responses.Open<StatReply> call) {
-    files.submit(ask, wanted, call, (applied, view) -> files.stat(ask.place(), applied, view));
+  private void submitForStat(
+      FileCalls.ResolvedFile resolved,
+      FileCalls.ClientCommand mutation,
+      Responses.PendingCall<StatReply> call) {
+    files.submit(
+        resolved,
+        mutation,
+        call,
+        (applied, view) -> files.stat(resolved.location(), applied, view));
   }
 
   public List<NewChunk> newChunks(
-      List<io.skerry.proto.rpc.NewChunk> shown, RequestResolver.Place place) {
-    if (shown.size() > MAX_COMMIT_CHUNKS) {
+      List<io.skerry.proto.rpc.NewChunk> messages, RequestResolver.Location location) {
+    if (messages.size() > MAX_COMMIT_CHUNKS) {
       throw RequestMapper.invalid("a commit can have at most " + MAX_COMMIT_CHUNKS + " chunks");
     }
-    List<NewChunk> chunks = new ArrayList<>(shown.size());
-    for (io.skerry.proto.rpc.NewChunk chunk : shown) {
+    List<NewChunk> chunks = new ArrayList<>(messages.size());
+    for (io.skerry.proto.rpc.NewChunk chunk : messages) {
       long offset = RequestMapper.size(chunk.getOffset());
       ChunkId id = RequestMapper.chunk(chunk.getChunk());
-      NewChunk whole =
-          chunk.getSealed().isEmpty()
+      NewChunk decoded =
+          chunk.getCiphertext().isEmpty()
               ? new NewChunk(
                   offset,
                   id,
                   chunk.getLength(),
-                  grants.verified(chunk.getReceiptsList(), access.rows()))
-              : new NewChunk(offset, id, chunk.getLength(), inline(chunk, place));
-      chunks.add(whole.withJumps(chunk.getJumpsList().stream().map(ContentCalls::jump).toList()));
+                  capabilities.verifyReceipts(chunk.getReceiptsList(), resolver.snapshot()))
+              : new NewChunk(offset, id, chunk.getLength(), inline(chunk, location));
+      chunks.add(
+          decoded.withMappings(
+              chunk.getMappingsList().stream().map(ContentCalls::extentMapping).toList()));
     }
     return chunks;
   }
 
-  private static NewChunk.Jump jump(Jump shown) {
-    return new NewChunk.Jump(shown.getChunkOffset(), RequestMapper.size(shown.getOffset()));
+  private static NewChunk.ExtentMapping extentMapping(ExtentMappingInfo message) {
+    return new NewChunk.ExtentMapping(
+        message.getChunkOffset(), RequestMapper.size(message.getOffset()));
   }
 
   private static NewChunk.Inline inline(
-      io.skerry.proto.rpc.NewChunk chunk, RequestResolver.Place place) {
+      io.skerry.proto.rpc.NewChunk chunk, RequestResolver.Location location) {
     if (chunk.getReceiptsCount() > 0) {
       throw RequestMapper.invalid("a chunk cannot have both inline data and receipts");
     }
     return new NewChunk.Inline(
-        chunk.getSealed().toByteArray(), chunk.getChecksum(), place.inlineRoom());
+        chunk.getCiphertext().toByteArray(), chunk.getChecksum(), location.inlineCapacity());
   }
 
   /// Builds the allocation for an open, which assumes a small file because the size is not known
   /// yet.
-  private AllocationRequest demand(RequestId id, int chunks) {
-    return demand(id, chunks, List.of(), /* small= */ true);
+  private AllocationRequest allocationRequest(RequestId id, int chunks) {
+    return allocationRequest(id, chunks, List.of(), /* small= */ true);
   }
 
-  private AllocationRequest demand(RequestId id, int chunks, List<Integer> avoid, boolean small) {
+  private AllocationRequest allocationRequest(
+      RequestId id, int chunks, List<Integer> avoid, boolean small) {
     return new AllocationRequest(
         id.getSession(),
-        RequestMapper.chunks(chunks),
+        RequestMapper.chunkCount(chunks),
         random.nextLong(),
         avoid,
-        access.rows().mapVersion(),
+        resolver.snapshot().mapVersion(),
         small);
   }
 }

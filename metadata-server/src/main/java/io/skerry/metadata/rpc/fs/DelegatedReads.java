@@ -10,10 +10,10 @@ import io.skerry.metadata.raft.GroupReplica;
 import io.skerry.metadata.rpc.GroupCalls;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
-import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.Entry;
 import io.skerry.proto.rpc.ListReply;
-import io.skerry.proto.rpc.Siblings;
+import io.skerry.proto.rpc.SiblingDigests;
 import io.skerry.proto.types.InodeId;
 import io.skerry.proto.types.Name;
 import java.time.Duration;
@@ -24,7 +24,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /// Performs reads and, if the client asks and no change conflicts, grants a delegation that lets it
-/// cache the result (ADR 0032).
+/// cache the result (ADR 0012).
 final class DelegatedReads {
   private final GroupCalls calls;
 
@@ -36,12 +36,15 @@ final class DelegatedReads {
   ///
   /// @param lease the delegation lease under which the result would be cached, or 0 for none
   /// @param staleness maximum age of the result; stale reads are never delegated
-  record Asked(GroupReplica replica, String principal, long lease, Optional<Duration> staleness) {
-    static Asked of(FileCalls.Ask ask, long lease, Optional<Duration> staleness) {
-      return new Asked(ask.place().replica(), ask.caller().sessionOwner(), lease, staleness);
+  record ReadContext(
+      GroupReplica replica, String principal, long lease, Optional<Duration> staleness) {
+    static ReadContext of(
+        FileCalls.ResolvedFile resolved, long lease, Optional<Duration> staleness) {
+      return new ReadContext(
+          resolved.location().replica(), resolved.caller().sessionOwner(), lease, staleness);
     }
 
-    boolean keeps() {
+    boolean wantsDelegation() {
       return lease != 0 && staleness.isEmpty();
     }
   }
@@ -49,13 +52,13 @@ final class DelegatedReads {
   /// A query on a metadata group's rows at a Raft index.
   @FunctionalInterface
   interface Query<R> {
-    R answer(StateReader rows, long index) throws RejectedException;
+    R execute(StateReader rows, long index) throws RejectedException;
   }
 
   /// Attaches a granted delegation to a response.
   @FunctionalInterface
-  interface Keeping<R> {
-    R whole(R reply, Delegated granted);
+  interface DelegationAttacher<R> {
+    R withDelegation(R reply, DelegationInfo granted);
 
     /// Returns the directory for which to try a dentry delegation if the full result cannot be
     /// delegated.
@@ -63,99 +66,107 @@ final class DelegatedReads {
       return Optional.empty();
     }
 
-    default R place(R reply, Delegated granted) {
+    default R withDentryDelegation(R reply, DelegationInfo granted) {
       return reply;
     }
   }
 
-  <R> R read(Asked asked, Query<R> query, Keeping<R> keeping) {
-    if (!asked.keeps()) {
+  <R> R read(ReadContext context, Query<R> query, DelegationAttacher<R> attacher) {
+    if (!context.wantsDelegation()) {
       return calls.read(
-          asked.replica(), asked.staleness(), view -> query.answer(view, view.index()));
+          context.replica(), context.staleness(), view -> query.execute(view, view.index()));
     }
-    DelegationTable table = asked.replica().delegations();
-    long before = table.nanos();
+    DelegationTable table = context.replica().delegations();
+    long startNanos = table.nanos();
     return calls.read(
-        asked.replica(),
+        context.replica(),
         view -> {
-          ReadSet seen = new ReadSet(view);
-          R reply = query.answer(seen, view.index());
-          Optional<Delegated> whole = granted(table, asked, seen.subjects(), before);
-          if (whole.isPresent()) {
-            return keeping.whole(reply, whole.get());
+          ReadSet readSet = new ReadSet(view);
+          R reply = query.execute(readSet, view.index());
+          Optional<DelegationInfo> fullDelegation =
+              tryGrant(table, context, readSet.dependencies(), startNanos);
+          if (fullDelegation.isPresent()) {
+            return attacher.withDelegation(reply, fullDelegation.get());
           }
-          return keeping
+          return attacher
               .directory(reply)
-              .flatMap(it -> granted(table, asked, seen.subjectsOfPlace(it), before))
-              .map(place -> keeping.place(reply, place))
+              .flatMap(it -> tryGrant(table, context, readSet.dentryDependencies(it), startNanos))
+              .map(delegation -> attacher.withDentryDelegation(reply, delegation))
               .orElse(reply);
         });
   }
 
   /// Lists a page whose entries can be cached individually: each depends only on the directory's
-  /// path and its own inode (ADR 0123). If the whole page cannot be delegated, the entries that are
+  /// path and its own inode (ADR 0030). If the whole page cannot be delegated, the entries that are
   /// not being modified still can.
-  ListReply entries(Asked asked, ListDirectory listing, Query<ListReply> query) {
-    DelegationTable table = asked.replica().delegations();
-    long before = table.nanos();
+  ListReply listEntries(ReadContext context, ListDirectory listing, Query<ListReply> query) {
+    DelegationTable table = context.replica().delegations();
+    long startNanos = table.nanos();
     return calls.read(
-        asked.replica(),
+        context.replica(),
         view -> {
-          ReadSet seen = new ReadSet(view);
-          ListReply.Builder page = query.answer(seen, view.index()).toBuilder();
+          ReadSet readSet = new ReadSet(view);
+          ListReply.Builder page = query.execute(readSet, view.index()).toBuilder();
           Inode directory = listing.directory(view);
-          var _ = seen.way(directory.key());
-          Optional<Delegated> whole = granted(table, asked, seen.subjects(), before);
-          if (whole.isPresent()) {
-            return page.setDelegated(whole.get()).setDirectory(directory.id().value()).build();
+          var _ = readSet.getForTraversal(directory.key());
+          Optional<DelegationInfo> fullDelegation =
+              tryGrant(table, context, readSet.dependencies(), startNanos);
+          if (fullDelegation.isPresent()) {
+            return page.setDelegation(fullDelegation.get())
+                .setListingKey(directory.id().value())
+                .build();
           }
           Set<DelegationKey> entries = new HashSet<>();
           for (Entry entry : page.getEntriesList()) {
             entries.add(new DelegationKey(directory.namespace(), entry.getAttributes().getInode()));
           }
-          List<DelegationKey> changing = table.changing(entries, before);
+          List<DelegationKey> changing = table.changingKeys(entries, startNanos);
           if (changing.size() < entries.size()) {
-            Set<DelegationKey> resting = seen.subjectsOfPlace(directory.id());
-            changing.forEach(resting::remove);
-            granted(table, asked, resting, before).ifPresent(page::setResting);
+            Set<DelegationKey> stable = readSet.dentryDependencies(directory.id());
+            changing.forEach(stable::remove);
+            tryGrant(table, context, stable, startNanos).ifPresent(page::setEntryDelegation);
           }
           return page.build();
         });
   }
 
   /// Returns digests of the siblings of a missing name, if they can be delegated.
-  Optional<Siblings> siblings(Asked asked, Lookup query) {
-    DelegationTable table = asked.replica().delegations();
-    long before = table.nanos();
+  Optional<SiblingDigests> siblings(ReadContext context, Lookup query) {
+    DelegationTable table = context.replica().delegations();
+    long startNanos = table.nanos();
     return calls.read(
-        asked.replica(),
+        context.replica(),
         view -> {
-          ReadSet seen = new ReadSet(view);
+          ReadSet readSet = new ReadSet(view);
           return query
-              .siblings(seen)
+              .siblings(readSet)
               .flatMap(
                   found ->
-                      granted(table, asked, seen.subjectsOfSiblings(found.directory()), before)
-                          .map(granted -> message(found, granted)));
+                      tryGrant(
+                              table,
+                              context,
+                              readSet.siblingDependencies(found.directory()),
+                              startNanos)
+                          .map(granted -> toProto(found, granted)));
         });
   }
 
-  private static Siblings message(Lookup.Siblings found, Delegated granted) {
-    return Siblings.newBuilder()
+  private static SiblingDigests toProto(Lookup.Siblings found, DelegationInfo granted) {
+    return SiblingDigests.newBuilder()
         .setDirectory(found.directory().value())
         .addAllDigests(found.names().stream().map(Name::digest).sorted().toList())
-        .setDelegated(granted)
+        .setDelegation(granted)
         .build();
   }
 
-  private static Optional<Delegated> granted(
-      DelegationTable table, Asked asked, Set<DelegationKey> subjects, long before) {
-    OptionalLong number = table.grant(asked.lease(), asked.principal(), subjects, before);
+  private static Optional<DelegationInfo> tryGrant(
+      DelegationTable table, ReadContext context, Set<DelegationKey> keys, long startNanos) {
+    OptionalLong number = table.grant(context.lease(), context.principal(), keys, startNanos);
     if (number.isEmpty()) {
       return Optional.empty();
     }
-    Delegated.Builder granted = Delegated.newBuilder().setNumber(number.getAsLong());
-    subjects.stream().map(DelegationKey::mark).forEach(granted::addInodes);
+    DelegationInfo.Builder granted = DelegationInfo.newBuilder().setSequence(number.getAsLong());
+    keys.stream().map(DelegationKey::invalidationKey).forEach(granted::addInvalidationKeys);
     return Optional.of(granted.build());
   }
 }

@@ -21,12 +21,12 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.DelegateReply;
 import io.skerry.proto.rpc.DelegateRequest;
-import io.skerry.proto.rpc.Delegated;
-import io.skerry.proto.rpc.DelegationBegin;
-import io.skerry.proto.rpc.DelegationBegun;
+import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.DelegationRecall;
 import io.skerry.proto.rpc.DelegationRenewal;
 import io.skerry.proto.rpc.DelegationRenewed;
+import io.skerry.proto.rpc.DelegationStart;
+import io.skerry.proto.rpc.DelegationStarted;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.NamespaceRole;
 import java.util.List;
@@ -41,24 +41,24 @@ import org.slf4j.LoggerFactory;
 final class DelegationStream implements StreamObserver<DelegateRequest>, RecallChannel {
   private static final Logger LOG = LoggerFactory.getLogger(DelegationStream.class);
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final StreamObserver<DelegateReply> responses;
   private boolean closed;
-  private volatile Optional<Begun> begun = Optional.empty();
+  private volatile Optional<ActiveLease> activeLease = Optional.empty();
 
   /// The root group snapshot against which the lease was last authorized.
-  private volatile Optional<RootGroupSnapshot> judged = Optional.empty();
+  private volatile Optional<RootGroupSnapshot> authorizedSnapshot = Optional.empty();
 
-  private record Begun(GroupReplica replica, String namespace, long lease) {
+  private record ActiveLease(GroupReplica replica, String namespace, long lease) {
     DelegationTable table() {
       return replica.delegations();
     }
   }
 
   DelegationStream(
-      RequestResolver access, GroupCalls calls, StreamObserver<DelegateReply> responses) {
-    this.access = access;
+      RequestResolver resolver, GroupCalls calls, StreamObserver<DelegateReply> responses) {
+    this.resolver = resolver;
     this.calls = calls;
     this.responses = responses;
   }
@@ -66,63 +66,71 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
   @Override
   public void onNext(DelegateRequest message) {
     try {
-      take(message);
-    } catch (BlockingPolicy.Elsewhere e) {
-      Runnable again = Context.current().wrap(() -> onNext(message));
-      Thread.ofVirtual().name("Delegate").start(again);
+      handle(message);
+    } catch (BlockingPolicy.RestartException e) {
+      Runnable restart = Context.current().wrap(() -> onNext(message));
+      Thread.ofVirtual().name("Delegate").start(restart);
     } catch (RuntimeException e) {
       fail(e);
     }
   }
 
-  private void take(DelegateRequest message) {
-    switch (message.getWhatCase()) {
-      case BEGIN -> begin(message.getBegin());
-      case RENEW -> renew(message.getRenew(), must());
-      case GIVEN_BACK -> must().table().givenBack(must().lease(), message.getGivenBack());
-      case WHAT_NOT_SET -> throw RequestMapper.invalid("empty delegation request");
+  private void handle(DelegateRequest message) {
+    switch (message.getKindCase()) {
+      case START -> begin(message.getStart());
+      case RENEW -> renew(message.getRenew(), requireActiveLease());
+      case RECALL_ACK ->
+          requireActiveLease()
+              .table()
+              .acknowledgeRecall(requireActiveLease().lease(), message.getRecallAck());
+      case KIND_NOT_SET -> throw RequestMapper.invalid("empty delegation request");
     }
   }
 
-  private Begun must() {
-    return begun.orElseThrow(() -> RequestMapper.invalid("the delegation lease has not been started"));
+  private ActiveLease requireActiveLease() {
+    return activeLease.orElseThrow(
+        () -> RequestMapper.invalid("the delegation lease has not been started"));
   }
 
-  private void begin(DelegationBegin message) {
-    if (begun.isPresent()) {
+  private void begin(DelegationStart message) {
+    if (activeLease.isPresent()) {
       throw RequestMapper.invalid("the delegation lease has already been started");
     }
-    RequestResolver.Place place = access.place(message.getNamespace());
-    Caller caller = access.caller();
-    requireSession(place.replica(), caller, message.getSession());
-    requireLease(place.replica());
-    judged = Optional.of(access.rows());
+    RequestResolver.Location location = resolver.locate(message.getNamespace());
+    Caller caller = resolver.caller();
+    requireSession(location.replica(), caller, message.getSession());
+    requireLeaderLease(location.replica());
+    authorizedSnapshot = Optional.of(resolver.snapshot());
     DelegationClient holder =
         new DelegationClient(
-            place.namespace().id(), message.getSession(), caller.sessionOwner(), this);
-    OptionalLong lease = place.replica().delegations().begin(holder);
+            location.namespace().id(), message.getSession(), caller.sessionOwner(), this);
+    OptionalLong lease = location.replica().delegations().startLease(holder);
     if (lease.isEmpty()) {
       throw new RpcException(
-          ErrorCode.BUSY, "cannot grant a delegation lease: too many clients, or the session already has one or is closing");
+          ErrorCode.BUSY,
+          "cannot grant a delegation lease: too many clients, or the session already has one or is"
+              + " closing");
     }
-    begun = Optional.of(new Begun(place.replica(), place.namespace().name(), lease.getAsLong()));
+    activeLease =
+        Optional.of(
+            new ActiveLease(location.replica(), location.namespace().name(), lease.getAsLong()));
     try {
-      requireSession(place.replica(), caller, message.getSession());
+      requireSession(location.replica(), caller, message.getSession());
     } catch (RpcException e) {
-      place.replica().delegations().end(lease.getAsLong());
+      location.replica().delegations().endLease(lease.getAsLong());
       throw e;
     }
     send(
         DelegateReply.newBuilder()
-            .setBegun(
-                DelegationBegun.newBuilder()
+            .setStarted(
+                DelegationStarted.newBuilder()
                     .setLease(lease.getAsLong())
                     .setLeaseMillis((int) DelegationTable.LEASE.toMillis()))
             .build());
   }
 
   private void requireSession(GroupReplica replica, Caller caller, long session) {
-    boolean own =
+    boolean valid =
         calls.readApplied(
             replica,
             view ->
@@ -130,16 +138,17 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
                     .filter(caller::owns)
                     .filter(Session::delegations)
                     .isPresent());
-    if (!own) {
+    if (!valid) {
       throw new RpcException(
-          ErrorCode.SESSION_LOST, "session " + session + " has expired or does not have delegations enabled");
+          ErrorCode.SESSION_LOST,
+          "session " + session + " has expired or does not have delegations enabled");
     }
   }
 
   /// Requires the leader lease, which guarantees that no other leader commits a change before a
-  /// delegation lease starting now expires (ADR 0083).
-  private static void requireLease(GroupReplica replica) {
-    if (!replica.vouches()) {
+  /// delegation lease starting now expires (ADR 0003).
+  private static void requireLeaderLease(GroupReplica replica) {
+    if (!replica.canDelegate()) {
       throw new RpcException(
           ErrorCode.NOT_LEADER,
           "this server does not hold the leader lease of group " + replica.group(),
@@ -147,18 +156,21 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
     }
   }
 
-  private void renew(DelegationRenewal message, Begun lease) {
-    for (Delegated forgotten : message.getReturnedList()) {
-      lease.table().returned(lease.lease(), forgotten.getNumber(), forgotten.getInodesList());
+  private void renew(DelegationRenewal message, ActiveLease lease) {
+    for (DelegationInfo returned : message.getReleasedList()) {
+      lease
+          .table()
+          .release(lease.lease(), returned.getSequence(), returned.getInvalidationKeysList());
     }
-    Caller caller = access.caller();
-    Namespace now = access.rows().namespace(lease.namespace()).orElseThrow();
-    new RequestResolver.Place(now, lease.replica()).require(caller, NamespaceRole.READER);
-    requireSameRights(caller, lease.namespace());
+    Caller caller = resolver.caller();
+    Namespace current = resolver.snapshot().namespace(lease.namespace()).orElseThrow();
+    new RequestResolver.Location(current, lease.replica())
+        .requireRole(caller, NamespaceRole.READER);
+    requireUnchangedPermissions(caller, lease.namespace());
     if (responses instanceof ServerCallStreamObserver<?> stream && !stream.isReady()) {
       return; // responses would accumulate for a client that is not reading
     }
-    if (!lease.replica().vouches()) {
+    if (!lease.replica().canDelegate()) {
       return; // the leader lease may be valid again by the next renewal
     }
     switch (lease.table().renew(lease.lease())) {
@@ -167,25 +179,29 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
               DelegateReply.newBuilder()
                   .setRenewed(DelegationRenewed.newBuilder().setClock(message.getClock()))
                   .build());
-      case LATER -> LOG.debug("delegation lease not renewed: a recall is unacknowledged");
-      case OVER -> over();
+      case RECALL_PENDING -> LOG.debug("delegation lease not renewed: a recall is unacknowledged");
+      case EXPIRED -> onLeaseEnded();
     }
   }
 
   /// Ends the stream of a client that can impersonate whenever users or roles change in the root
   /// group. Such a change modifies no inode, and the server does not know for which users the
-  /// client has cached results (ADR 0124).
-  private void requireSameRights(Caller caller, String namespace) {
-    RootGroupSnapshot before = judged.orElseThrow();
-    RootGroupSnapshot now = access.rows();
-    boolean acts =
+  /// client has cached results (ADR 0012).
+  private void requireUnchangedPermissions(Caller caller, String namespace) {
+    RootGroupSnapshot before = authorizedSnapshot.orElseThrow();
+    RootGroupSnapshot current = resolver.snapshot();
+    boolean canImpersonate =
         caller.superuser()
-            || before.userOf(caller.uid()).filter(it -> !it.actsFor().isEmpty()).isPresent();
-    if (acts
-        && !(now.sameUsers(before) && roles(now, namespace).equals(roles(before, namespace)))) {
+            || before
+                .userByUid(caller.uid())
+                .filter(it -> !it.impersonatedUids().isEmpty())
+                .isPresent();
+    if (canImpersonate
+        && !(current.hasSameUsers(before)
+            && roles(current, namespace).equals(roles(before, namespace)))) {
       throw new RpcException(ErrorCode.RETRY, "user permissions have changed");
     }
-    judged = Optional.of(now);
+    authorizedSnapshot = Optional.of(current);
   }
 
   private static Optional<Roles> roles(RootGroupSnapshot rows, String namespace) {
@@ -196,12 +212,13 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
   public void recall(long number, List<Long> inodes) {
     send(
         DelegateReply.newBuilder()
-            .setRecall(DelegationRecall.newBuilder().setNumber(number).addAllInodes(inodes))
+            .setRecall(
+                DelegationRecall.newBuilder().setSequence(number).addAllInvalidationKeys(inodes))
             .build());
   }
 
   @Override
-  public void over() {
+  public void onLeaseEnded() {
     fail(new RpcException(ErrorCode.RETRY, "the delegation lease has expired"));
   }
 
@@ -215,7 +232,7 @@ final class DelegationStream implements StreamObserver<DelegateRequest>, RecallC
   /// Ends the lease: a client completes the stream only after clearing its cache.
   @Override
   public void onCompleted() {
-    begun.ifPresent(it -> it.table().end(it.lease()));
+    activeLease.ifPresent(it -> it.table().endLease(it.lease()));
     close(Optional.empty());
   }
 

@@ -18,13 +18,13 @@ import io.skerry.metadata.rules.path.PathWalk;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.state.RejectedException;
+import io.skerry.proto.rpc.ChangeFeedCursor;
 import io.skerry.proto.rpc.FeedEvent;
 import io.skerry.proto.rpc.FeedEventKind;
-import io.skerry.proto.rpc.FeedPlace;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.FileType;
-import io.skerry.proto.rpc.FollowReply;
-import io.skerry.proto.rpc.FollowRequest;
+import io.skerry.proto.rpc.WatchReply;
+import io.skerry.proto.rpc.WatchRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
 import java.util.concurrent.TimeUnit;
@@ -38,13 +38,13 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
 
   /// Delay that batches closely spaced events, limiting a reader of a busy namespace to about 100
   /// requests per second.
-  private static final int GATHER_MILLIS = 10;
+  private static final int BATCH_DELAY_MILLIS = 10;
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
 
-  public FeedHandlers(RequestResolver access, GroupCalls calls) {
-    this.access = access;
+  public FeedHandlers(RequestResolver resolver, GroupCalls calls) {
+    this.resolver = resolver;
     this.calls = calls;
   }
 
@@ -52,55 +52,55 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
   private record Start(InodeId root, long after) {}
 
   @Override
-  public void follow(FollowRequest request, StreamObserver<FollowReply> observer) {
-    Responses.send(observer, "Follow", () -> follow(request));
+  public void watch(WatchRequest request, StreamObserver<WatchReply> observer) {
+    Responses.send(observer, "Watch", () -> follow(request));
   }
 
-  private FollowReply follow(FollowRequest request) {
-    BlockingPolicy.here();
-    RequestResolver.Place place = access.place(request.getFile().getNamespace());
-    FeedWaiters waits = place.replica().feedWaits();
-    waits.reading(1);
+  private WatchReply follow(WatchRequest request) {
+    BlockingPolicy.requireBlockingThread();
+    RequestResolver.Location location = resolver.locate(request.getFile().getNamespace());
+    FeedWaiters waiters = location.replica().feedWaiters();
+    waiters.addReaders(1);
     try {
-      return follow(request, place);
+      return follow(request, location);
     } catch (RpcException e) {
-      if (e.code() == ErrorCode.PLACE_LOST) {
-        waits.placeLost();
+      if (e.code() == ErrorCode.CURSOR_EXPIRED) {
+        waiters.recordExpiredCursor();
       }
       throw e;
     } finally {
-      waits.reading(-1);
+      waiters.addReaders(-1);
     }
   }
 
-  private FollowReply follow(FollowRequest request, RequestResolver.Place place) {
-    long end =
+  private WatchReply follow(WatchRequest request, RequestResolver.Location location) {
+    long deadlineNanos =
         System.nanoTime()
             + TimeUnit.MILLISECONDS.toNanos(
-                request.hasPlace() ? Math.clamp(request.getWaitMillis(), 0, MAX_WAIT_MILLIS) : 0);
-    Start start = start(request, place);
+                request.hasCursor() ? Math.clamp(request.getWaitMillis(), 0, MAX_WAIT_MILLIS) : 0);
+    Start start = start(request, location);
     int limit = request.getLimit() <= 0 ? FollowFeed.MAX_LIMIT : request.getLimit();
     long after = start.after();
     while (true) {
       // Resolve again each time: the leader or the caller's permissions may have changed.
-      RequestResolver.Place now = access.place(request.getFile().getNamespace());
+      RequestResolver.Location current = resolver.locate(request.getFile().getNamespace());
       FollowFeed query =
-          new FollowFeed(access.caller(), now.namespace().id(), start.root(), after, limit);
-      FollowFeed.Page page = calls.read(now.replica(), query::answer);
+          new FollowFeed(resolver.caller(), current.namespace().id(), start.root(), after, limit);
+      FollowFeed.Page page = calls.read(current.replica(), query::execute);
       after = page.last();
-      now.replica().feedWaits().behind(page.behind() + page.events().size());
-      long millis = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
-      if (!page.events().isEmpty() || page.behind() > 0 || millis <= 0) {
-        return reply(now, start.root(), page);
+      current.replica().feedWaiters().readerLag(page.lag() + page.events().size());
+      long millis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
+      if (!page.events().isEmpty() || page.lag() > 0 || millis <= 0) {
+        return reply(current, start.root(), page);
       }
-      await(now, after, millis);
+      await(current, after, millis);
     }
   }
 
-  private static void await(RequestResolver.Place place, long after, long millis) {
+  private static void await(RequestResolver.Location location, long after, long millis) {
     try {
-      place.replica().feedWaits().await(place.namespace().id(), after, millis);
-      Thread.sleep(GATHER_MILLIS);
+      location.replica().feedWaiters().await(location.namespace().id(), after, millis);
+      Thread.sleep(BATCH_DELAY_MILLIS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new RpcException(ErrorCode.RETRY, "this metadata server is stopping");
@@ -110,83 +110,86 @@ public final class FeedHandlers extends FeedServiceGrpc.FeedServiceImplBase {
     }
   }
 
-  private Start start(FollowRequest request, RequestResolver.Place place) {
-    Caller caller = access.caller();
-    int namespace = place.namespace().id();
-    FileTarget target = RequestMapper.target(request.getFile(), place.namespace());
+  private Start start(WatchRequest request, RequestResolver.Location location) {
+    Caller caller = resolver.caller();
+    int namespace = location.namespace().id();
+    FileTarget target = RequestMapper.target(request.getFile(), location.namespace());
     return calls.read(
-        place.replica(),
+        location.replica(),
         view -> {
           InodeId root =
-              request.getRoot() > 0 ? new InodeId(request.getRoot()) : find(view, caller, target);
+              request.getRoot() > 0
+                  ? new InodeId(request.getRoot())
+                  : resolveWatchRoot(view, caller, target);
           return new Start(
               root,
-              request.hasPlace()
-                  ? after(request.getPlace(), namespace)
-                  : FeedRetention.Extent.of(view, namespace).last());
+              request.hasCursor()
+                  ? after(request.getCursor(), namespace)
+                  : FeedRetention.Bounds.of(view, namespace).last());
         });
   }
 
   /// Resolves the inode to watch. A directory requires list permission, since the caller would
   /// otherwise wait for events that it cannot see. The namespace root is exempt, because subtrees
   /// may still be visible.
-  private static InodeId find(View view, Caller caller, FileTarget target)
+  private static InodeId resolveWatchRoot(View view, Caller caller, FileTarget target)
       throws RejectedException {
     Inode found = new PathWalk(view, caller).resolve(target);
-    if (found.directory() && !found.id().equals(InodeId.ROOT)) {
+    if (found.isDirectory() && !found.id().equals(InodeId.ROOT)) {
       Permissions.require(view, caller, found, Permissions.READ | Permissions.EXECUTE);
     }
     return found.id();
   }
 
-  private long after(FeedPlace cursor, int namespace) {
+  private long after(ChangeFeedCursor cursor, int namespace) {
     if (cursor.getIncarnation() != incarnation()) {
       throw new RpcException(
-          ErrorCode.PLACE_LOST, "the cursor predates a restore or belongs to another cluster");
+          ErrorCode.CURSOR_EXPIRED, "the cursor predates a restore or belongs to another cluster");
     }
-    if (cursor.getNamespace() != namespace || cursor.getNumber() < 0) {
+    if (cursor.getNamespace() != namespace || cursor.getSequence() < 0) {
       throw RequestMapper.invalid("the cursor is not valid for this namespace");
     }
-    return cursor.getNumber();
+    return cursor.getSequence();
   }
 
   private long incarnation() {
-    return access
-        .rows()
+    return resolver
+        .snapshot()
         .cluster()
         .orElseThrow(() -> new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping"))
         .incarnation();
   }
 
-  private FollowReply reply(RequestResolver.Place place, InodeId root, FollowFeed.Page page) {
-    FollowReply.Builder reply =
-        FollowReply.newBuilder()
+  private WatchReply reply(RequestResolver.Location location, InodeId root, FollowFeed.Page page) {
+    WatchReply.Builder reply =
+        WatchReply.newBuilder()
             .setRoot(root.value())
-            .setPlace(
-                FeedPlace.newBuilder()
+            .setCursor(
+                ChangeFeedCursor.newBuilder()
                     .setIncarnation(incarnation())
-                    .setNamespace(place.namespace().id())
-                    .setNumber(page.last()))
-            .setBehind(page.behind());
-    page.events().forEach(seen -> reply.addEvents(event(seen)));
+                    .setNamespace(location.namespace().id())
+                    .setSequence(page.last()))
+            .setLag(page.lag());
+    page.events().forEach(visible -> reply.addEvents(event(visible)));
     return reply.build();
   }
 
-  private static FeedEvent event(FollowFeed.Seen seen) {
+  private static FeedEvent event(FollowFeed.VisibleEvent visible) {
     FeedEvent.Builder event =
         FeedEvent.newBuilder()
-            .setNumber(seen.number())
-            .setKind(FeedEventKind.forNumber(seen.kind().number()))
-            .setPath(seen.path().path())
-            .setParent(seen.path().parent().value())
-            .setInode(seen.event().what().inode().value())
-            .setType(FileType.forNumber(seen.event().what().type().number()))
-            .setSize(seen.event().what().size())
-            .setVersion(seen.event().what().version())
-            .setFilled(seen.event().what().filled())
-            .setTimeNanos(seen.timeNanos())
-            .setWho(seen.event().who());
-    seen.from()
+            .setSequence(visible.number())
+            .setKind(FeedEventKind.forNumber(visible.kind().number()))
+            .setPath(visible.path().path())
+            .setParent(visible.path().parent().value())
+            .setInode(visible.event().subject().inode().value())
+            .setType(FileType.forNumber(visible.event().subject().type().number()))
+            .setSize(visible.event().subject().size())
+            .setVersion(visible.event().subject().version())
+            .setNonEmpty(visible.event().subject().hasChildren())
+            .setTimeNanos(visible.timeNanos())
+            .setPrincipal(visible.event().principal());
+    visible
+        .from()
         .ifPresent(from -> event.setFromPath(from.path()).setFromParent(from.parent().value()));
     return event.build();
   }

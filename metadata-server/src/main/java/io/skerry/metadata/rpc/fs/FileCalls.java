@@ -25,96 +25,106 @@ import java.util.function.Function;
 /// The steps shared by file operations: resolve the caller and target, submit the command, and
 /// build the response from the applied state.
 final class FileCalls {
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final Mutations mutations;
   private final TargetResolver targets;
 
-  FileCalls(RequestResolver access, Mutations mutations, ReadHandles handles) {
-    this.access = access;
+  FileCalls(RequestResolver resolver, Mutations mutations, ReadHandles handles) {
+    this.resolver = resolver;
     this.mutations = mutations;
-    this.targets = new TargetResolver(access, handles);
+    this.targets = new TargetResolver(resolver, handles);
   }
 
   /// The request ID and target file of a mutation, as received.
-  record Asked(RequestId id, FileRef file) {}
+  record FileRequest(RequestId id, FileRef file) {}
 
   /// The resolved caller, namespace and target of a request.
-  record Ask(Caller caller, RequestResolver.Place place, FileTarget target) {}
+  record ResolvedFile(Caller caller, RequestResolver.Location location, FileTarget target) {}
 
-  Ask resolve(FileRef file) {
+  ResolvedFile resolve(FileRef file) {
     return resolve(file, Optional.empty());
   }
 
   /// @param staleness maximum age of the result; empty for a linearizable read
-  Ask resolve(FileRef file, Optional<Duration> staleness) {
-    RequestResolver.Place place = access.place(file.getNamespace(), staleness);
-    Caller caller = access.caller();
-    return new Ask(caller, place, targets.of(file, place, caller));
+  ResolvedFile resolve(FileRef file, Optional<Duration> staleness) {
+    RequestResolver.Location location = resolver.locate(file.getNamespace(), staleness);
+    Caller caller = resolver.caller();
+    return new ResolvedFile(caller, location, targets.resolve(file, location, caller));
   }
 
   /// Resolves the second file of a mutation, which must be in the same namespace as the first.
-  FileTarget second(FileRef other, FileRef first, Ask ask) {
+  FileTarget resolveSecond(FileRef other, FileRef first, ResolvedFile resolved) {
     if (!other.getNamespace().equals(first.getNamespace())) {
       throw new RpcException(
           ErrorCode.CROSS_NAMESPACE,
-          "the files are in different namespaces: " + first.getNamespace() + " and " + other.getNamespace());
+          "the files are in different namespaces: "
+              + first.getNamespace()
+              + " and "
+              + other.getNamespace());
     }
-    return targets.of(other, ask.place(), ask.caller());
+    return targets.resolve(other, resolved.location(), resolved.caller());
   }
 
   /// Runs a mutation and responds with the inode's current attributes.
-  void changed(
+  void mutateAndStat(
       StreamObserver<StatReply> observer,
       String method,
-      Asked asked,
-      Function<Ask, Command> command) {
+      FileRequest request,
+      Function<ResolvedFile, Command> command) {
     Responses.begin(
         observer,
         method,
         call -> {
-          Ask ask = resolve(asked.file());
+          ResolvedFile resolved = resolve(request.file());
           submit(
-              ask,
-              new Wanted(asked.id(), command.apply(ask)),
+              resolved,
+              new ClientCommand(request.id(), command.apply(resolved)),
               call,
-              (applied, view) -> stat(ask.place(), applied, view));
+              (applied, view) -> stat(resolved.location(), applied, view));
         });
   }
 
   /// Runs a mutation and responds with its Raft index only.
-  void removed(
+  void mutate(
       StreamObserver<MutationReply> observer,
       String method,
-      Asked asked,
-      Function<Ask, Command> command) {
+      FileRequest request,
+      Function<ResolvedFile, Command> command) {
     Responses.begin(
         observer,
         method,
         call -> {
-          Ask ask = resolve(asked.file());
+          ResolvedFile resolved = resolve(request.file());
           submit(
-              ask,
-              new Wanted(asked.id(), command.apply(ask)),
+              resolved,
+              new ClientCommand(request.id(), command.apply(resolved)),
               call,
               (applied, view) -> MutationReply.newBuilder().setIndex(applied.index()).build());
         });
   }
 
   /// A command and the request ID that deduplicates it.
-  record Wanted(RequestId id, Command command) {}
+  record ClientCommand(RequestId id, Command command) {}
 
-  <R> void submit(Ask ask, Wanted wanted, Responses.Open<R> call, GroupCalls.Reply<R> reply) {
+  <R> void submit(
+      ResolvedFile resolved,
+      ClientCommand mutation,
+      Responses.PendingCall<R> call,
+      GroupCalls.ReplyBuilder<R> reply) {
     mutations.submit(
-        new Mutations.Order(ask.place(), ask.caller(), wanted.id(), wanted.command()), call, reply);
+        new Mutations.Mutation(
+            resolved.location(), resolved.caller(), mutation.id(), mutation.command()),
+        call,
+        reply);
   }
 
   /// Returns the current attributes of the inode named by the outcome's first ID. If the inode was
   /// deleted before a retry, the response still reports success.
-  StatReply stat(RequestResolver.Place place, GroupCalls.Applied applied, StateReader state) {
+  StatReply stat(RequestResolver.Location location, GroupCalls.Applied applied, StateReader state) {
     InodeId id = new InodeId(applied.id());
     return state
-        .get(Inode.key(place.namespace().id(), id))
-        .map(inode -> Replies.stat(inode, access.rows(), applied.index()))
-        .orElseGet(() -> Replies.gone(id, applied.index()));
+        .get(Inode.key(location.namespace().id(), id))
+        .map(inode -> Replies.stat(inode, resolver.snapshot(), applied.index()))
+        .orElseGet(() -> Replies.deletedInode(id, applied.index()));
   }
 }

@@ -9,9 +9,9 @@ import io.skerry.metadata.query.OpenForRead;
 import io.skerry.metadata.raft.View;
 import io.skerry.metadata.rpc.auth.CapabilityIssuer;
 import io.skerry.metadata.state.RejectedException;
-import io.skerry.proto.rpc.ContentRun;
-import io.skerry.proto.rpc.ContentRuns;
 import io.skerry.proto.rpc.ListReply;
+import io.skerry.proto.rpc.RangeLocation;
+import io.skerry.proto.rpc.RangeLocations;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,25 +31,25 @@ final class LocatedPage {
     this.root = root;
   }
 
-  ListReply answer(ListDirectory query) throws RejectedException {
-    LocateEntries.Located located = new LocateEntries(query, MAX_EXTENTS).answer(view);
+  ListReply build(ListDirectory query) throws RejectedException {
+    LocateEntries.Located located = new LocateEntries(query, MAX_EXTENTS).execute(view);
     ListReply.Builder reply =
         Replies.page(located.page(), root, view.index(), query.namesOnly()).toBuilder();
-    for (int i = 0; i < located.contents().size(); i++) {
+    for (int i = 0; i < located.layouts().size(); i++) {
       located
-          .contents()
+          .layouts()
           .get(i)
           .map(this::content)
-          .ifPresent(reply.getEntriesBuilder(i)::setContent);
+          .ifPresent(reply.getEntriesBuilder(i)::setLocations);
     }
     return reply.addAllNodes(CapabilityIssuer.nodes(groups.values(), root)).build();
   }
 
-  private ContentRuns content(List<LocateEntries.Run> runs) {
-    ContentRuns.Builder content = ContentRuns.newBuilder();
+  private RangeLocations content(List<LocateEntries.Run> runs) {
+    RangeLocations.Builder content = RangeLocations.newBuilder();
     for (LocateEntries.Run run : runs) {
-      content.addRuns(
-          ContentRun.newBuilder()
+      content.addRanges(
+          RangeLocation.newBuilder()
               .setLength(run.length())
               .setHole(run.chunk().isEmpty())
               .addAllNodes(run.chunk().map(this::nodes).orElse(List.of())));
@@ -58,11 +58,11 @@ final class LocatedPage {
   }
 
   private List<Integer> nodes(Chunk chunk) {
-    if (chunk.placeless()) {
+    if (chunk.hasNoReplicas()) {
       return List.of();
     }
     PlacementGroup group =
         groups.computeIfAbsent(chunk.pg(), pg -> view.get(PlacementGroup.key(pg)).orElseThrow());
-    return Replies.readers(chunk, group, root);
+    return Replies.readNodes(chunk, group, root);
   }
 }

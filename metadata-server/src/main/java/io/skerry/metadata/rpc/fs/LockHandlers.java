@@ -17,6 +17,8 @@ import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.lock.LockRequest;
 import io.skerry.metadata.rules.permission.Caller;
+import io.skerry.proto.rpc.AcquireLockReply;
+import io.skerry.proto.rpc.AcquireLockRequest;
 import io.skerry.proto.rpc.AwaitLockReply;
 import io.skerry.proto.rpc.AwaitLockRequest;
 import io.skerry.proto.rpc.FindLockReply;
@@ -24,8 +26,6 @@ import io.skerry.proto.rpc.FindLockRequest;
 import io.skerry.proto.rpc.LockServiceGrpc;
 import io.skerry.proto.rpc.ReleaseLocksReply;
 import io.skerry.proto.rpc.ReleaseLocksRequest;
-import io.skerry.proto.rpc.TakeLockReply;
-import io.skerry.proto.rpc.TakeLockRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -40,37 +40,42 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
   /// from a hung leader.
   private static final int MAX_WAIT_MILLIS = 2_000;
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final FileCalls files;
 
   public LockHandlers(
-      RequestResolver access, GroupCalls calls, Mutations mutations, CapabilityIssuer grants) {
-    this.access = access;
+      RequestResolver resolver,
+      GroupCalls calls,
+      Mutations mutations,
+      CapabilityIssuer capabilities) {
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
-    this.files = new FileCalls(access, mutations, grants.readHandles());
+    this.files = new FileCalls(resolver, mutations, capabilities.readHandles());
   }
 
   @Override
-  public void takeLock(TakeLockRequest request, StreamObserver<TakeLockReply> observer) {
+  public void acquireLock(AcquireLockRequest request, StreamObserver<AcquireLockReply> observer) {
     Responses.begin(
         observer,
-        "TakeLock",
+        "AcquireLock",
         call -> {
-          FileCalls.Ask ask = files.resolve(request.getFile());
-          LockRequest wish = RequestMapper.lock(request.getLock(), request.getId().getSession());
+          FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+          LockRequest lockRequest =
+              RequestMapper.lock(request.getLock(), request.getId().getSession());
           files.submit(
-              ask,
-              new FileCalls.Wanted(
-                  request.getId(), new AcquireLock(ask.caller(), ask.target(), wish)),
+              resolved,
+              new FileCalls.ClientCommand(
+                  request.getId(),
+                  new AcquireLock(resolved.caller(), resolved.target(), lockRequest)),
               call,
               (applied, view) ->
-                  TakeLockReply.newBuilder()
+                  AcquireLockReply.newBuilder()
                       .setInode(applied.id())
                       .setFence(applied.outcome().ids().get(1))
-                      .setHolding(applied.outcome().ids().get(2))
+                      .setFencingToken(applied.outcome().ids().get(2))
                       .build());
         });
   }
@@ -82,23 +87,24 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
         observer,
         "ReleaseLocks",
         call -> {
-          RequestResolver.Place place = access.place(request.getNamespace());
-          Caller caller = access.caller();
-          LockRequest wish = RequestMapper.lock(request.getLock(), request.getId().getSession());
+          RequestResolver.Location location = resolver.locate(request.getNamespace());
+          Caller caller = resolver.caller();
+          LockRequest lockRequest =
+              RequestMapper.lock(request.getLock(), request.getId().getSession());
           ReleaseLocks command =
               new ReleaseLocks(
                   caller,
-                  place.namespace().id(),
+                  location.namespace().id(),
                   RequestMapper.inode(request.getInode()),
-                  wish.owner(),
-                  wish.range());
+                  lockRequest.owner(),
+                  lockRequest.range());
           mutations.submit(
-              new Mutations.Order(place, caller, request.getId(), command),
+              new Mutations.Mutation(location, caller, request.getId(), command),
               call,
               (applied, view) ->
                   ReleaseLocksReply.newBuilder()
-                      .setLeft((int) applied.id())
-                      .setHolding(applied.outcome().ids().get(1))
+                      .setRemaining((int) applied.id())
+                      .setFencingToken(applied.outcome().ids().get(1))
                       .build());
         });
   }
@@ -109,17 +115,17 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
         observer,
         "FindLock",
         () -> {
-          FileCalls.Ask ask = files.resolve(request.getFile());
-          LockRequest wish = RequestMapper.lock(request.getLock(), request.getSession());
-          FindLock query = new FindLock(ask.caller(), ask.target(), wish);
+          FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+          LockRequest lockRequest = RequestMapper.lock(request.getLock(), request.getSession());
+          FindLock query = new FindLock(resolved.caller(), resolved.target(), lockRequest);
           return calls
-              .read(ask.place().replica(), query::answer)
-              .map(LockHandlers::found)
+              .read(resolved.location().replica(), query::execute)
+              .map(LockHandlers::toProto)
               .orElse(FindLockReply.getDefaultInstance());
         });
   }
 
-  private static FindLockReply found(FindLock.Found found) {
+  private static FindLockReply toProto(FindLock.Conflict found) {
     return FindLockReply.newBuilder()
         .setFound(true)
         .setLock(RequestMapper.lock(found.lock()))
@@ -133,58 +139,62 @@ public final class LockHandlers extends LockServiceGrpc.LockServiceImplBase {
     Responses.begin(observer, "AwaitLock", call -> await(request, call));
   }
 
-  private void await(AwaitLockRequest request, Responses.Open<AwaitLockReply> call) {
-    FileCalls.Ask ask = files.resolve(request.getFile());
-    LockRequest wish = RequestMapper.lock(request.getLock(), request.getSession());
-    FindLock query = new FindLock(ask.caller(), ask.target(), wish);
-    GroupReplica replica = ask.place().replica();
+  private void await(AwaitLockRequest request, Responses.PendingCall<AwaitLockReply> call) {
+    FileCalls.ResolvedFile resolved = files.resolve(request.getFile());
+    LockRequest lockRequest = RequestMapper.lock(request.getLock(), request.getSession());
+    FindLock query = new FindLock(resolved.caller(), resolved.target(), lockRequest);
+    GroupReplica replica = resolved.location().replica();
     Inode file =
         calls.read(
             replica,
             view -> {
-              OpenFileLeaseCalls.requireOwn(view, request.getSession(), ask.caller());
+              OpenFileLeaseCalls.requireOwnSession(view, request.getSession(), resolved.caller());
               return query.file(view);
             });
-    LockWaiters waits = replica.lockWaits();
-    CompletableFuture<Long> place = new CompletableFuture<>();
-    LockWaiters.Wait wait =
-        waits.add(
+    LockWaiters waiters = replica.lockWaiters();
+    CompletableFuture<Long> queuePosition = new CompletableFuture<>();
+    LockWaiters.Wait waiter =
+        waiters.add(
             file.namespace(),
             file.id(),
-            wish,
-            request.getPlace(),
+            lockRequest,
+            request.getQueuePosition(),
             response -> {
-              var _ = place.thenAccept(own -> call.send(() -> reply(response, own)));
+              var _ =
+                  queuePosition.thenAccept(position -> call.send(() -> reply(response, position)));
             });
-    place.complete(wait.place());
+    queuePosition.complete(waiter.position());
     int millis = Math.clamp(request.getWaitMillis(), 0, MAX_WAIT_MILLIS);
-    CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS).execute(() -> waits.end(wait));
+    CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS)
+        .execute(() -> waiters.cancel(waiter));
     // Also stop waiting if the call is cancelled.
-    Context.current().addListener(context -> waits.end(wait), Runnable::run);
-    look(replica, wait);
+    Context.current().addListener(context -> waiters.cancel(waiter), Runnable::run);
+    checkAvailability(replica, waiter);
   }
 
-  private void look(GroupReplica replica, LockWaiters.Wait wait) {
+  private void checkAvailability(GroupReplica replica, LockWaiters.Wait waiter) {
     try {
       calls.readApplied(
           replica,
           view -> {
-            replica.lockWaits().look(wait, view);
+            replica.lockWaiters().check(waiter, view);
             return true;
           });
     } catch (RuntimeException e) {
       LOG.warn("lock availability check failed; the client will retry", e);
-      replica.lockWaits().end(wait);
+      replica.lockWaiters().cancel(waiter);
     }
   }
 
-  private static AwaitLockReply reply(LockWaiters.Answer response, long place) {
+  private static AwaitLockReply reply(LockWaiters.Result response, long queuePosition) {
     return switch (response) {
       case DEADLOCK ->
-          throw new RpcException(ErrorCode.DEADLOCK, "the lock's holder is waiting for a lock held by the caller");
-      case CROWDED -> throw new RpcException(ErrorCode.BUSY, "too many lock waiters");
-      case FREE -> AwaitLockReply.newBuilder().setFree(true).setPlace(place).build();
-      case HELD -> AwaitLockReply.newBuilder().setPlace(place).build();
+          throw new RpcException(
+              ErrorCode.DEADLOCK, "the lock's holder is waiting for a lock held by the caller");
+      case QUEUE_FULL -> throw new RpcException(ErrorCode.BUSY, "too many lock waiters");
+      case FREE ->
+          AwaitLockReply.newBuilder().setAvailable(true).setQueuePosition(queuePosition).build();
+      case HELD -> AwaitLockReply.newBuilder().setQueuePosition(queuePosition).build();
     };
   }
 }

@@ -34,16 +34,16 @@ import io.skerry.proto.rpc.CloneTreeReply;
 import io.skerry.proto.rpc.CloneTreeRequest;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.ConcatenateRequest;
+import io.skerry.proto.rpc.CreateDirectoryRequest;
 import io.skerry.proto.rpc.CreateFileRequest;
+import io.skerry.proto.rpc.CreateHardLinkRequest;
+import io.skerry.proto.rpc.CreateSpecialFileRequest;
+import io.skerry.proto.rpc.CreateSymbolicLinkRequest;
 import io.skerry.proto.rpc.DeleteTreeRequest;
 import io.skerry.proto.rpc.FindQuotaReply;
 import io.skerry.proto.rpc.FindQuotaRequest;
 import io.skerry.proto.rpc.ListReply;
 import io.skerry.proto.rpc.ListRequest;
-import io.skerry.proto.rpc.MakeDirectoryRequest;
-import io.skerry.proto.rpc.MakeLinkRequest;
-import io.skerry.proto.rpc.MakeNodeRequest;
-import io.skerry.proto.rpc.MakeSymbolicLinkRequest;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.OpenFileReply;
@@ -58,8 +58,8 @@ import io.skerry.proto.rpc.StatFileSystemReply;
 import io.skerry.proto.rpc.StatFileSystemRequest;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
-import io.skerry.proto.rpc.SumTreeReply;
-import io.skerry.proto.rpc.SumTreeRequest;
+import io.skerry.proto.rpc.SummarizeTreeReply;
+import io.skerry.proto.rpc.SummarizeTreeRequest;
 import io.skerry.proto.rpc.TruncateRequest;
 import io.skerry.proto.rpc.UnlinkRequest;
 import io.skerry.proto.rpc.WriteHandleReply;
@@ -69,28 +69,29 @@ import java.util.OptionalLong;
 
 /// gRPC handlers for file and directory operations.
 public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServiceImplBase {
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final FileCalls files;
   private final ContentCalls content;
-  private final ReadCalls reading;
-  private final NameReads lookups;
+  private final ReadCalls readCalls;
+  private final MetadataReads lookups;
   private final TreeRemovals removals;
 
   public NamespaceHandlers(
-      RequestResolver access,
+      RequestResolver resolver,
       GroupCalls calls,
       Mutations mutations,
       KeyRing keys,
-      CapabilityIssuer grants) {
-    this.access = access;
+      CapabilityIssuer capabilities) {
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
-    this.files = new FileCalls(access, mutations, grants.readHandles());
-    this.content = new ContentCalls(access, mutations, keys, grants);
-    this.reading = new ReadCalls(access, calls, new Replies(keys, grants), grants.readHandles());
-    this.lookups = new NameReads(access, files, calls);
+    this.files = new FileCalls(resolver, mutations, capabilities.readHandles());
+    this.content = new ContentCalls(resolver, mutations, keys, capabilities);
+    this.readCalls =
+        new ReadCalls(resolver, calls, new Replies(keys, capabilities), capabilities.readHandles());
+    this.lookups = new MetadataReads(resolver, files, calls);
     this.removals = new TreeRemovals(calls, mutations);
   }
 
@@ -105,8 +106,9 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
   }
 
   @Override
-  public void sumTree(SumTreeRequest request, StreamObserver<SumTreeReply> observer) {
-    Responses.send(observer, "SumTree", () -> lookups.sum(request));
+  public void summarizeTree(
+      SummarizeTreeRequest request, StreamObserver<SummarizeTreeReply> observer) {
+    Responses.send(observer, "SummarizeTree", () -> lookups.sum(request));
   }
 
   @Override
@@ -117,20 +119,20 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
   @Override
   public void setDirectoryQuota(
       SetDirectoryQuotaRequest request, StreamObserver<StatReply> observer) {
-    files.changed(
+    files.mutateAndStat(
         observer,
         "SetDirectoryQuota",
-        new FileCalls.Asked(request.getId(), request.getDirectory()),
-        ask ->
+        new FileCalls.FileRequest(request.getId(), request.getDirectory()),
+        resolved ->
             new SetDirectoryQuota(
-                ask.caller(),
-                ask.target(),
-                new Namespace.Quota(request.getBytesMax(), request.getInodesMax())));
+                resolved.caller(),
+                resolved.target(),
+                new Namespace.Quota(request.getMaxBytes(), request.getMaxInodes())));
   }
 
   @Override
   public void openFile(OpenFileRequest request, StreamObserver<OpenFileReply> observer) {
-    Responses.send(observer, "OpenFile", () -> reading.openFile(request));
+    Responses.send(observer, "OpenFile", () -> readCalls.openFile(request));
   }
 
   @Override
@@ -140,13 +142,13 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
         observer,
         "StatFileSystem",
         () -> {
-          RequestResolver.Place place = access.place(request.getNamespace());
-          access.caller();
-          FileSystemSpace.Space space = space(request, place);
+          RequestResolver.Location location = resolver.locate(request.getNamespace());
+          resolver.caller();
+          FileSystemSpace.Space space = space(request, location);
           return StatFileSystemReply.newBuilder()
               .setCapacityBytes(space.capacityBytes())
               .setFreeBytes(space.freeBytes())
-              .setCopies(space.replicas())
+              .setReplicas(space.replicas())
               .setInodes(space.inodes())
               .setUsedBytes(space.usedBytes())
               .setQuotaBytes(space.quota().bytes())
@@ -155,73 +157,80 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
         });
   }
 
-  private FileSystemSpace.Space space(StatFileSystemRequest request, RequestResolver.Place place) {
-    int namespace = place.namespace().id();
+  private FileSystemSpace.Space space(
+      StatFileSystemRequest request, RequestResolver.Location location) {
+    int namespace = location.namespace().id();
     if (!request.hasBelow()) {
-      return calls.read(place.replica(), new FileSystemSpace(namespace)::answer);
+      return calls.read(location.replica(), new FileSystemSpace(namespace)::execute);
     }
-    FileCalls.Ask ask = files.resolve(request.getBelow());
+    FileCalls.ResolvedFile resolved = files.resolve(request.getBelow());
     DirectorySpace query =
-        new DirectorySpace(ask.place().namespace().id(), new FindQuota(ask.caller(), ask.target()));
-    return calls.read(ask.place().replica(), query::answer);
+        new DirectorySpace(
+            resolved.location().namespace().id(),
+            new FindQuota(resolved.caller(), resolved.target()));
+    return calls.read(resolved.location().replica(), query::execute);
   }
 
   @Override
-  public void makeDirectory(MakeDirectoryRequest request, StreamObserver<StatReply> observer) {
-    files.changed(
+  public void createDirectory(CreateDirectoryRequest request, StreamObserver<StatReply> observer) {
+    files.mutateAndStat(
         observer,
-        "MakeDirectory",
-        new FileCalls.Asked(request.getId(), request.getDirectory()),
-        ask ->
+        "CreateDirectory",
+        new FileCalls.FileRequest(request.getId(), request.getDirectory()),
+        resolved ->
             new MakeDirectory(
                 mutations.nowNanos(),
-                ask.caller(),
-                ask.target(),
+                resolved.caller(),
+                resolved.target(),
                 RequestMapper.mode(request.getMode(), request.getUmask())));
   }
 
   @Override
-  public void makeSymbolicLink(
-      MakeSymbolicLinkRequest request, StreamObserver<StatReply> observer) {
-    files.changed(
+  public void createSymbolicLink(
+      CreateSymbolicLinkRequest request, StreamObserver<StatReply> observer) {
+    files.mutateAndStat(
         observer,
-        "MakeSymbolicLink",
-        new FileCalls.Asked(request.getId(), request.getLink()),
-        ask ->
+        "CreateSymbolicLink",
+        new FileCalls.FileRequest(request.getId(), request.getLink()),
+        resolved ->
             new MakeSymbolicLink(
                 mutations.nowNanos(),
-                ask.caller(),
-                ask.target(),
+                resolved.caller(),
+                resolved.target(),
                 RequestMapper.linkTarget(request.getTarget())));
   }
 
   @Override
   public void truncate(TruncateRequest request, StreamObserver<StatReply> observer) {
-    files.changed(
+    files.mutateAndStat(
         observer,
         "Truncate",
-        new FileCalls.Asked(request.getId(), request.getFile()),
-        ask ->
+        new FileCalls.FileRequest(request.getId(), request.getFile()),
+        resolved ->
             new Truncate(
                 mutations.nowNanos(),
-                ask.caller(),
-                ask.target(),
+                resolved.caller(),
+                resolved.target(),
                 RequestMapper.size(request.getSize()),
                 request.getId().getSession()));
   }
 
   @Override
   public void setAttributes(SetAttributesRequest request, StreamObserver<StatReply> observer) {
-    files.changed(
+    files.mutateAndStat(
         observer,
         "SetAttributes",
-        new FileCalls.Asked(request.getId(), request.getFile()),
-        ask ->
-            new SetAttributes(mutations.nowNanos(), ask.caller(), ask.target(), change(request)));
+        new FileCalls.FileRequest(request.getId(), request.getFile()),
+        resolved ->
+            new SetAttributes(
+                mutations.nowNanos(),
+                resolved.caller(),
+                resolved.target(),
+                attributeChange(request)));
   }
 
-  private AttributeChange change(SetAttributesRequest request) {
-    PosixNames names = new PosixNames(access);
+  private AttributeChange attributeChange(SetAttributesRequest request) {
+    PosixNames names = new PosixNames(resolver);
     return new AttributeChange(
         request.hasMode()
             ? OptionalInt.of(RequestMapper.mode(request.getMode()))
@@ -234,102 +243,112 @@ public final class NamespaceHandlers extends NamespaceServiceGrpc.NamespaceServi
         request.getMtimeNow());
   }
 
-  private static Optional<Unlink.Content> only(UnlinkRequest request) {
+  private static Optional<Unlink.ExpectedVersion> precondition(UnlinkRequest request) {
     return request.getIfInode() == 0
         ? Optional.empty()
         : Optional.of(
-            new Unlink.Content(RequestMapper.inode(request.getIfInode()), request.getIfVersion()));
+            new Unlink.ExpectedVersion(
+                RequestMapper.inode(request.getIfInode()), request.getIfVersion()));
   }
 
   @Override
   public void unlink(UnlinkRequest request, StreamObserver<MutationReply> observer) {
-    files.removed(
+    files.mutate(
         observer,
         "Unlink",
-        new FileCalls.Asked(request.getId(), request.getFile()),
-        ask -> new Unlink(mutations.nowNanos(), ask.caller(), ask.target(), only(request)));
+        new FileCalls.FileRequest(request.getId(), request.getFile()),
+        resolved ->
+            new Unlink(
+                mutations.nowNanos(), resolved.caller(), resolved.target(), precondition(request)));
   }
 
   @Override
   public void removeDirectory(
       RemoveDirectoryRequest request, StreamObserver<MutationReply> observer) {
-    files.removed(
+    files.mutate(
         observer,
         "RemoveDirectory",
-        new FileCalls.Asked(request.getId(), request.getDirectory()),
-        ask -> new RemoveDirectory(mutations.nowNanos(), ask.caller(), ask.target()));
+        new FileCalls.FileRequest(request.getId(), request.getDirectory()),
+        resolved ->
+            new RemoveDirectory(mutations.nowNanos(), resolved.caller(), resolved.target()));
   }
 
   @Override
   public void deleteTree(DeleteTreeRequest request, StreamObserver<MutationReply> observer) {
-    files.removed(
+    files.mutate(
         observer,
         "DeleteTree",
-        new FileCalls.Asked(request.getId(), request.getTree()),
-        ask -> removals.command(ask, request.getForGood()));
+        new FileCalls.FileRequest(request.getId(), request.getTree()),
+        resolved -> removals.prepareCommand(resolved, request.getSkipTrash()));
   }
 
   @Override
   public void rename(RenameRequest request, StreamObserver<MutationReply> observer) {
-    files.removed(
+    files.mutate(
         observer,
         "Rename",
-        new FileCalls.Asked(request.getId(), request.getSource()),
-        ask -> {
-          FileTarget target = files.second(request.getTarget(), request.getSource(), ask);
+        new FileCalls.FileRequest(request.getId(), request.getSource()),
+        resolved -> {
+          FileTarget target =
+              files.resolveSecond(request.getTarget(), request.getSource(), resolved);
           return new Rename(
-              mutations.nowNanos(), ask.caller(), ask.target(), target, over(request));
+              mutations.nowNanos(),
+              resolved.caller(),
+              resolved.target(),
+              target,
+              renameMode(request));
         });
   }
 
-  private static Rename.Over over(RenameRequest request) {
+  private static Rename.RenameMode renameMode(RenameRequest request) {
     if (request.getNoReplace() && request.getExchange()) {
       throw RequestMapper.invalid("the exchange and no-replace flags are mutually exclusive");
     }
     return request.getExchange()
-        ? Rename.Over.EXCHANGE
-        : request.getNoReplace() ? Rename.Over.NO_REPLACE : Rename.Over.REPLACE;
+        ? Rename.RenameMode.EXCHANGE
+        : request.getNoReplace() ? Rename.RenameMode.NO_REPLACE : Rename.RenameMode.REPLACE;
   }
 
   @Override
-  public void makeLink(MakeLinkRequest request, StreamObserver<StatReply> observer) {
-    files.changed(
+  public void createHardLink(CreateHardLinkRequest request, StreamObserver<StatReply> observer) {
+    files.mutateAndStat(
         observer,
-        "MakeLink",
-        new FileCalls.Asked(request.getId(), request.getExisting()),
-        ask -> {
-          FileTarget link = files.second(request.getLink(), request.getExisting(), ask);
-          return new MakeLink(mutations.nowNanos(), ask.caller(), ask.target(), link);
+        "CreateHardLink",
+        new FileCalls.FileRequest(request.getId(), request.getExisting()),
+        resolved -> {
+          FileTarget link = files.resolveSecond(request.getLink(), request.getExisting(), resolved);
+          return new MakeLink(mutations.nowNanos(), resolved.caller(), resolved.target(), link);
         });
   }
 
   @Override
-  public void makeNode(MakeNodeRequest request, StreamObserver<StatReply> observer) {
-    files.changed(
+  public void createSpecialFile(
+      CreateSpecialFileRequest request, StreamObserver<StatReply> observer) {
+    files.mutateAndStat(
         observer,
-        "MakeNode",
-        new FileCalls.Asked(request.getId(), request.getFile()),
-        ask ->
+        "CreateSpecialFile",
+        new FileCalls.FileRequest(request.getId(), request.getFile()),
+        resolved ->
             new MakeNode(
                 mutations.nowNanos(),
-                ask.caller(),
-                ask.target(),
-                RequestMapper.special(request.getType()),
+                resolved.caller(),
+                resolved.target(),
+                RequestMapper.specialFileType(request.getType()),
                 RequestMapper.mode(request.getMode(), request.getUmask()),
                 request.getDevice()));
   }
 
   @Override
   public void punchHole(PunchHoleRequest request, StreamObserver<StatReply> observer) {
-    files.changed(
+    files.mutateAndStat(
         observer,
         "PunchHole",
-        new FileCalls.Asked(request.getId(), request.getFile()),
-        ask ->
+        new FileCalls.FileRequest(request.getId(), request.getFile()),
+        resolved ->
             new PunchHole(
                 mutations.nowNanos(),
-                ask.caller(),
-                ask.target(),
+                resolved.caller(),
+                resolved.target(),
                 RequestMapper.size(request.getOffset()),
                 RequestMapper.size(request.getLength()),
                 request.getId().getSession(),

@@ -18,11 +18,11 @@ import io.skerry.metadata.rules.permission.Permissions;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.metadata.state.StateReader;
-import io.skerry.proto.rpc.HeldFile;
-import io.skerry.proto.rpc.HoldChunksReply;
-import io.skerry.proto.rpc.HoldChunksRequest;
-import io.skerry.proto.rpc.HoldFilesReply;
-import io.skerry.proto.rpc.HoldFilesRequest;
+import io.skerry.proto.rpc.FileLeaseInfo;
+import io.skerry.proto.rpc.LeaseChunksReply;
+import io.skerry.proto.rpc.LeaseChunksRequest;
+import io.skerry.proto.rpc.LeaseFilesReply;
+import io.skerry.proto.rpc.LeaseFilesRequest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayList;
@@ -35,126 +35,136 @@ final class OpenFileLeaseCalls {
   private static final int MAX_HANDLES = 1_000;
   private static final int MAX_CHUNKS = 4_096;
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Replies replies;
   private final ReadHandles handles;
 
   OpenFileLeaseCalls(
-      RequestResolver access, GroupCalls calls, KeyRing keys, CapabilityIssuer grants) {
-    this.access = access;
+      RequestResolver resolver, GroupCalls calls, KeyRing keys, CapabilityIssuer capabilities) {
+    this.resolver = resolver;
     this.calls = calls;
-    this.replies = new Replies(keys, grants);
-    this.handles = grants.readHandles();
+    this.replies = new Replies(keys, capabilities);
+    this.handles = capabilities.readHandles();
   }
 
-  HoldFilesReply files(HoldFilesRequest request) {
+  LeaseFilesReply renewFiles(LeaseFilesRequest request) {
     if (request.getHandlesCount() > MAX_HANDLES || request.getClosedCount() > MAX_HANDLES) {
       throw RequestMapper.invalid("a request can name at most " + MAX_HANDLES + " files");
     }
-    RequestResolver.Place place = access.place(request.getNamespace());
-    Caller caller = access.caller();
-    List<Optional<ReadHandles.Opened>> opened = new ArrayList<>(request.getHandlesCount());
-    request.getHandlesList().forEach(handle -> opened.add(ifOpened(handle, place, caller)));
+    RequestResolver.Location location = resolver.locate(request.getNamespace());
+    Caller caller = resolver.caller();
+    List<Optional<ReadHandles.VerifiedHandle>> opened = new ArrayList<>(request.getHandlesCount());
+    request.getHandlesList().forEach(handle -> opened.add(tryVerify(handle, location, caller)));
     long session = request.getSession();
-    OpenFileTable book = place.replica().holds();
-    int id = place.namespace().id();
+    OpenFileTable openFiles = location.replica().openFiles();
+    int id = location.namespace().id();
     return calls.read(
-        place.replica(),
+        location.replica(),
         view -> {
-          requireOwn(view, session, caller);
+          requireOwnSession(view, session, caller);
           request
               .getClosedList()
-              .forEach(inode -> book.closed(id, RequestMapper.inode(inode), session));
-          HoldFilesReply.Builder reply =
-              HoldFilesReply.newBuilder().setHoldMillis((int) book.lifeMillis());
-          Holder holder = new Holder(caller, session);
+              .forEach(inode -> openFiles.closed(id, RequestMapper.inode(inode), session));
+          LeaseFilesReply.Builder reply =
+              LeaseFilesReply.newBuilder().setLeaseMillis((int) openFiles.ttlMillis());
+          LeaseHolder holder = new LeaseHolder(caller, session);
           opened.forEach(
-              one ->
+              verified ->
                   reply.addFiles(
-                      one.map(file -> hold(view, file, book, holder))
-                          .orElse(HeldFile.getDefaultInstance())));
+                      verified
+                          .map(file -> renew(view, file, openFiles, holder))
+                          .orElse(FileLeaseInfo.getDefaultInstance())));
           return reply.build();
         });
   }
 
-  record Holder(Caller caller, long session) {}
+  record LeaseHolder(Caller caller, long session) {}
 
   /// Returns empty for an invalid handle, such as one signed with an unknown secret, so that it
   /// does not fail the whole request.
-  private Optional<ReadHandles.Opened> ifOpened(
-      ByteString handle, RequestResolver.Place place, Caller caller) {
+  private Optional<ReadHandles.VerifiedHandle> tryVerify(
+      ByteString handle, RequestResolver.Location location, Caller caller) {
     try {
-      return Optional.of(opened(handle, place, caller));
+      return Optional.of(verify(handle, location, caller));
     } catch (RpcException e) {
       return Optional.empty();
     }
   }
 
-  private ReadHandles.Opened opened(ByteString handle, RequestResolver.Place place, Caller caller) {
-    ReadHandles.Opened opened =
-        handles.opened(handle, caller.principal(), access.rows().macSecrets());
-    if (opened.namespace() != place.namespace().id()) {
-      throw new RpcException(ErrorCode.CAPABILITY_REFUSED, "the read handle is for another namespace");
+  private ReadHandles.VerifiedHandle verify(
+      ByteString handle, RequestResolver.Location location, Caller caller) {
+    ReadHandles.VerifiedHandle opened =
+        handles.verify(handle, caller.principal(), resolver.snapshot().macSecrets());
+    if (opened.namespace() != location.namespace().id()) {
+      throw new RpcException(
+          ErrorCode.CAPABILITY_REFUSED, "the read handle is for another namespace");
     }
     return opened;
   }
 
   /// Renews the lease on one file. An unlinked file whose leases have all expired cannot be leased
   /// again, because it may already be partly purged.
-  private HeldFile hold(View view, ReadHandles.Opened opened, OpenFileTable book, Holder holder) {
+  private FileLeaseInfo renew(
+      View view, ReadHandles.VerifiedHandle opened, OpenFileTable openFiles, LeaseHolder holder) {
     Optional<Inode> file =
-        view.get(Inode.key(opened.namespace(), opened.inode())).filter(Inode::usable);
-    boolean named = file.filter(new PathWalk(view, holder.caller())::named).isPresent();
-    boolean lapsed = file.isPresent() && !named && !book.held(opened.namespace(), opened.inode());
-    if (file.isEmpty() || lapsed) {
-      return HeldFile.getDefaultInstance();
+        view.get(Inode.key(opened.namespace(), opened.inode())).filter(Inode::isAccessibleById);
+    boolean linked = file.filter(new PathWalk(view, holder.caller())::hasReachableLink).isPresent();
+    boolean expired =
+        file.isPresent() && !linked && !openFiles.isLeased(opened.namespace(), opened.inode());
+    if (file.isEmpty() || expired) {
+      return FileLeaseInfo.getDefaultInstance();
     }
     Inode inode = file.get();
-    book.stated(inode.namespace(), inode.id(), holder.session());
-    boolean current = inode.keeps(opened.version());
-    HeldFile.Builder held =
-        HeldFile.newBuilder().setCurrent(current).setLayout(OpenForRead.layout(view, inode));
-    if (!named && Permissions.allow(view, holder.caller(), inode, Permissions.READ)) {
+    openFiles.renew(inode.namespace(), inode.id(), holder.session());
+    boolean current = inode.extendsVersion(opened.version());
+    FileLeaseInfo.Builder result =
+        FileLeaseInfo.newBuilder()
+            .setCurrent(current)
+            .setLayoutVersion(OpenForRead.layout(view, inode));
+    if (!linked && Permissions.isAllowed(view, holder.caller(), inode, Permissions.READ)) {
       String principal = holder.caller().principal();
-      Inode read = current && !opened.writes() ? inode.withVersion(opened.version()) : inode;
-      held.setReadHandle(
-          handles.give(read, principal, access.rows().macSecrets(), ReadHandles.VALIDITY_MILLIS));
+      Inode readable = current && !opened.writable() ? inode.withVersion(opened.version()) : inode;
+      result.setReadHandle(
+          handles.issue(
+              readable, principal, resolver.snapshot().macSecrets(), ReadHandles.TTL_MILLIS));
     }
-    return held.build();
+    return result.build();
   }
 
-  HoldChunksReply chunks(HoldChunksRequest request) {
+  LeaseChunksReply renewChunks(LeaseChunksRequest request) {
     if (request.getChunksCount() > MAX_CHUNKS) {
       throw RequestMapper.invalid("a request can name at most " + MAX_CHUNKS + " chunks");
     }
-    RequestResolver.Place place = access.place(request.getNamespace());
-    Caller caller = access.caller();
-    ReadHandles.Opened opened = opened(request.getReadHandle(), place, caller);
+    RequestResolver.Location location = resolver.locate(request.getNamespace());
+    Caller caller = resolver.caller();
+    ReadHandles.VerifiedHandle opened = verify(request.getReadHandle(), location, caller);
     List<ChunkId> chunks = request.getChunksList().stream().map(RequestMapper::chunk).toList();
-    handles.requireProven(opened, chunks, request.getChunksProof(), access.rows().macSecrets());
-    OpenFileTable book = place.replica().holds();
+    handles.verifyChunkProof(
+        opened, chunks, request.getChunksProof(), resolver.snapshot().macSecrets());
+    OpenFileTable openFiles = location.replica().openFiles();
     return calls.read(
-        place.replica(),
+        location.replica(),
         view -> {
-          requireOwn(view, request.getSession(), caller);
-          requireGone(view, opened, caller);
-          book.keep(chunks);
-          Replies.Handout handout = replies.kept(view, chunks, caller, access.rows());
-          return HoldChunksReply.newBuilder()
-              .addAllGrants(handout.grants())
-              .addAllNodes(handout.nodes())
-              .setHoldMillis((int) book.lifeMillis())
+          requireOwnSession(view, request.getSession(), caller);
+          requireSuperseded(view, opened, caller);
+          openFiles.renewChunks(chunks);
+          Replies.ChunkGrants readGrants =
+              replies.leasedChunkGrants(view, chunks, caller, resolver.snapshot());
+          return LeaseChunksReply.newBuilder()
+              .addAllGrants(readGrants.grants())
+              .addAllNodes(readGrants.nodes())
+              .setLeaseMillis((int) openFiles.ttlMillis())
               .build();
         });
   }
 
   /// Requires that the opened version has been superseded and that the caller may still read the
   /// file. Grants for the current version must come from an open, which checks all permissions.
-  private static void requireGone(View view, ReadHandles.Opened opened, Caller caller)
+  private static void requireSuperseded(View view, ReadHandles.VerifiedHandle opened, Caller caller)
       throws RejectedException {
     Optional<Inode> file =
-        view.get(Inode.key(opened.namespace(), opened.inode())).filter(Inode::usable);
+        view.get(Inode.key(opened.namespace(), opened.inode())).filter(Inode::isAccessibleById);
     if (file.isEmpty()) {
       return;
     }
@@ -166,10 +176,11 @@ final class OpenFileLeaseCalls {
   }
 
   /// Rejects the call unless the session is open and belongs to the caller.
-  static void requireOwn(StateReader view, long session, Caller caller) {
-    boolean own = view.get(Session.key(session)).filter(caller::owns).isPresent();
-    if (!own) {
-      throw new RpcException(ErrorCode.SESSION_LOST, "session " + session + " has expired or was closed");
+  static void requireOwnSession(StateReader view, long session, Caller caller) {
+    boolean owned = view.get(Session.key(session)).filter(caller::owns).isPresent();
+    if (!owned) {
+      throw new RpcException(
+          ErrorCode.SESSION_LOST, "session " + session + " has expired or was closed");
     }
   }
 }

@@ -23,63 +23,67 @@ import java.util.Optional;
 /// Implements `OpenFile`. The first call opens a file by path and returns a read handle; later
 /// calls use the inode ID and that handle.
 final class ReadCalls {
-  private static final int EXTENTS_DEFAULT = 1_024;
+  private static final int DEFAULT_PAGE_EXTENTS = 1_024;
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final DelegatedReads reads;
   private final Replies replies;
   private final ReadHandles handles;
   private final TargetResolver targets;
 
-  ReadCalls(RequestResolver access, GroupCalls calls, Replies replies, ReadHandles handles) {
-    this.access = access;
+  ReadCalls(RequestResolver resolver, GroupCalls calls, Replies replies, ReadHandles handles) {
+    this.resolver = resolver;
     this.reads = new DelegatedReads(calls);
     this.replies = replies;
     this.handles = handles;
-    this.targets = new TargetResolver(access, handles);
+    this.targets = new TargetResolver(resolver, handles);
   }
 
   OpenFileReply openFile(OpenFileRequest request) {
     Optional<Duration> staleness = staleness(request);
-    RequestResolver.Place place = access.place(request.getFile().getNamespace(), staleness);
-    Caller caller = access.caller();
-    FileTarget target = targets.of(request.getFile(), place, caller);
-    boolean held = !request.getReadHandle().isEmpty();
-    int asked = request.getExtentsMax();
+    RequestResolver.Location location =
+        resolver.locate(request.getFile().getNamespace(), staleness);
+    Caller caller = resolver.caller();
+    FileTarget target = targets.resolve(request.getFile(), location, caller);
+    boolean hasHandle = !request.getReadHandle().isEmpty();
+    int requestedExtents = request.getMaxExtents();
     OpenForRead query =
         new OpenForRead(
             caller,
             target,
-            held,
+            hasHandle,
             RequestMapper.size(request.getFromOffset()),
-            asked <= 0 ? EXTENTS_DEFAULT : Math.min(asked, OpenForRead.MAX_EXTENTS),
-            held ? heldVersion(request, target, caller) : request.getExpectedVersion());
-    OpenFileLeaseCalls.Holder holder = new OpenFileLeaseCalls.Holder(caller, request.getSession());
+            requestedExtents <= 0
+                ? DEFAULT_PAGE_EXTENTS
+                : Math.min(requestedExtents, OpenForRead.MAX_EXTENTS),
+            hasHandle ? handleVersion(request, target, caller) : request.getExpectedVersion());
+    OpenFileLeaseCalls.LeaseHolder holder =
+        new OpenFileLeaseCalls.LeaseHolder(caller, request.getSession());
     return reads.read(
-        new DelegatedReads.Asked(
-            place.replica(), caller.sessionOwner(), request.getDelegationLease(), staleness),
+        new DelegatedReads.ReadContext(
+            location.replica(), caller.sessionOwner(), request.getDelegationLease(), staleness),
         (rows, index) -> {
-          OpenForRead.Content content = query.answer(rows);
-          hold(rows, place, content, holder);
+          OpenForRead.Content content = query.execute(rows);
+          startLease(rows, location, content, holder);
           // The handle and proof refer to the opened version, even if data was appended since.
           long version = query.expectedVersion();
           Inode opened = version == 0 ? content.inode() : content.inode().withVersion(version);
           OpenFileReply reply =
-              replies.open(content, caller, access.rows(), index).toBuilder()
+              replies.open(content, caller, resolver.snapshot(), index).toBuilder()
                   .setChunksProof(proof(opened, content))
-                  .setHoldMillis((int) place.replica().holds().lifeMillis())
+                  .setOpenFileLeaseMillis((int) location.replica().openFiles().ttlMillis())
                   .build();
-          if (held) {
+          if (hasHandle) {
             return reply;
           }
           // A stale read checks old permissions, so its staleness counts against the handle's TTL.
-          long lifeMillis =
+          long ttlMillis =
               request.getFile().getHandle().isEmpty()
-                  ? ReadHandles.VALIDITY_MILLIS - staleness.orElse(Duration.ZERO).toMillis()
-                  : ReadHandles.lifeMillis(rows, caller, content.inode());
-          return withHandle(reply, opened, caller, lifeMillis);
+                  ? ReadHandles.TTL_MILLIS - staleness.orElse(Duration.ZERO).toMillis()
+                  : ReadHandles.ttlMillis(rows, caller, content.inode());
+          return withHandle(reply, opened, caller, ttlMillis);
         },
-        (reply, granted) -> reply.toBuilder().setDelegated(granted).build());
+        (reply, granted) -> reply.toBuilder().setDelegation(granted).build());
   }
 
   /// Allows stale reads only for a plain open by path, because only the leader tracks open-file
@@ -87,39 +91,40 @@ final class ReadCalls {
   private static Optional<Duration> staleness(OpenFileRequest request) {
     Optional<Duration> staleness =
         RequestMapper.staleness(request.hasStalenessMillis(), request.getStalenessMillis());
-    boolean named =
+    boolean byPath =
         request.getSession() == 0
             && request.getReadHandle().isEmpty()
             && request.getFile().getHandle().isEmpty();
-    if (staleness.isPresent() && !named) {
+    if (staleness.isPresent() && !byPath) {
       throw RequestMapper.invalid("a stale read cannot use a session or a handle");
     }
     return staleness;
   }
 
   /// Starts an open-file lease if the request names a session.
-  private static void hold(
+  private static void startLease(
       StateReader view,
-      RequestResolver.Place place,
+      RequestResolver.Location location,
       OpenForRead.Content content,
-      OpenFileLeaseCalls.Holder holder) {
+      OpenFileLeaseCalls.LeaseHolder holder) {
     if (holder.session() != 0) {
-      OpenFileLeaseCalls.requireOwn(view, holder.session(), holder.caller());
+      OpenFileLeaseCalls.requireOwnSession(view, holder.session(), holder.caller());
       Inode file = content.inode();
-      place.replica().holds().opened(file.namespace(), file.id(), holder.session());
+      location.replica().openFiles().recordOpen(file.namespace(), file.id(), holder.session());
     }
   }
 
   /// Returns the version in the request's read handle, which must match the expected version.
-  private long heldVersion(OpenFileRequest request, FileTarget target, Caller caller) {
+  private long handleVersion(OpenFileRequest request, FileTarget target, Caller caller) {
     if (!target.names().isEmpty()) {
-      throw RequestMapper.invalid("a request with a read handle must identify the file by inode, not by path");
+      throw RequestMapper.invalid(
+          "a request with a read handle must identify the file by inode, not by path");
     }
     long version =
         handles.version(
             request.getReadHandle(),
-            new ReadHandles.Shown(caller.principal(), target.namespace(), target.base()),
-            access.rows().macSecrets());
+            new ReadHandles.Subject(caller.principal(), target.namespace(), target.base()),
+            resolver.snapshot().macSecrets());
     if (request.getExpectedVersion() != 0 && request.getExpectedVersion() != version) {
       throw new RpcException(
           ErrorCode.CAPABILITY_REFUSED, "the read handle is for another version");
@@ -129,15 +134,15 @@ final class ReadCalls {
 
   private ByteString proof(Inode opened, OpenForRead.Content content) {
     List<ChunkId> chunks = content.chunks().stream().map(Chunk::id).toList();
-    return handles.proof(opened, chunks, access.rows().macSecrets());
+    return handles.chunkProof(opened, chunks, resolver.snapshot().macSecrets());
   }
 
   private OpenFileReply withHandle(
-      OpenFileReply reply, Inode opened, Caller caller, long lifeMillis) {
+      OpenFileReply reply, Inode opened, Caller caller, long ttlMillis) {
     return reply.toBuilder()
         .setReadHandle(
-            handles.give(opened, caller.principal(), access.rows().macSecrets(), lifeMillis))
-        .setReadHandleMillis((int) lifeMillis)
+            handles.issue(opened, caller.principal(), resolver.snapshot().macSecrets(), ttlMillis))
+        .setReadHandleTtlMillis((int) ttlMillis)
         .build();
   }
 }

@@ -27,8 +27,8 @@ import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.StateReader;
 import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.ChunkGrant;
-import io.skerry.proto.rpc.CodedChunk;
 import io.skerry.proto.rpc.Entry;
+import io.skerry.proto.rpc.ErasureCodedChunkInfo;
 import io.skerry.proto.rpc.FileKey;
 import io.skerry.proto.rpc.FileType;
 import io.skerry.proto.rpc.InlineChunk;
@@ -66,7 +66,7 @@ public final class Replies {
   }
 
   /// Chunk grants and the addresses of the storage nodes that they refer to.
-  public record Handout(List<ChunkGrant> grants, List<NodeAddress> nodes) {}
+  public record ChunkGrants(List<ChunkGrant> grants, List<NodeAddress> nodes) {}
 
   static Attributes attributes(Inode inode, RootGroupSnapshot rows) {
     return Attributes.newBuilder()
@@ -91,7 +91,7 @@ public final class Replies {
         .build();
   }
 
-  private static Attributes kind(Inode inode) {
+  private static Attributes idAndType(Inode inode) {
     return Attributes.newBuilder()
         .setInode(inode.id().value())
         .setType(FileType.forNumber(inode.type().number()))
@@ -103,10 +103,10 @@ public final class Replies {
   }
 
   /// Returns a placeholder response for an inode that was deleted after the command was applied.
-  static StatReply gone(InodeId id, long index) {
-    Attributes number =
+  static StatReply deletedInode(InodeId id, long index) {
+    Attributes placeholder =
         Attributes.newBuilder().setInode(id.value()).setType(FileType.REGULAR).build();
-    return StatReply.newBuilder().setAttributes(number).setIndex(index).build();
+    return StatReply.newBuilder().setAttributes(placeholder).setIndex(index).build();
   }
 
   /// Returns the inode that a command created or changed.
@@ -126,7 +126,7 @@ public final class Replies {
       Entry next =
           Entry.newBuilder()
               .setName(entry.name().value())
-              .setAttributes(namesOnly ? kind(entry.inode()) : attributes(entry.inode(), rows))
+              .setAttributes(namesOnly ? idAndType(entry.inode()) : attributes(entry.inode(), rows))
               .build();
       bytes += next.getSerializedSize();
       if (bytes > MAX_PAGE_BYTES && reply.getEntriesCount() > 0) {
@@ -144,7 +144,7 @@ public final class Replies {
             .setAttributes(attributes(content.inode(), rows))
             .setMoreExtents(content.moreExtents())
             .setBlockBytes(content.namespace().policy().blockBytes())
-            .setLayout(content.layout())
+            .setLayoutVersion(content.layout())
             .setIndex(index);
     Map<Integer, PlacementGroup> groups = new HashMap<>();
     content.placementGroups().forEach(group -> groups.put(group.id(), group));
@@ -152,37 +152,37 @@ public final class Replies {
     for (Chunk chunk : content.chunks()) {
       chunks.put(chunk.id(), chunk);
       reply.addGrants(
-          chunk.placeless()
-              ? placeless(chunk.id(), ChunkOperation.READ)
-              : readGrant(chunk, caller, present(groups.get(chunk.pg()), chunk), rows));
-      if (chunk.placeless()) {
-        chunk.coded().ifPresent(coded -> reply.addCoded(coded(chunk, coded)));
+          chunk.hasNoReplicas()
+              ? grantWithoutReplicas(chunk.id(), ChunkOperation.READ)
+              : readGrant(chunk, caller, requireRow(groups.get(chunk.pg()), chunk), rows));
+      if (chunk.hasNoReplicas()) {
+        chunk.shardSet().ifPresent(coded -> reply.addErasureCodedChunks(coded(chunk, coded)));
       }
     }
     for (InlineBytes bytes : content.inline()) {
-      reply.addInline(
+      reply.addInlineChunks(
           InlineChunk.newBuilder()
               .setChunk(RequestMapper.chunk(bytes.chunk()))
-              .setSealed(UnsafeByteOperations.unsafeWrap(bytes.encrypted())));
+              .setCiphertext(UnsafeByteOperations.unsafeWrap(bytes.encrypted())));
     }
     for (Extent extent : content.extents()) {
-      reply.addExtents(extent(extent, present(chunks.get(extent.chunk()), extent)));
+      reply.addExtents(extent(extent, requireRow(chunks.get(extent.chunk()), extent)));
     }
     content.keys().forEach(key -> reply.addKeys(key(key, content.namespace())));
     return reply.addAllNodes(CapabilityIssuer.nodes(groups.values(), rows)).build();
   }
 
-  private static CodedChunk coded(Chunk chunk, Chunk.Coded coded) {
-    return CodedChunk.newBuilder()
+  private static ErasureCodedChunkInfo coded(Chunk chunk, Chunk.ShardSet coded) {
+    return ErasureCodedChunkInfo.newBuilder()
         .setChunk(RequestMapper.chunk(chunk.id()))
-        .setData(coded.coding().data())
-        .setParity(coded.coding().parity())
-        .setFirst(RequestMapper.chunk(coded.first()))
+        .setDataShards(coded.scheme().data())
+        .setParityShards(coded.scheme().parity())
+        .setFirstShard(RequestMapper.chunk(coded.first()))
         .build();
   }
 
   /// Returns a grant without members, for an inline or erasure-coded chunk that has no replicas.
-  private static ChunkGrant placeless(ChunkId chunk, ChunkOperation operation) {
+  private static ChunkGrant grantWithoutReplicas(ChunkId chunk, ChunkOperation operation) {
     return ChunkGrant.newBuilder()
         .setChunk(RequestMapper.chunk(chunk))
         .setPg(Chunk.INLINE)
@@ -191,9 +191,9 @@ public final class Replies {
   }
 
   /// Fails on a missing row, because an omitted extent would silently read as zeros.
-  private static <R> R present(@Nullable R row, Row of) {
+  private static <R> R requireRow(@Nullable R row, Row referrer) {
     if (row == null) {
-      throw new IllegalStateException("missing row referenced by " + of);
+      throw new IllegalStateException("missing row referenced by " + referrer);
     }
     return row;
   }
@@ -201,18 +201,18 @@ public final class Replies {
   public ChunkGrant readGrant(
       Chunk chunk, Caller caller, PlacementGroup group, RootGroupSnapshot rows) {
     return grants.grant(
-        new CapabilityIssuer.Right(
-            chunk.id(), ChunkOperation.READ, caller.principal(), readers(chunk, group, rows)),
+        new CapabilityIssuer.ChunkAccess(
+            chunk.id(), ChunkOperation.READ, caller.principal(), readNodes(chunk, group, rows)),
         group,
         rows);
   }
 
   /// Returns the nodes to read a chunk from: the members known to have it, or all members if none
   /// of those is up.
-  static List<Integer> readers(Chunk chunk, PlacementGroup group, RootGroupSnapshot rows) {
-    List<Integer> likely = group.having(chunk.epoch());
-    boolean up = likely.stream().anyMatch(node -> rows.node(node).filter(Node::up).isPresent());
-    return up ? likely : group.nodes();
+  static List<Integer> readNodes(Chunk chunk, PlacementGroup group, RootGroupSnapshot rows) {
+    List<Integer> holders = group.holdersForEpoch(chunk.epoch());
+    boolean up = holders.stream().anyMatch(node -> rows.node(node).filter(Node::up).isPresent());
+    return up ? holders : group.nodes();
   }
 
   private static io.skerry.proto.rpc.Extent extent(Extent extent, Chunk chunk) {
@@ -229,7 +229,7 @@ public final class Replies {
   private FileKey key(io.skerry.metadata.model.FileKey key, Namespace namespace) {
     return FileKey.newBuilder()
         .setId(key.id())
-        .setKey(ByteString.copyFrom(keys.open(key, namespace)))
+        .setKey(ByteString.copyFrom(keys.unwrapFileKey(key, namespace)))
         .build();
   }
 
@@ -237,44 +237,46 @@ public final class Replies {
   /// The outcome's first two IDs are the inode and the file key.
   WriteHandleReply writeHandle(
       View view,
-      RequestResolver.Place place,
+      RequestResolver.Location location,
       Caller caller,
       GroupCalls.Applied applied,
       Writer writer) {
-    Namespace namespace = place.namespace();
+    Namespace namespace = location.namespace();
     List<Long> ids = applied.outcome().ids();
     Inode inode = inode(view, namespace.id(), ids.get(0));
     io.skerry.metadata.model.FileKey key =
         view.get(io.skerry.metadata.model.FileKey.key(namespace.id(), ids.get(1)))
-            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the file was deleted concurrently"));
-    Handout handout = handout(view, applied.outcome().chunks(), caller, writer);
-    long lifeMillis = ReadHandles.lifeMillis(view, caller, inode);
+            .orElseThrow(
+                () -> new RpcException(ErrorCode.STALE, "the file was deleted concurrently"));
+    ChunkGrants allocated = allocationGrants(view, applied.outcome().chunks(), caller, writer);
+    long ttlMillis = ReadHandles.ttlMillis(view, caller, inode);
     return WriteHandleReply.newBuilder()
         .setAttributes(attributes(inode, writer.rows()))
         .setKey(key(key, namespace))
-        .addAllGrants(handout.grants())
-        .addAllNodes(handout.nodes())
+        .addAllGrants(allocated.grants())
+        .addAllNodes(allocated.nodes())
         .setBlockBytes(namespace.policy().blockBytes())
         .setChunkBytes(namespace.policy().chunkBytes())
-        .setMinCopies(namespace.policy().minReplicas())
-        .setInlineBytes(place.inlineRoom().maxFileBytes(view, namespace.policy()))
+        .setMinReplicas(namespace.policy().minReplicas())
+        .setInlineBytes(location.inlineCapacity().maxFileBytes(view, namespace.policy()))
         .setCompression(namespace.policy().compression().number())
         .setIndex(applied.index())
-        .setHoldMillis((int) place.replica().holds().lifeMillis())
-        .setCounted(ids.size() > 2 && ids.get(2) == 1)
-        .setHoldHandle(
-            handles.giveWriter(inode, caller.principal(), writer.rows().macSecrets(), lifeMillis))
+        .setOpenFileLeaseMillis((int) location.replica().openFiles().ttlMillis())
+        .setCloseRequired(ids.size() > 2 && ids.get(2) == 1)
+        .setLeaseHandle(
+            handles.issueWritable(inode, caller.principal(), writer.rows().macSecrets(), ttlMillis))
         .build();
   }
 
   /// Returns read grants for the chunks that still exist, including those awaiting garbage
   /// collection.
-  Handout kept(StateReader state, List<ChunkId> chunks, Caller caller, RootGroupSnapshot rows) {
-    List<ChunkGrant> made = new ArrayList<>(chunks.size());
+  ChunkGrants leasedChunkGrants(
+      StateReader state, List<ChunkId> chunks, Caller caller, RootGroupSnapshot rows) {
+    List<ChunkGrant> issued = new ArrayList<>(chunks.size());
     Map<Integer, PlacementGroup> groups = new HashMap<>();
     for (ChunkId id : chunks) {
       // The replicas of an erasure-coded chunk are garbage, but are retained while leased.
-      Optional<Chunk> chunk = state.get(Chunk.key(id)).filter(row -> !row.placeless());
+      Optional<Chunk> chunk = state.get(Chunk.key(id)).filter(row -> !row.hasNoReplicas());
       Optional<Garbage> garbage = state.get(Garbage.key(id));
       Optional<PlacementGroup> found =
           chunk
@@ -285,17 +287,18 @@ public final class Replies {
         PlacementGroup group = found.get();
         List<Integer> members =
             chunk.isPresent()
-                ? readers(chunk.get(), group, rows)
+                ? readNodes(chunk.get(), group, rows)
                 : garbage.map(Garbage::nodes).orElse(List.of());
         groups.put(group.id(), group);
-        made.add(
+        issued.add(
             grants.grant(
-                new CapabilityIssuer.Right(id, ChunkOperation.READ, caller.principal(), members),
+                new CapabilityIssuer.ChunkAccess(
+                    id, ChunkOperation.READ, caller.principal(), members),
                 group,
                 rows));
       }
     }
-    return new Handout(made, CapabilityIssuer.nodes(groups.values(), rows));
+    return new ChunkGrants(issued, CapabilityIssuer.nodes(groups.values(), rows));
   }
 
   /// Returns the plaintext file keys with these IDs, skipping deleted ones.
@@ -313,31 +316,33 @@ public final class Replies {
 
   /// Returns write grants for the chunks still allocated to the session. Committed chunks are
   /// skipped.
-  public Handout handout(StateReader state, List<ChunkId> chunks, Caller caller, Writer writer) {
-    return handout(state, chunks, new Right(ChunkOperation.WRITE, caller), writer);
+  public ChunkGrants allocationGrants(
+      StateReader state, List<ChunkId> chunks, Caller caller, Writer writer) {
+    return allocationGrants(state, chunks, new Access(ChunkOperation.WRITE, caller), writer);
   }
 
   /// The operation to grant on uncommitted chunks, and the grantee.
-  public record Right(ChunkOperation operation, Caller caller) {}
+  public record Access(ChunkOperation operation, Caller caller) {}
 
-  public Handout handout(StateReader state, List<ChunkId> chunks, Right right, Writer writer) {
-    List<ChunkGrant> made = new ArrayList<>();
+  public ChunkGrants allocationGrants(
+      StateReader state, List<ChunkId> chunks, Access access, Writer writer) {
+    List<ChunkGrant> issued = new ArrayList<>();
     Map<Integer, PlacementGroup> groups = new HashMap<>();
     for (ChunkId chunk : chunks) {
       Optional<Allocation> allocation = state.get(Allocation.key(writer.session(), chunk));
       Optional<PlacementGroup> group =
           allocation.flatMap(row -> state.get(PlacementGroup.key(row.pg())));
       if (allocation.filter(row -> row.pg() == Chunk.INLINE).isPresent()) {
-        made.add(placeless(chunk, right.operation()));
+        issued.add(grantWithoutReplicas(chunk, access.operation()));
       } else if (group.isPresent()) {
         groups.put(group.get().id(), group.get());
-        made.add(
+        issued.add(
             grants
                 .grant(
-                    new CapabilityIssuer.Right(
+                    new CapabilityIssuer.ChunkAccess(
                         chunk,
-                        right.operation(),
-                        right.caller().principal(),
+                        access.operation(),
+                        access.caller().principal(),
                         group.get().writers()),
                     group.get(),
                     writer.rows())
@@ -346,6 +351,6 @@ public final class Replies {
                 .build());
       }
     }
-    return new Handout(made, CapabilityIssuer.nodes(groups.values(), writer.rows()));
+    return new ChunkGrants(issued, CapabilityIssuer.nodes(groups.values(), writer.rows()));
   }
 }

@@ -27,10 +27,10 @@ import io.skerry.proto.rpc.CloseForWriteRequest;
 import io.skerry.proto.rpc.DelegateReply;
 import io.skerry.proto.rpc.DelegateRequest;
 import io.skerry.proto.rpc.EndSessionRequest;
-import io.skerry.proto.rpc.HoldChunksReply;
-import io.skerry.proto.rpc.HoldChunksRequest;
-import io.skerry.proto.rpc.HoldFilesReply;
-import io.skerry.proto.rpc.HoldFilesRequest;
+import io.skerry.proto.rpc.LeaseChunksReply;
+import io.skerry.proto.rpc.LeaseChunksRequest;
+import io.skerry.proto.rpc.LeaseFilesReply;
+import io.skerry.proto.rpc.LeaseFilesRequest;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.OpenSessionReply;
 import io.skerry.proto.rpc.OpenSessionRequest;
@@ -38,7 +38,7 @@ import io.skerry.proto.rpc.ReleaseAllocationsRequest;
 import io.skerry.proto.rpc.RenewSessionReply;
 import io.skerry.proto.rpc.RenewSessionRequest;
 import io.skerry.proto.rpc.SessionServiceGrpc;
-import io.skerry.proto.rpc.UncommittedCopies;
+import io.skerry.proto.rpc.UncommittedReplicaSet;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.Role;
 import java.time.Duration;
@@ -54,28 +54,28 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
   private static final int MAX_RELEASED = 1_000;
   private static final int MAX_UNCOMMITTED = 4_096;
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
 
   /// Principals with an [AwaitSession] command in flight. Limited to one each, because these
   /// commands bypass admission control.
-  private final Set<String> noting = ConcurrentHashMap.newKeySet();
+  private final Set<String> pendingUpdates = ConcurrentHashMap.newKeySet();
 
-  private final OpenFileLeaseCalls holds;
+  private final OpenFileLeaseCalls openFileLeases;
   private final Peers peers;
 
   /// @param capabilities issues read grants for superseded file versions
   public SessionHandlers(
-      RequestResolver access,
+      RequestResolver resolver,
       GroupCalls calls,
       Mutations mutations,
       Peers peers,
       KeyRing keys,
-      CapabilityIssuer grants) {
-    this.holds = new OpenFileLeaseCalls(access, calls, keys, grants);
+      CapabilityIssuer capabilities) {
+    this.openFileLeases = new OpenFileLeaseCalls(resolver, calls, keys, capabilities);
     this.peers = peers;
-    this.access = access;
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
   }
@@ -87,21 +87,22 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
         "OpenSession",
         () -> {
           GroupReplica replica = replica(request);
-          Caller caller = access.caller();
-          BlockingPolicy.here();
+          Caller caller = resolver.caller();
+          BlockingPolicy.requireBlockingThread();
           if (!mutations.leases(replica).admit(caller.principal())) {
             throw new RpcException(
                 ErrorCode.BUSY, "this user has too many sessions; close some clients");
           }
           GroupCalls.Applied applied =
-              mutations.submitFree(
+              mutations.submitWithoutSession(
                   replica,
                   caller,
                   new OpenSession(caller, mutations.nowMillis(), request.getDelegations()));
           var _ = mutations.leases(replica).renew(applied.id());
           mutations
               .leases(replica)
-              .bearWith(applied.id(), Duration.ofMillis(request.getPatienceMillis()));
+              .extendByRequestTimeout(
+                  applied.id(), Duration.ofMillis(request.getRequestTimeoutMillis()));
           return OpenSessionReply.newBuilder()
               .setSession(applied.id())
               .setGroup(replica.group())
@@ -114,13 +115,14 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
   private GroupReplica replica(OpenSessionRequest request) {
     if (request.getGroup() != 0) {
       if (RequestResolver.identity().role() != Role.WORKER) {
-        throw RequestMapper.invalid("only workers can open a session by metadata group; specify a namespace");
+        throw RequestMapper.invalid(
+            "only workers can open a session by metadata group; specify a namespace");
       }
-      return access.leader(request.getGroup());
+      return resolver.leader(request.getGroup());
     }
     return request.getNamespace().isEmpty()
-        ? access.root()
-        : access.place(request.getNamespace()).replica();
+        ? resolver.root()
+        : resolver.locate(request.getNamespace()).replica();
   }
 
   @Override
@@ -130,60 +132,64 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
   }
 
   private RenewSessionReply renew(RenewSessionRequest request) {
-    GroupReplica replica = access.leader(request.getGroup());
-    Caller caller = access.caller();
+    GroupReplica replica = resolver.leader(request.getGroup());
+    Caller caller = resolver.caller();
     long id = request.getSession();
-    Optional<Session> own =
+    Optional<Session> session =
         calls.readApplied(replica, view -> view.get(Session.key(id))).filter(caller::owns);
-    boolean rests = request.getIdle() && own.filter(SessionLeases::mayRest).isPresent();
+    boolean idle = request.getIdle() && session.filter(SessionLeases::canIdle).isPresent();
     SessionLeases leases = mutations.leases(replica);
-    if (own.isEmpty() || !(rests ? leases.rest(id) : leases.renew(id))) {
-      throw new RpcException(ErrorCode.SESSION_LOST, "session " + id + " has expired or was closed");
+    if (session.isEmpty() || !(idle ? leases.renewIdle(id) : leases.renew(id))) {
+      throw new RpcException(
+          ErrorCode.SESSION_LOST, "session " + id + " has expired or was closed");
     }
-    leases.bearWith(id, Duration.ofMillis(request.getPatienceMillis()));
-    noteAwaited(replica, caller, own.get(), request.getUncommittedList());
+    leases.extendByRequestTimeout(id, Duration.ofMillis(request.getRequestTimeoutMillis()));
+    updateAwaitingGroups(replica, caller, session.get(), request.getUncommittedList());
     return RenewSessionReply.newBuilder()
         .setLeaseMillis(leases.leaseMillis())
-        .setRestMillis(rests ? leases.restMillis() : 0)
+        .setIdleMillis(idle ? leases.idleRenewalMillis() : 0)
         .build();
   }
 
   /// Asynchronously records the placement groups in which the session's uncommitted chunks rely on
   /// a leaving member. If the command fails, the next renewal submits it again.
-  private void noteAwaited(
-      GroupReplica replica, Caller caller, Session session, List<UncommittedCopies> uncommitted) {
-    RootGroupSnapshot rows = access.rows();
+  private void updateAwaitingGroups(
+      GroupReplica replica,
+      Caller caller,
+      Session session,
+      List<UncommittedReplicaSet> uncommitted) {
+    RootGroupSnapshot rows = resolver.snapshot();
     List<Integer> groups =
         uncommitted.stream()
             .limit(MAX_UNCOMMITTED)
             .filter(replicas -> reliesOnLeaving(rows, replicas))
-            .map(UncommittedCopies::getPg)
+            .map(UncommittedReplicaSet::getPg)
             .distinct()
             .sorted()
             .toList();
-    if (!groups.equals(session.awaitedIn()) && noting.add(caller.principal())) {
+    if (!groups.equals(session.awaitedIn()) && pendingUpdates.add(caller.principal())) {
       AwaitSession command = new AwaitSession(caller, session.id(), groups);
       var _ =
           replica
               .submit(new Submission(caller, Optional.empty(), command))
-              .whenComplete((_, _) -> noting.remove(caller.principal()));
+              .whenComplete((_, _) -> pendingUpdates.remove(caller.principal()));
     }
   }
 
-  private static boolean reliesOnLeaving(RootGroupSnapshot rows, UncommittedCopies replicas) {
+  private static boolean reliesOnLeaving(RootGroupSnapshot rows, UncommittedReplicaSet replicas) {
     return rows.placementGroup(replicas.getPg())
-        .filter(group -> group.reliesOnLeaving(replicas.getNodesList(), replicas.getMinCopies()))
+        .filter(group -> group.reliesOnLeaving(replicas.getNodesList(), replicas.getMinReplicas()))
         .isPresent();
   }
 
   @Override
-  public void holdFiles(HoldFilesRequest request, StreamObserver<HoldFilesReply> observer) {
-    Responses.send(observer, "HoldFiles", () -> holds.files(request));
+  public void leaseFiles(LeaseFilesRequest request, StreamObserver<LeaseFilesReply> observer) {
+    Responses.send(observer, "LeaseFiles", () -> openFileLeases.renewFiles(request));
   }
 
   @Override
-  public void holdChunks(HoldChunksRequest request, StreamObserver<HoldChunksReply> observer) {
-    Responses.send(observer, "HoldChunks", () -> holds.chunks(request));
+  public void leaseChunks(LeaseChunksRequest request, StreamObserver<LeaseChunksReply> observer) {
+    Responses.send(observer, "LeaseChunks", () -> openFileLeases.renewChunks(request));
   }
 
   @Override
@@ -191,19 +197,19 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
     Responses.begin(observer, "CloseForWrite", call -> close(request, call));
   }
 
-  private void close(CloseForWriteRequest request, Responses.Open<MutationReply> call) {
+  private void close(CloseForWriteRequest request, Responses.PendingCall<MutationReply> call) {
     if (request.getInodesCount() > MAX_CLOSED) {
       throw RequestMapper.invalid("a request can close at most " + MAX_CLOSED + " files");
     }
-    RequestResolver.Place place = access.place(request.getNamespace());
-    Caller caller = access.caller();
+    RequestResolver.Location location = resolver.locate(request.getNamespace());
+    Caller caller = resolver.caller();
     CloseForWrite command =
         new CloseForWrite(
             caller,
             request.getId().getSession(),
-            place.namespace().id(),
+            location.namespace().id(),
             request.getInodesList().stream().map(RequestMapper::inode).toList());
-    submit(new Mutations.Order(place, caller, request.getId(), command), call);
+    submit(new Mutations.Mutation(location, caller, request.getId(), command), call);
   }
 
   @Override
@@ -212,33 +218,35 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
     Responses.begin(observer, "ReleaseAllocations", call -> release(request, call));
   }
 
-  private void release(ReleaseAllocationsRequest request, Responses.Open<MutationReply> call) {
+  private void release(
+      ReleaseAllocationsRequest request, Responses.PendingCall<MutationReply> call) {
     if (Math.max(request.getChunksCount(), request.getKeysCount()) > MAX_RELEASED) {
-      throw RequestMapper.invalid("a request can release at most " + MAX_RELEASED + " chunks and the same number of keys");
+      throw RequestMapper.invalid(
+          "a request can release at most " + MAX_RELEASED + " chunks and the same number of keys");
     }
-    RequestResolver.Place place = access.place(request.getNamespace());
-    Caller caller = access.caller();
+    RequestResolver.Location location = resolver.locate(request.getNamespace());
+    Caller caller = resolver.caller();
     ReleaseAllocations command =
         new ReleaseAllocations(
             mutations.nowMillis(),
             caller,
             request.getId().getSession(),
-            place.namespace().id(),
+            location.namespace().id(),
             request.getChunksList().stream().map(RequestMapper::chunk).toList(),
             request.getKeysList());
-    submit(new Mutations.Order(place, caller, request.getId(), command), call);
+    submit(new Mutations.Mutation(location, caller, request.getId(), command), call);
   }
 
-  private void submit(Mutations.Order order, Responses.Open<MutationReply> call) {
+  private void submit(Mutations.Mutation mutation, Responses.PendingCall<MutationReply> call) {
     mutations.submit(
-        order,
+        mutation,
         call,
         (applied, view) -> MutationReply.newBuilder().setIndex(applied.index()).build());
   }
 
   @Override
   public StreamObserver<DelegateRequest> delegate(StreamObserver<DelegateReply> observer) {
-    return new DelegationStream(access, calls, observer);
+    return new DelegationStream(resolver, calls, observer);
   }
 
   @Override
@@ -247,12 +255,12 @@ public final class SessionHandlers extends SessionServiceGrpc.SessionServiceImpl
         observer,
         "EndSession",
         () -> {
-          GroupReplica replica = access.leader(request.getGroup());
-          Caller caller = access.caller();
+          GroupReplica replica = resolver.leader(request.getGroup());
+          Caller caller = resolver.caller();
           GroupCalls.Applied applied;
           do {
             applied =
-                mutations.submitFree(
+                mutations.submitWithoutSession(
                     replica,
                     caller,
                     new EndSession(caller, request.getSession(), mutations.nowMillis()));

@@ -6,7 +6,7 @@ import io.skerry.metadata.rpc.RpcException;
 import io.skerry.metadata.rpc.auth.ReadHandles;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.path.FileTarget;
-import io.skerry.metadata.rules.path.FileTarget.Opened;
+import io.skerry.metadata.rules.path.FileTarget.OpenProof;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.types.ErrorCode;
@@ -14,24 +14,25 @@ import java.util.List;
 
 /// Converts a request's file reference, either a path or an open handle, to a [FileTarget].
 final class TargetResolver {
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final ReadHandles handles;
 
-  TargetResolver(RequestResolver access, ReadHandles handles) {
-    this.access = access;
+  TargetResolver(RequestResolver resolver, ReadHandles handles) {
+    this.resolver = resolver;
     this.handles = handles;
   }
 
-  FileTarget of(FileRef file, RequestResolver.Place place, Caller caller) {
-    FileTarget target = RequestMapper.target(file, place.namespace());
+  FileTarget resolve(FileRef file, RequestResolver.Location location, Caller caller) {
+    FileTarget target = RequestMapper.target(file, location.namespace());
     if (file.getHandle().isEmpty()) {
       return target;
     }
     if (!target.names().isEmpty()) {
-      throw RequestMapper.invalid("a request with a handle must identify the file by inode, not by path");
+      throw RequestMapper.invalid(
+          "a request with a handle must identify the file by inode, not by path");
     }
-    ReadHandles.Opened opened =
-        handles.opened(file.getHandle(), caller.principal(), access.rows().macSecrets());
+    ReadHandles.VerifiedHandle opened =
+        handles.verify(file.getHandle(), caller.principal(), resolver.snapshot().macSecrets());
     if (opened.namespace() != target.namespace() || !opened.inode().equals(target.base())) {
       throw new RpcException(ErrorCode.CAPABILITY_REFUSED, "the handle is for another file");
     }
@@ -40,18 +41,18 @@ final class TargetResolver {
         target.base(),
         List.of(),
         target.follow(),
-        worth(opened, place.replica().holds()));
+        accessOf(opened, location.replica().openFiles()));
   }
 
   /// Returns the access that a handle confers. An expired handle confers none unless the file has
   /// an open-file lease.
-  private static Opened worth(ReadHandles.Opened opened, OpenFileTable book) {
-    if (!opened.lately() && !book.held(opened.namespace(), opened.inode())) {
-      return Opened.NO;
+  private static OpenProof accessOf(ReadHandles.VerifiedHandle opened, OpenFileTable openFiles) {
+    if (!opened.unexpired() && !openFiles.isLeased(opened.namespace(), opened.inode())) {
+      return OpenProof.NONE;
     }
-    if (opened.writes()) {
-      return opened.lately() ? Opened.LATELY_TO_WRITE : Opened.HELD_TO_WRITE;
+    if (opened.writable()) {
+      return opened.unexpired() ? OpenProof.RECENT_FOR_WRITE : OpenProof.LEASED_FOR_WRITE;
     }
-    return opened.lately() ? Opened.LATELY : Opened.HELD;
+    return opened.unexpired() ? OpenProof.RECENT : OpenProof.LEASED;
   }
 }

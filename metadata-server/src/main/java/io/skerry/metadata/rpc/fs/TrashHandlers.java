@@ -28,18 +28,21 @@ import java.util.Optional;
 
 /// gRPC handlers that list, restore and empty the trash.
 public final class TrashHandlers extends TrashServiceGrpc.TrashServiceImplBase {
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final FileCalls files;
 
   /// @param capabilities verifies the handles of open files
   public TrashHandlers(
-      RequestResolver access, GroupCalls calls, Mutations mutations, CapabilityIssuer grants) {
-    this.access = access;
+      RequestResolver resolver,
+      GroupCalls calls,
+      Mutations mutations,
+      CapabilityIssuer capabilities) {
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
-    this.files = new FileCalls(access, mutations, grants.readHandles());
+    this.files = new FileCalls(resolver, mutations, capabilities.readHandles());
   }
 
   @Override
@@ -48,17 +51,22 @@ public final class TrashHandlers extends TrashServiceGrpc.TrashServiceImplBase {
   }
 
   private ListTrashReply list(ListTrashRequest request) {
-    BlockingPolicy.here();
-    FileCalls.Ask ask = files.resolve(root(request.getNamespace()));
+    BlockingPolicy.requireBlockingThread();
+    FileCalls.ResolvedFile resolved = files.resolve(root(request.getNamespace()));
     StringBuilder path = new StringBuilder();
     request.getNamesList().forEach(name -> path.append('/').append(RequestMapper.name(name)));
     long before = request.getBefore() <= 0 ? Long.MAX_VALUE : request.getBefore();
     int limit = request.getLimit() <= 0 ? ListTrash.MAX_LIMIT : request.getLimit();
     ListTrash query =
-        new ListTrash(ask.caller(), ask.place().namespace().id(), path.toString(), before, limit);
-    ListTrash.Page page = calls.walk(ask.place().replica(), query::answer);
+        new ListTrash(
+            resolved.caller(),
+            resolved.location().namespace().id(),
+            path.toString(),
+            before,
+            limit);
+    ListTrash.Page page = calls.scan(resolved.location().replica(), query::execute);
     ListTrashReply.Builder reply = ListTrashReply.newBuilder().setNext(page.next());
-    page.found().forEach(found -> reply.addEntries(entry(found)));
+    page.entries().forEach(found -> reply.addEntries(entry(found)));
     return reply.build();
   }
 
@@ -66,34 +74,34 @@ public final class TrashHandlers extends TrashServiceGrpc.TrashServiceImplBase {
     return FileRef.newBuilder().setNamespace(namespace).build();
   }
 
-  private TrashEntry entry(ListTrash.Found found) {
+  private TrashEntry entry(ListTrash.Entry found) {
     return TrashEntry.newBuilder()
         .setNumber(found.row().number())
         .setPath(found.path())
-        .setAttributes(Replies.attributes(found.inode(), access.rows()))
+        .setAttributes(Replies.attributes(found.inode(), resolver.snapshot()))
         .setParent(found.row().parent().value())
-        .setInPlace(found.inPlace())
-        .setRemovedBy(access.rows().userName(found.row().uid()))
+        .setParentExists(found.inPlace())
+        .setRemovedBy(resolver.snapshot().userName(found.row().uid()))
         .setRemovedNanos(found.row().removedNanos())
         .build();
   }
 
   @Override
   public void restoreTrash(RestoreTrashRequest request, StreamObserver<StatReply> observer) {
-    files.changed(
+    files.mutateAndStat(
         observer,
         "RestoreTrash",
-        new FileCalls.Asked(request.getId(), request.getTarget()),
-        ask -> {
+        new FileCalls.FileRequest(request.getId(), request.getTarget()),
+        resolved -> {
           if (!request.getNamespace().equals(request.getTarget().getNamespace())) {
             throw new RpcException(ErrorCode.CROSS_NAMESPACE, ErrorCode.CROSS_NAMESPACE.text());
           }
           Optional<FileTarget> target =
-              Optional.of(ask.target()).filter(named -> !named.names().isEmpty());
+              Optional.of(resolved.target()).filter(destination -> !destination.names().isEmpty());
           return new RestoreTrash(
               mutations.nowNanos(),
-              ask.caller(),
-              ask.place().namespace().id(),
+              resolved.caller(),
+              resolved.location().namespace().id(),
               request.getNumber(),
               target);
         });
@@ -105,17 +113,17 @@ public final class TrashHandlers extends TrashServiceGrpc.TrashServiceImplBase {
         observer,
         "EmptyTrash",
         call -> {
-          FileCalls.Ask ask = files.resolve(root(request.getNamespace()));
-          int namespace = ask.place().namespace().id();
+          FileCalls.ResolvedFile resolved = files.resolve(root(request.getNamespace()));
+          int namespace = resolved.location().namespace().id();
           List<Long> numbers = request.getNumbersList();
           EmptyTrash command =
-              new EmptyTrash(mutations.nowNanos(), ask.caller(), namespace, numbers);
+              new EmptyTrash(mutations.nowNanos(), resolved.caller(), namespace, numbers);
           files.submit(
-              ask,
-              new FileCalls.Wanted(request.getId(), command),
+              resolved,
+              new FileCalls.ClientCommand(request.getId(), command),
               call,
               (applied, view) ->
-                  EmptyTrashReply.newBuilder().setEmptied((int) applied.id()).build());
+                  EmptyTrashReply.newBuilder().setDeleted((int) applied.id()).build());
         });
   }
 }

@@ -16,23 +16,23 @@ import io.skerry.proto.types.NamespaceRole;
 import java.time.Duration;
 import java.util.Optional;
 
-/// Checks the permissions of large trees outside the commit loop before a recursive delete
-/// (ADR 0081). Progress is cached, so the retry of a timed-out call resumes the check.
+/// Checks the permissions of large trees outside the commit loop before a recursive delete (ADR
+/// 0007). Progress is cached, so the retry of a timed-out call resumes the check.
 final class TreeRemovals {
-  private static final int MAX_INSPECTIONS = 256;
+  private static final int MAX_CACHED_CHECKS = 256;
 
   /// Longer than a client's backoff between attempts.
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(20);
+  private static final Duration PROGRESS_TTL = Duration.ofSeconds(20);
 
   /// Time reserved before the call's deadline for the delete command itself.
-  private static final long SPARED_MILLIS = 500;
+  private static final long RESERVED_MILLIS = 500;
 
   private final GroupCalls calls;
   private final Mutations mutations;
-  private final Cache<Wish, TreeDeleteCheck> inspections =
-      Caffeine.newBuilder().maximumSize(MAX_INSPECTIONS).expireAfterWrite(MAX_PAUSE).build();
+  private final Cache<CheckKey, TreeDeleteCheck> checks =
+      Caffeine.newBuilder().maximumSize(MAX_CACHED_CHECKS).expireAfterWrite(PROGRESS_TTL).build();
 
-  private record Wish(Caller caller, FileTarget tree) {}
+  private record CheckKey(Caller caller, FileTarget tree) {}
 
   TreeRemovals(GroupCalls calls, Mutations mutations) {
     this.calls = calls;
@@ -42,32 +42,37 @@ final class TreeRemovals {
   /// Returns the delete command once the remaining checks are few enough for the commit loop.
   ///
   /// @throws RpcException `RETRY` if the checks do not finish before the call's deadline
-  DeleteTree command(FileCalls.Ask ask, boolean forGood) {
-    GroupReplica replica = ask.place().replica();
-    DeleteTree command = new DeleteTree(mutations.nowNanos(), ask.caller(), ask.target(), forGood);
-    if (!replica.leading() || calls.readApplied(replica, command::prepare).isEmpty()) {
+  DeleteTree prepareCommand(FileCalls.ResolvedFile resolved, boolean skipTrash) {
+    GroupReplica replica = resolved.location().replica();
+    DeleteTree command =
+        new DeleteTree(mutations.nowNanos(), resolved.caller(), resolved.target(), skipTrash);
+    if (!replica.isLeader() || calls.readApplied(replica, command::prepare).isEmpty()) {
       return command;
     }
-    BlockingPolicy.here();
-    ask.place().require(ask.caller(), NamespaceRole.WRITER);
-    Wish wish = new Wish(ask.caller(), ask.target());
-    Optional<TreeDeleteCheck> known = Optional.ofNullable(inspections.getIfPresent(wish));
+    BlockingPolicy.requireBlockingThread();
+    resolved.location().requireRole(resolved.caller(), NamespaceRole.WRITER);
+    CheckKey key = new CheckKey(resolved.caller(), resolved.target());
+    Optional<TreeDeleteCheck> progress = Optional.ofNullable(checks.getIfPresent(key));
     while (true) {
-      command = new DeleteTree(mutations.nowNanos(), ask.caller(), ask.target(), forGood, known);
-      Optional<DeleteTree.Prepared> step = calls.walk(replica, command::prepare);
+      command =
+          new DeleteTree(
+              mutations.nowNanos(), resolved.caller(), resolved.target(), skipTrash, progress);
+      Optional<DeleteTree.Prepared> step = calls.scan(replica, command::prepare);
       if (step.isEmpty()) {
-        inspections.invalidate(wish);
+        checks.invalidate(key);
         return command;
       }
       // Cache a finished check too: the command may need a retry if the tree has changed too much.
-      inspections.put(wish, step.get().inspected());
-      known = Optional.of(step.get().inspected());
+      checks.put(key, step.get().priorCheck());
+      progress = Optional.of(step.get().priorCheck());
       if (step.get().finished()) {
-        return new DeleteTree(mutations.nowNanos(), ask.caller(), ask.target(), forGood, known);
+        return new DeleteTree(
+            mutations.nowNanos(), resolved.caller(), resolved.target(), skipTrash, progress);
       }
-      if (GroupCalls.timeoutMillis() < SPARED_MILLIS) {
+      if (GroupCalls.timeoutMillis() < RESERVED_MILLIS) {
         throw new RpcException(
-            ErrorCode.RETRY, "permissions in the tree are still being checked; retry with a longer timeout");
+            ErrorCode.RETRY,
+            "permissions in the tree are still being checked; retry with a longer timeout");
       }
     }
   }

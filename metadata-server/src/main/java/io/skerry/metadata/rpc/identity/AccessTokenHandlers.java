@@ -39,84 +39,86 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/// gRPC handlers for access tokens (ADR 0040). A caller authenticated by a token can only list and
+/// gRPC handlers for access tokens (ADR 0008). A caller authenticated by a token can only list and
 /// revoke that token, so a stolen token cannot be used to create others.
 public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessTokenServiceImplBase {
-  private static final Duration VALID_DEFAULT = Duration.ofDays(1);
-  private static final Duration MAX_VALID = Duration.ofDays(30);
+  private static final Duration DEFAULT_TTL = Duration.ofDays(1);
+  private static final Duration MAX_TTL = Duration.ofDays(30);
   private static final int MAX_LISTED = 10_000;
   private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final KeyRing keys;
-  private final AdvertisedServers voters;
+  private final AdvertisedServers servers;
 
   public AccessTokenHandlers(
-      RequestResolver access,
+      RequestResolver resolver,
       GroupCalls calls,
       Mutations mutations,
       KeyRing keys,
-      AdvertisedServers voters) {
-    this.access = access;
+      AdvertisedServers servers) {
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
     this.keys = keys;
-    this.voters = voters;
+    this.servers = servers;
   }
 
   @Override
   public void createAccessToken(
       CreateAccessTokenRequest request, StreamObserver<CreateAccessTokenReply> observer) {
     Responses.send(
-        observer, "CreateAccessToken", () -> create(request, access.root(), access.caller()));
+        observer, "CreateAccessToken", () -> create(request, resolver.root(), resolver.caller()));
   }
 
   private CreateAccessTokenReply create(
       CreateAccessTokenRequest request, GroupReplica root, Caller caller) {
-    if (shownToken().isPresent()) {
+    if (callerTokenId().isPresent()) {
       throw new RpcException(
-          ErrorCode.ROLE_REFUSED, "an access token cannot create other tokens; authenticate with a user certificate");
+          ErrorCode.ROLE_REFUSED,
+          "an access token cannot create other tokens; authenticate with a user certificate");
     }
     User user = user(request.getUser());
     RequestKey key = RequestMapper.request(request.getId());
     byte[] secret =
-        keys.tokenSecret(access.rows().macSecrets(), key.session() + "|" + key.number());
+        keys.tokenSecret(resolver.snapshot().macSecrets(), key.session() + "|" + key.number());
     String hash = HexFormat.of().formatHex(JoinHandlers.sha256(secret));
-    Duration valid =
-        request.getValidSeconds() == 0
-            ? VALID_DEFAULT
-            : Duration.ofSeconds(Integer.toUnsignedLong(request.getValidSeconds()));
-    if (valid.compareTo(MAX_VALID) > 0) {
+    Duration ttl =
+        request.getTtlSeconds() == 0
+            ? DEFAULT_TTL
+            : Duration.ofSeconds(Integer.toUnsignedLong(request.getTtlSeconds()));
+    if (ttl.compareTo(MAX_TTL) > 0) {
       throw RequestMapper.invalid(
-          "the TTL of an access token must not exceed " + MAX_VALID.toDays() + " days");
+          "the TTL of an access token must not exceed " + MAX_TTL.toDays() + " days");
     }
     TokenScope scope = new TokenScope(request.getReadOnly(), request.getNamespace());
     if (!scope.namespace().isEmpty()
-        && access.find(rows -> rows.namespace(scope.namespace())).isEmpty()) {
+        && resolver.find(rows -> rows.namespace(scope.namespace())).isEmpty()) {
       throw new RpcException(ErrorCode.NOT_FOUND, "unknown namespace \"" + scope.namespace() + '"');
     }
     long now = mutations.nowMillis();
     AccessToken token =
-        new AccessToken(user.uid(), hash, now, now + valid.toMillis(), request.getNote(), scope);
+        new AccessToken(user.uid(), hash, now, now + ttl.toMillis(), request.getNote(), scope);
     mutations.submit(
         root, caller, request.getId(), new CreateAccessToken(caller, user.name(), token));
     // Read the token back: on a retry, the row from the first attempt is authoritative.
-    AccessToken made =
+    AccessToken stored =
         calls
             .readApplied(root, view -> view.get(token.key()))
-            .orElseThrow(() -> new RpcException(ErrorCode.STALE, "the token was revoked concurrently"));
-    record("CreateAccessToken", user, made.id());
-    JoinToken place =
+            .orElseThrow(
+                () -> new RpcException(ErrorCode.STALE, "the token was revoked concurrently"));
+    audit("CreateAccessToken", user, stored.id());
+    JoinToken joinToken =
         new JoinToken(
-            voters.cluster(),
-            voters.authorityFingerprint(),
-            voters.joinAddresses(),
+            servers.cluster(),
+            servers.caFingerprint(),
+            servers.joinAddresses(),
             Base64.getUrlEncoder().withoutPadding().encodeToString(secret));
     return CreateAccessTokenReply.newBuilder()
-        .setToken(new io.skerry.transport.security.AccessToken(user.name(), place).text())
-        .setInfo(info(made, user))
+        .setToken(new io.skerry.transport.security.AccessToken(user.name(), joinToken).text())
+        .setInfo(info(stored, user))
         .build();
   }
 
@@ -127,14 +129,14 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
         observer,
         "ListAccessTokens",
         () -> {
-          GroupReplica root = access.root();
-          access.caller();
+          GroupReplica root = resolver.root();
+          resolver.caller();
           User user = user(request.getUser());
           long now = mutations.nowMillis();
           ListAccessTokensReply.Builder reply = ListAccessTokensReply.newBuilder();
           calls.read(root, view -> view.scan(AccessToken.of(user.uid(), ""), MAX_LISTED)).stream()
-              .filter(token -> token.alive(now))
-              .filter(token -> shownToken().map(token.id()::equals).orElse(true))
+              .filter(token -> token.isValidAt(now))
+              .filter(token -> callerTokenId().map(token.id()::equals).orElse(true))
               .forEach(token -> reply.addTokens(info(token, user)));
           return reply.build();
         });
@@ -144,16 +146,16 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
   public void revokeAccessToken(
       RevokeAccessTokenRequest request, StreamObserver<RevokeAccessTokenReply> observer) {
     Responses.send(
-        observer, "RevokeAccessToken", () -> revoke(request, access.root(), access.caller()));
+        observer, "RevokeAccessToken", () -> revoke(request, resolver.root(), resolver.caller()));
   }
 
   private RevokeAccessTokenReply revoke(
       RevokeAccessTokenRequest request, GroupReplica root, Caller caller) {
-    String id = request.getToken();
+    String id = request.getTokenId();
     if (!ID.matcher(id).matches()) {
       throw RequestMapper.invalid("invalid access token ID: \"" + id + '"');
     }
-    if (shownToken().filter(own -> !own.equals(id)).isPresent()) {
+    if (callerTokenId().filter(callerToken -> !callerToken.equals(id)).isPresent()) {
       throw new RpcException(ErrorCode.ROLE_REFUSED, "an access token cannot revoke other tokens");
     }
     User user = user(request.getUser());
@@ -162,38 +164,38 @@ public final class AccessTokenHandlers extends AccessTokenServiceGrpc.AccessToke
         caller,
         request.getId(),
         new RevokeAccessToken(mutations.nowMillis(), caller, user.uid(), id));
-    record("RevokeAccessToken", user, id);
+    audit("RevokeAccessToken", user, id);
     return RevokeAccessTokenReply.getDefaultInstance();
   }
 
   /// Audits a successful call. The [Audit] interceptor records denied ones.
-  private static void record(String what, User user, String id) {
+  private static void audit(String action, User user, String id) {
     Audit.record(
         RequestResolver.identity().principal(),
-        what + ' ' + user.name() + ' ' + id,
+        action + ' ' + user.name() + ' ' + id,
         RemoteAddressInterceptor.address(),
         "done");
   }
 
   /// Returns the ID of the access token for which the caller's certificate was issued, if any.
-  private static Optional<String> shownToken() {
-    return Optional.ofNullable(PeerCertificate.SHOWN.get())
+  private static Optional<String> callerTokenId() {
+    return Optional.ofNullable(PeerCertificate.CURRENT.get())
         .flatMap(PeerCertificate::token)
         .map(PresentedToken::id);
   }
 
   /// Resolves the user whose tokens are managed. Only an administrator may name another user.
-  private User user(String wanted) {
-    String own = RequestResolver.identity().name();
-    String name = wanted.isEmpty() ? own : wanted;
+  private User user(String requestedName) {
+    String callerName = RequestResolver.identity().name();
+    String name = requestedName.isEmpty() ? callerName : requestedName;
     if (RequestResolver.identity().role() == Role.WORKER || Impersonation.CLAIM.get() != null) {
       throw new RpcException(
           ErrorCode.ROLE_REFUSED, "workers and impersonating callers cannot manage access tokens");
     }
-    if (!name.equals(own)) {
-      access.admin();
+    if (!name.equals(callerName)) {
+      resolver.requireAdmin();
     }
-    return access
+    return resolver
         .find(rows -> rows.user(name))
         .orElseThrow(() -> new RpcException(ErrorCode.NOT_FOUND, "unknown user \"" + name + '"'));
   }

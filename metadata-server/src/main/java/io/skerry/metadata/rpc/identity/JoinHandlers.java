@@ -53,27 +53,28 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
   private static final int MAX_HOSTS = 16;
   private static final int FAILURES_PER_SECOND = 20;
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
-  private final AdvertisedServers voters;
+  private final AdvertisedServers servers;
   private final TokenExchange exchange;
-  private final FailureRateLimiter budget = new FailureRateLimiter(FAILURES_PER_SECOND);
+  private final FailureRateLimiter joinFailures = new FailureRateLimiter(FAILURES_PER_SECOND);
 
   /// Limits the audit records of failed exchanges. Never rejects a request.
-  private final FailureRateLimiter audited = new FailureRateLimiter(FAILURES_PER_SECOND);
+  private final FailureRateLimiter auditedExchangeFailures =
+      new FailureRateLimiter(FAILURES_PER_SECOND);
 
   public JoinHandlers(
-      RequestResolver access,
+      RequestResolver resolver,
       GroupCalls calls,
       Mutations mutations,
       KeyRing keys,
-      AdvertisedServers voters) {
-    this.access = access;
+      AdvertisedServers servers) {
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
-    this.voters = voters;
-    this.exchange = new TokenExchange(calls, mutations, keys, voters);
+    this.servers = servers;
+    this.exchange = new TokenExchange(calls, mutations, keys, servers);
   }
 
   @Override
@@ -82,7 +83,7 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
         observer,
         "Join",
         () -> {
-          if (budget.exhausted()) {
+          if (joinFailures.isExhausted()) {
             throw new RpcException(
                 ErrorCode.BUSY, "too many failed join attempts; retry in a second");
           }
@@ -96,7 +97,7 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
             return reply;
           } catch (RpcException e) {
             if (!e.code().retryable()) {
-              budget.spend();
+              joinFailures.recordFailure();
               Audit.record(
                   "unknown",
                   "Join",
@@ -117,14 +118,14 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
         "Exchange",
         () -> {
           GroupReplica root = root(request);
-          String who = Role.USER.word() + '/' + request.getUser();
+          String principal = Role.USER.label() + '/' + request.getUser();
           try {
-            JoinReply reply = exchange.certificate(root, request, provenKey(request));
-            Audit.record(who, "Exchange", RemoteAddressInterceptor.address(), "done");
+            JoinReply reply = exchange.issueCertificate(root, request, verifiedKey(request));
+            Audit.record(principal, "Exchange", RemoteAddressInterceptor.address(), "done");
             return reply;
           } catch (RpcException e) {
-            if (!e.code().retryable() && !audited.exhausted()) {
-              audited.spend();
+            if (!e.code().retryable() && !auditedExchangeFailures.isExhausted()) {
+              auditedExchangeFailures.recordFailure();
               Audit.record(
                   "unknown",
                   "Exchange",
@@ -138,57 +139,60 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
 
   private JoinReply admit(JoinRequest request) {
     GroupReplica root = root(request);
-    PublicKey key = provenKey(request);
+    PublicKey key = verifiedKey(request);
     byte[] hash = sha256(request.getSecret().toByteArray());
-    byte[] applicant = sha256(key.getEncoded());
+    byte[] keyHash = sha256(key.getEncoded());
     Optional<Token> found = calls.read(root, view -> view.get(Token.key(hash)));
     Token token =
         found
-            .filter(row -> row.openTo(applicant, mutations.nowMillis()))
-            .orElseThrow(() -> refusal(found, applicant));
+            .filter(row -> row.isRedeemableBy(keyHash, mutations.nowMillis()))
+            .orElseThrow(() -> refusal(found, keyHash));
     checkHosts(request, token);
-    if (!token.role().server() && access.rows().user(token.name()).isEmpty()) {
+    if (!token.role().isServer() && resolver.snapshot().user(token.name()).isEmpty()) {
       throw new RpcException(ErrorCode.TOKEN_REFUSED, "user " + token.name() + " does not exist");
     }
-    mutations.submitFree(
-        root, Caller.SERVICE, new RedeemToken(hash, applicant, mutations.nowMillis()));
+    mutations.submitWithoutSession(
+        root, Caller.SERVICE, new RedeemToken(hash, keyHash, mutations.nowMillis()));
     Token used =
         calls
             .readApplied(root, view -> view.get(Token.key(hash)))
             .filter(row -> row.use().isPresent())
             .orElseThrow(() -> new RpcException(ErrorCode.TOKEN_REFUSED, "the token has expired"));
-    return certify(root, used, key, request.getHostsList());
+    return issueCertificate(root, used, key, request.getHostsList());
   }
 
   /// Explains why a token was rejected. A server token redeemed with another key may have been
   /// stolen, and creating a new token would not revoke the resulting certificate.
-  private static RpcException refusal(Optional<Token> token, byte[] applicant) {
+  private static RpcException refusal(Optional<Token> token, byte[] keyHash) {
     String reason =
         token
-            .filter(row -> row.role().server())
-            .filter(row -> row.use().filter(use -> !use.by(applicant)).isPresent())
+            .filter(row -> row.role().isServer())
+            .filter(row -> row.use().filter(use -> !use.matchesKey(keyHash)).isPresent())
             .map(
                 row ->
-                    "the token has already been used; if you did not use it, it may have been stolen, so before creating a new one run: skerry node revoke "
+                    "the token has already been used; if you did not use it, it may have been"
+                        + " stolen, so before creating a new one run: skerry node revoke "
                         + row.name())
             .orElse("the token is unknown, already used or expired");
     return new RpcException(ErrorCode.TOKEN_REFUSED, reason);
   }
 
   private GroupReplica root(JoinRequest request) {
-    if (!request.getCluster().equals(voters.cluster())) {
-      throw new RpcException(ErrorCode.WRONG_CLUSTER, "this server belongs to cluster " + voters.cluster());
+    if (!request.getCluster().equals(servers.cluster())) {
+      throw new RpcException(
+          ErrorCode.WRONG_CLUSTER, "this server belongs to cluster " + servers.cluster());
     }
-    GroupReplica root = access.groups().root();
-    if (!root.leading()) {
-      String join = root.leaderAddress().flatMap(voters::joinOf).orElse("");
-      throw new RpcException(ErrorCode.NOT_LEADER, "this server is not the leader of the root group", join);
+    GroupReplica root = resolver.groups().root();
+    if (!root.isLeader()) {
+      String join = root.leaderAddress().flatMap(servers::joinAddressOf).orElse("");
+      throw new RpcException(
+          ErrorCode.NOT_LEADER, "this server is not the leader of the root group", join);
     }
     return root;
   }
 
   /// Verifies the caller's proof of possession and returns its public key.
-  private static PublicKey provenKey(JoinRequest request) {
+  private static PublicKey verifiedKey(JoinRequest request) {
     if (request.getPublicKey().size() > MAX_KEY_BYTES
         || request.getSecret().size() != SECRET_BYTES) {
       throw RequestMapper.invalid("the token secret or the P-256 public key has an invalid length");
@@ -206,7 +210,8 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
       signature.update(request.getSecret().toByteArray());
       signature.update(encoded);
       if (!signature.verify(request.getProof().toByteArray())) {
-        throw new RpcException(ErrorCode.TOKEN_REFUSED, "the proof of possession does not match the public key");
+        throw new RpcException(
+            ErrorCode.TOKEN_REFUSED, "the proof of possession does not match the public key");
       }
       return key;
     } catch (GeneralSecurityException e) {
@@ -215,10 +220,10 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
   }
 
   private static void checkHosts(JoinRequest request, Token token) {
-    boolean fit =
+    boolean valid =
         request.getHostsCount() <= MAX_HOSTS
-            && request.getHostsList().stream().allMatch(CertificateAuthority::host);
-    if (token.role().server() && !fit) {
+            && request.getHostsList().stream().allMatch(CertificateAuthority::isAllowedHost);
+    if (token.role().isServer() && !valid) {
       throw RequestMapper.invalid(
           "hosts must be at most " + MAX_HOSTS + " DNS names or IP addresses");
     }
@@ -226,25 +231,26 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
 
   /// Issues the certificate. Serial number and issue time are derived from the token row and the
   /// request, so a retry gets the same certificate.
-  private JoinReply certify(GroupReplica root, Token token, PublicKey key, List<String> hosts) {
+  private JoinReply issueCertificate(
+      GroupReplica root, Token token, PublicKey key, List<String> hosts) {
     try {
-      CertificateAuthority authority = exchange.authority(root);
-      PeerIdentity identity = new PeerIdentity(voters.cluster(), token.role(), token.name());
-      CertificateAuthority.Issue issue =
-          new CertificateAuthority.Issue(serial(token, key, hosts), issued(token));
-      byte[] certificate = authority.issue(identity, key, hosts, issue).getEncoded();
+      CertificateAuthority ca = exchange.loadCa(root);
+      PeerIdentity identity = new PeerIdentity(servers.cluster(), token.role(), token.name());
+      CertificateAuthority.Issuance issue =
+          new CertificateAuthority.Issuance(serial(token, key, hosts), issueTime(token));
+      byte[] certificate = ca.issue(identity, key, hosts, issue).getEncoded();
       JoinReply.Builder reply = JoinReply.newBuilder();
       if (token.role() == Role.METADATA) {
-        tellCluster(reply);
+        addClusterInfo(reply);
       }
       return reply
           .setCertificateChain(Pem.encode("CERTIFICATE", certificate))
-          .setAuthority(Pem.encode("CERTIFICATE", authority.certificate().getEncoded()))
+          .setCaCertificate(Pem.encode("CERTIFICATE", ca.certificate().getEncoded()))
           .setName(token.name())
-          .setRole(token.role().word())
-          .setSite(token.place().site())
-          .setRack(token.place().rack())
-          .addAllMetadataServers(voters.addresses())
+          .setRole(token.role().label())
+          .setSite(token.location().site())
+          .setRack(token.location().rack())
+          .addAllMetadataServers(servers.addresses())
           .setServerTimeMillis(mutations.nowMillis())
           .build();
     } catch (GeneralSecurityException e) {
@@ -253,31 +259,32 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
   }
 
   /// Returns an issue time later than any revocation of this identity, so that it can rejoin.
-  private Instant issued(Token token) {
-    long asked = token.use().orElseThrow().atMillis();
-    long revoked =
-        token.role().server()
-            ? access.rows().nodes().stream()
+  private Instant issueTime(Token token) {
+    long redeemedAtMillis = token.use().orElseThrow().atMillis();
+    long revokedAtMillis =
+        token.role().isServer()
+            ? resolver.snapshot().nodes().stream()
                 .filter(it -> it.role() == token.role() && it.name().equals(token.name()))
                 .mapToLong(Node::revokedAtMillis)
                 .findFirst()
                 .orElse(0)
-            : access.rows().user(token.name()).map(User::revokedAtMillis).orElse(0L);
-    return Revocations.issue(asked, revoked);
+            : resolver.snapshot().user(token.name()).map(User::revokedAtMillis).orElse(0L);
+    return Revocations.issueTime(redeemedAtMillis, revokedAtMillis);
   }
 
   /// Adds the cluster configuration that a joining metadata server needs.
-  private void tellCluster(JoinReply.Builder reply) {
+  private void addClusterInfo(JoinReply.Builder reply) {
     ClusterIdentity cluster =
-        access
-            .rows()
+        resolver
+            .snapshot()
             .cluster()
-            .orElseThrow(() -> new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping"));
+            .orElseThrow(
+                () -> new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping"));
     reply
         .setIncarnation(cluster.incarnation())
         .setDataGroups(cluster.dataGroups())
-        .putAllSettings(voters.settings());
-    for (Peer peer : voters.servers()) {
+        .putAllSettings(servers.settings());
+    for (Peer peer : servers.servers()) {
       reply.addServers(
           MetadataServerInfo.newBuilder()
               .setName(peer.name())
@@ -287,11 +294,11 @@ public final class JoinHandlers extends JoinServiceGrpc.JoinServiceImplBase {
   }
 
   private static byte[] serial(Token token, PublicKey key, List<String> hosts) {
-    ByteArrayOutputStream question = new ByteArrayOutputStream();
-    question.writeBytes(token.hash());
-    question.writeBytes(key.getEncoded());
-    question.writeBytes(String.join("\n", hosts).getBytes(StandardCharsets.UTF_8));
-    return sha256(question.toByteArray());
+    ByteArrayOutputStream input = new ByteArrayOutputStream();
+    input.writeBytes(token.hash());
+    input.writeBytes(key.getEncoded());
+    input.writeBytes(String.join("\n", hosts).getBytes(StandardCharsets.UTF_8));
+    return sha256(input.toByteArray());
   }
 
   static byte[] sha256(byte[] secret) {

@@ -22,50 +22,56 @@ import java.util.Base64;
 
 /// Creates join tokens. The root group stores only a hash of each token's secret.
 public final class JoinTokenIssuer {
-  private static final Duration VALID_DEFAULT = Duration.ofHours(1);
-  private static final Duration MAX_VALID = Duration.ofDays(30);
+  private static final Duration DEFAULT_TTL = Duration.ofHours(1);
+  private static final Duration MAX_TTL = Duration.ofDays(30);
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final Mutations mutations;
   private final KeyRing keys;
-  private final AdvertisedServers voters;
+  private final AdvertisedServers servers;
 
   public JoinTokenIssuer(
-      RequestResolver access, Mutations mutations, KeyRing keys, AdvertisedServers voters) {
-    this.access = access;
+      RequestResolver resolver, Mutations mutations, KeyRing keys, AdvertisedServers servers) {
+    this.resolver = resolver;
     this.mutations = mutations;
     this.keys = keys;
-    this.voters = voters;
+    this.servers = servers;
   }
 
   public CreateTokenReply create(CreateTokenRequest request) {
-    GroupReplica root = access.root();
-    Caller caller = access.admin();
+    GroupReplica root = resolver.root();
+    Caller caller = resolver.requireAdmin();
     Role role = role(request);
     RequestKey key = RequestMapper.request(request.getId());
     byte[] secret =
-        keys.tokenSecret(access.rows().macSecrets(), key.session() + "|" + key.number());
-    Duration valid =
-        request.getValidSeconds() == 0
-            ? VALID_DEFAULT
-            : Duration.ofSeconds(Integer.toUnsignedLong(request.getValidSeconds()));
-    if (valid.compareTo(MAX_VALID) > 0) {
-      throw RequestMapper.invalid("the TTL of a join token must not exceed " + MAX_VALID.toDays() + " days");
+        keys.tokenSecret(resolver.snapshot().macSecrets(), key.session() + "|" + key.number());
+    Duration ttl =
+        request.getTtlSeconds() == 0
+            ? DEFAULT_TTL
+            : Duration.ofSeconds(Integer.toUnsignedLong(request.getTtlSeconds()));
+    if (ttl.compareTo(MAX_TTL) > 0) {
+      throw RequestMapper.invalid(
+          "the TTL of a join token must not exceed " + MAX_TTL.toDays() + " days");
     }
-    long expiresAtMillis = mutations.nowMillis() + valid.toMillis();
-    Node.Place place =
-        new Node.Place(label(request.getSite(), "a"), label(request.getRack(), "r1"));
+    long expiresAtMillis = mutations.nowMillis() + ttl.toMillis();
+    Node.Location location =
+        new Node.Location(label(request.getSite(), "a"), label(request.getRack(), "r1"));
     mutations.submit(
         root,
         caller,
         request.getId(),
         new CreateToken(
-            caller, JoinHandlers.sha256(secret), role, request.getName(), place, expiresAtMillis));
+            caller,
+            JoinHandlers.sha256(secret),
+            role,
+            request.getName(),
+            location,
+            expiresAtMillis));
     JoinToken token =
         new JoinToken(
-            voters.cluster(),
-            voters.authorityFingerprint(),
-            voters.joinAddresses(),
+            servers.cluster(),
+            servers.caFingerprint(),
+            servers.joinAddresses(),
             Base64.getUrlEncoder().withoutPadding().encodeToString(secret));
     return CreateTokenReply.newBuilder()
         .setToken(token.text())
@@ -75,30 +81,31 @@ public final class JoinTokenIssuer {
 
   private Role role(CreateTokenRequest request) {
     Role role =
-        Role.ofWord(request.getRole())
+        Role.parse(request.getRole())
             .orElseThrow(
                 () ->
                     RequestMapper.invalid(
                         "unknown role \""
                             + request.getRole()
                             + "\"; expected metadata, storage, worker, user or admin"));
-    if (role.server() && !CertificateAuthority.label(request.getName())) {
+    if (role.isServer() && !CertificateAuthority.isValidLabel(request.getName())) {
       throw RequestMapper.invalid(
           "a server name may contain only a-z, 0-9 and '-': \"" + request.getName() + '"');
     }
-    if (!role.server() && access.rows().user(request.getName()).isEmpty()) {
+    if (!role.isServer() && resolver.snapshot().user(request.getName()).isEmpty()) {
       throw new RpcException(
           ErrorCode.NOT_FOUND, "unknown user \"" + request.getName() + "\"; create it first");
     }
     return role;
   }
 
-  private static String label(String text, String preset) {
+  private static String label(String text, String defaultValue) {
     if (text.isEmpty()) {
-      return preset;
+      return defaultValue;
     }
-    if (!CertificateAuthority.label(text)) {
-      throw RequestMapper.invalid("site and rack names may contain only a-z, 0-9 and '-': \"" + text + '"');
+    if (!CertificateAuthority.isValidLabel(text)) {
+      throw RequestMapper.invalid(
+          "site and rack names may contain only a-z, 0-9 and '-': \"" + text + '"');
     }
     return text;
   }

@@ -21,13 +21,13 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/// Renews server certificates through heartbeat responses (ADR 0048).
+/// Renews server certificates through heartbeat responses (ADR 0006).
 public final class ServerCertificates {
   private static final Logger LOG = LoggerFactory.getLogger(ServerCertificates.class);
 
   /// Renewed certificates are backdated so that a revocation that is timestamped but not yet
   /// committed covers them too.
-  private static final Duration EARLIER = Duration.ofMinutes(10);
+  private static final Duration BACKDATE = Duration.ofMinutes(10);
 
   private final GroupCalls calls;
   private final KeyRing keys;
@@ -39,27 +39,31 @@ public final class ServerCertificates {
 
   /// Adds a renewed certificate to the response if the request contains the current one. A failed
   /// renewal is logged and does not fail the heartbeat.
-  public HeartbeatReply with(
+  public HeartbeatReply withRenewal(
       GroupReplica root, HeartbeatRequest request, PeerIdentity caller, HeartbeatReply reply) {
     if (request.getCertificate().isEmpty() || reply.getRemoved()) {
       return reply;
     }
     try {
-      X509Certificate present = Pem.certificates(request.getCertificate()).get(0);
-      if (!PeerIdentity.of(present).equals(Optional.of(caller))) {
+      X509Certificate current = Pem.certificates(request.getCertificate()).get(0);
+      if (!PeerIdentity.of(current).equals(Optional.of(caller))) {
         throw new GeneralSecurityException("the certificate does not belong to the caller");
       }
       Instant now = Instant.ofEpochMilli(reply.getTimeMillis());
-      if (Optional.ofNullable(PeerCertificate.SHOWN.get())
-          .filter(shown -> CertificateRenewal.old(shown.since(), shown.until(), now))
+      if (Optional.ofNullable(PeerCertificate.CURRENT.get())
+          .filter(
+              presented ->
+                  CertificateRenewal.isInRenewalWindow(
+                      presented.notBefore(), presented.notAfter(), now))
           .isEmpty()) {
-        throw new GeneralSecurityException("renewal is not due yet according to the leader's clock");
+        throw new GeneralSecurityException(
+            "renewal is not due yet according to the leader's clock");
       }
-      X509Certificate next = authority(root).renew(present, now.minus(EARLIER));
+      X509Certificate renewed = loadCa(root).renew(current, now.minus(BACKDATE));
       Audit.record(
           caller.principal(), "RenewCertificate", RemoteAddressInterceptor.address(), "done");
       return reply.toBuilder()
-          .setCertificateChain(Pem.encode("CERTIFICATE", next.getEncoded()))
+          .setCertificateChain(Pem.encode("CERTIFICATE", renewed.getEncoded()))
           .build();
     } catch (GeneralSecurityException e) {
       LOG.atWarn()
@@ -71,11 +75,11 @@ public final class ServerCertificates {
   }
 
   /// Loads the cluster's CA, including its private key.
-  CertificateAuthority authority(GroupReplica root) throws GeneralSecurityException {
+  CertificateAuthority loadCa(GroupReplica root) throws GeneralSecurityException {
     Optional<Secret> key =
-        calls.readApplied(root, view -> view.get(Secret.key(Secret.Kind.AUTHORITY_KEY, 1)));
+        calls.readApplied(root, view -> view.get(Secret.key(Secret.Kind.CA_KEY, 1)));
     Optional<Secret> certificate =
-        calls.readApplied(root, view -> view.get(Secret.key(Secret.Kind.AUTHORITY_CERTIFICATE, 1)));
-    return keys.authority(key.orElseThrow(), certificate.orElseThrow());
+        calls.readApplied(root, view -> view.get(Secret.key(Secret.Kind.CA_CERTIFICATE, 1)));
+    return keys.ca(key.orElseThrow(), certificate.orElseThrow());
   }
 }

@@ -26,63 +26,66 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 
-/// Issues short-lived certificates in exchange for access tokens (ADR 0040). Nothing is written, so
+/// Issues short-lived certificates in exchange for access tokens (ADR 0008). Nothing is written, so
 /// retries are safe, even across a leader change.
 final class TokenExchange {
   /// Long enough for a client to renew the certificate before it expires.
-  private static final Duration MIN_LIFE = Duration.ofSeconds(10);
+  private static final Duration MIN_TTL = Duration.ofSeconds(10);
 
   /// Target number of certificates per token lifetime, so that short-lived tokens are revalidated
   /// sooner.
-  private static final int CERTIFICATES = 4;
+  private static final int CERTIFICATES_PER_TOKEN = 4;
 
   private final GroupCalls calls;
   private final Mutations mutations;
   private final ServerCertificates certificates;
-  private final AdvertisedServers voters;
+  private final AdvertisedServers servers;
 
-  TokenExchange(GroupCalls calls, Mutations mutations, KeyRing keys, AdvertisedServers voters) {
+  TokenExchange(GroupCalls calls, Mutations mutations, KeyRing keys, AdvertisedServers servers) {
     this.calls = calls;
     this.mutations = mutations;
     this.certificates = new ServerCertificates(calls, keys);
-    this.voters = voters;
+    this.servers = servers;
   }
 
   /// A token and its user, read from the same view.
   private record Holder(User user, AccessToken token) {}
 
   /// @param key a public key whose possession the caller has proved
-  JoinReply certificate(GroupReplica root, JoinRequest request, PublicKey key) {
+  JoinReply issueCertificate(GroupReplica root, JoinRequest request, PublicKey key) {
     // Read the clock before the token, so that a concurrent revocation postdates the certificate.
     long now = mutations.nowMillis();
     String hash = HexFormat.of().formatHex(JoinHandlers.sha256(request.getSecret().toByteArray()));
     Holder holder =
         calls
             .read(root, view -> holder(view, request.getUser(), hash))
-            .filter(found -> found.token().alive(now))
+            .filter(found -> found.token().isValidAt(now))
             .orElseThrow(
                 () ->
                     new RpcException(
                         ErrorCode.TOKEN_REFUSED,
-                        "the access token is unknown, revoked or expired; create a new one with: skerry token create access"));
-    Instant at = Revocations.issue(now, holder.user().revokedAtMillis());
-    Instant until = at.plus(life(holder.token(), now));
+                        "the access token is unknown, revoked or expired; create a new one with:"
+                            + " skerry token create access"));
+    Instant issuedAt = Revocations.issueTime(now, holder.user().revokedAtMillis());
+    Instant expiresAt = issuedAt.plus(certificateTtl(holder.token(), now));
     try {
-      CertificateAuthority authority = authority(root);
-      PeerIdentity identity = new PeerIdentity(voters.cluster(), Role.USER, holder.user().name());
-      CertificateAuthority.Pass pass =
-          new CertificateAuthority.Pass(holder.token().id(), holder.token().scope(), until);
-      CertificateAuthority.Issue issue = CertificateAuthority.Issue.passing(at, pass);
-      byte[] certificate = authority.issue(identity, key, List.of(), issue).getEncoded();
+      CertificateAuthority ca = loadCa(root);
+      PeerIdentity identity = new PeerIdentity(servers.cluster(), Role.USER, holder.user().name());
+      CertificateAuthority.TokenGrant tokenClaims =
+          new CertificateAuthority.TokenGrant(
+              holder.token().id(), holder.token().scope(), expiresAt);
+      CertificateAuthority.Issuance issue =
+          CertificateAuthority.Issuance.forToken(issuedAt, tokenClaims);
+      byte[] certificate = ca.issue(identity, key, List.of(), issue).getEncoded();
       return JoinReply.newBuilder()
           .setCertificateChain(Pem.encode("CERTIFICATE", certificate))
-          .setAuthority(Pem.encode("CERTIFICATE", authority.certificate().getEncoded()))
+          .setCaCertificate(Pem.encode("CERTIFICATE", ca.certificate().getEncoded()))
           .setName(identity.name())
-          .setRole(identity.role().word())
-          .addAllMetadataServers(voters.addresses())
-          .addAllJoinServers(voters.joinAddresses())
+          .setRole(identity.role().label())
+          .addAllMetadataServers(servers.addresses())
+          .addAllJoinServers(servers.joinAddresses())
           .setServerTimeMillis(now)
-          .setExpiresAtMillis(until.toEpochMilli())
+          .setExpiresAtMillis(expiresAt.toEpochMilli())
           .setTokenId(holder.token().id())
           .setTokenExpiresAtMillis(holder.token().expiresAtMillis())
           .build();
@@ -98,17 +101,18 @@ final class TokenExchange {
                 view.get(AccessToken.key(user.uid(), hash)).map(token -> new Holder(user, token)));
   }
 
-  private static Duration life(AccessToken token, long now) {
-    Duration part =
-        Duration.ofMillis((token.expiresAtMillis() - token.createdAtMillis()) / CERTIFICATES);
-    Duration wanted = part.compareTo(MIN_LIFE) < 0 ? MIN_LIFE : part;
-    Duration left = Duration.ofMillis(token.expiresAtMillis() - now);
-    return List.of(wanted, left, AccessTokens.MAX_CERTIFICATE_LIFE).stream()
+  private static Duration certificateTtl(AccessToken token, long now) {
+    Duration fraction =
+        Duration.ofMillis(
+            (token.expiresAtMillis() - token.createdAtMillis()) / CERTIFICATES_PER_TOKEN);
+    Duration preferred = fraction.compareTo(MIN_TTL) < 0 ? MIN_TTL : fraction;
+    Duration remaining = Duration.ofMillis(token.expiresAtMillis() - now);
+    return List.of(preferred, remaining, AccessTokens.MAX_CERTIFICATE_TTL).stream()
         .min(Duration::compareTo)
         .orElseThrow();
   }
 
-  CertificateAuthority authority(GroupReplica root) throws GeneralSecurityException {
-    return certificates.authority(root);
+  CertificateAuthority loadCa(GroupReplica root) throws GeneralSecurityException {
+    return certificates.loadCa(root);
   }
 }

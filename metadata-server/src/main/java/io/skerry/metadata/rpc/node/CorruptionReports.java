@@ -27,35 +27,39 @@ final class CorruptionReports {
 
   /// Schedules the replacement of the reported replicas for which a healthy source exists. Blocks
   /// until that is committed.
-  void take(GroupReplica replica, Node node, GroupHeartbeatRequest request) {
-    if (request.getDamagedCount() == 0) {
+  void handle(GroupReplica replica, Node node, GroupHeartbeatRequest request) {
+    if (request.getCorruptCount() == 0) {
       return;
     }
-    if (request.getDamagedCount() > ReplaceCorruptReplicas.MAX_REPLICAS) {
+    if (request.getCorruptCount() > ReplaceCorruptReplicas.MAX_REPLICAS) {
       throw RequestMapper.invalid(
-          "a heartbeat can report at most " + ReplaceCorruptReplicas.MAX_REPLICAS + " corrupt replicas");
+          "a heartbeat can report at most "
+              + ReplaceCorruptReplicas.MAX_REPLICAS
+              + " corrupt replicas");
     }
-    List<ReplaceCorruptReplicas.Copy> named =
-        request.getDamagedList().stream()
+    List<ReplaceCorruptReplicas.Replica> reported =
+        request.getCorruptList().stream()
             .map(
-                copy ->
-                    new ReplaceCorruptReplicas.Copy(
-                        copy.getPg(), RequestMapper.chunk(copy.getChunk())))
+                corrupt ->
+                    new ReplaceCorruptReplicas.Replica(
+                        corrupt.getPg(), RequestMapper.chunk(corrupt.getChunk())))
             .toList();
-    List<ReplaceCorruptReplicas.Copy> news =
+    List<ReplaceCorruptReplicas.Replica> unrecorded =
         calls.readApplied(
             replica,
             view ->
-                named.stream()
-                    .filter(copy -> ReplaceCorruptReplicas.wanted(view, node.id(), copy))
+                reported.stream()
+                    .filter(
+                        corrupt -> ReplaceCorruptReplicas.needsMarking(view, node.id(), corrupt))
                     .toList());
-    if (!news.isEmpty()) {
-      mutations.submitFree(replica, Caller.SERVICE, new ReplaceCorruptReplicas(node.id(), news));
+    if (!unrecorded.isEmpty()) {
+      mutations.submitWithoutSession(
+          replica, Caller.SERVICE, new ReplaceCorruptReplicas(node.id(), unrecorded));
       LOG.atWarn()
           .addKeyValue("group", replica.group())
           .addKeyValue("node", node.name())
-          .addKeyValue("replicas", news.size())
-          .addKeyValue("firstChunk", news.get(0).chunk())
+          .addKeyValue("replicas", unrecorded.size())
+          .addKeyValue("firstChunk", unrecorded.get(0).chunk())
           .log("node reported corrupt replicas");
     }
   }

@@ -4,8 +4,8 @@ import io.skerry.metadata.maintenance.antientropy.AntiEntropy;
 import io.skerry.metadata.maintenance.antientropy.DigestProbe;
 import io.skerry.metadata.maintenance.antientropy.DigestResult;
 import io.skerry.metadata.rpc.RequestMapper;
-import io.skerry.proto.rpc.DigestAnswer;
-import io.skerry.proto.rpc.DigestQuestion;
+import io.skerry.proto.rpc.ChunkDigestReply;
+import io.skerry.proto.rpc.ChunkDigestRequest;
 import io.skerry.proto.rpc.GroupHeartbeatRequest;
 import io.skerry.proto.types.ChunkDigest;
 import io.skerry.proto.types.ChunkId;
@@ -24,51 +24,54 @@ final class DigestMessages {
 
   /// Passes a heartbeat's digests to anti-entropy and returns the next digest requests for the
   /// node.
-  static List<DigestQuestion> exchange(
-      AntiEntropy convergence, int node, GroupHeartbeatRequest request) {
-    long chunks = request.getDigestsList().stream().mapToLong(DigestAnswer::getChunksCount).sum();
+  static List<ChunkDigestRequest> exchange(
+      AntiEntropy antiEntropy, int node, GroupHeartbeatRequest request) {
+    long chunks =
+        request.getDigestsList().stream().mapToLong(ChunkDigestReply::getChunksCount).sum();
     if (request.getDigestsCount() > MAX_RESPONSES
         || chunks > MAX_CHUNKS
         || request.getPlacementGroupsCount() > MAX_PLACEMENT_GROUPS) {
-      convergence.malformed(node, "its digest response exceeds the size limits");
+      antiEntropy.reportMalformed(node, "its digest response exceeds the size limits");
       return List.of();
     }
     List<DigestResult> responses =
-        request.getDigestsList().stream().map(DigestMessages::answer).toList();
-    return convergence.heartbeat(node, request.getPlacementGroupsList(), responses).stream()
-        .map(DigestMessages::message)
+        request.getDigestsList().stream().map(DigestMessages::fromProto).toList();
+    return antiEntropy.heartbeat(node, request.getPlacementGroupsList(), responses).stream()
+        .map(DigestMessages::toProto)
         .toList();
   }
 
-  private static DigestResult answer(DigestAnswer message) {
+  private static DigestResult fromProto(ChunkDigestReply message) {
     Optional<ChunkId> until =
-        message.hasUntil()
-            ? Optional.of(RequestMapper.chunk(message.getUntil()))
+        message.hasTruncatedAt()
+            ? Optional.of(RequestMapper.chunk(message.getTruncatedAt()))
             : Optional.empty();
     return new DigestResult(
-        message.getNumber(),
+        message.getQueryId(),
         new ChunkDigest(message.getCount(), message.getHigh(), message.getLow()),
         message.getChunksList().stream()
             .map(
-                held ->
-                    new DigestResult.Held(
-                        RequestMapper.chunk(held.getChunk()), held.getLength(), held.getChecksum()))
+                stored ->
+                    new DigestResult.StoredChunk(
+                        RequestMapper.chunk(stored.getChunk()),
+                        stored.getLength(),
+                        stored.getChecksum()))
             .toList(),
         until);
   }
 
-  private static DigestQuestion message(DigestProbe question) {
-    DigestQuestion.Builder message =
-        DigestQuestion.newBuilder()
-            .setNumber(question.number())
-            .setPg(question.pg())
-            .setTo(RequestMapper.chunk(question.to()))
-            .setWhole(question.whole())
-            .setList(question.list());
-    if (!question.whole()) {
-      message.setFrom(RequestMapper.chunk(question.from()));
+  private static ChunkDigestRequest toProto(DigestProbe probe) {
+    ChunkDigestRequest.Builder message =
+        ChunkDigestRequest.newBuilder()
+            .setQueryId(probe.id())
+            .setPg(probe.pg())
+            .setTo(RequestMapper.chunk(probe.to()))
+            .setFromStart(probe.whole())
+            .setIncludeChunks(probe.list());
+    if (!probe.whole()) {
+      message.setFrom(RequestMapper.chunk(probe.from()));
     }
-    question.except().forEach(chunk -> message.addExcept(RequestMapper.chunk(chunk)));
+    probe.excluded().forEach(chunk -> message.addExcluded(RequestMapper.chunk(chunk)));
     return message.build();
   }
 }

@@ -12,7 +12,7 @@ import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
-import io.skerry.proto.rpc.DigestQuestion;
+import io.skerry.proto.rpc.ChunkDigestRequest;
 import io.skerry.proto.rpc.GroupHeartbeatReply;
 import io.skerry.proto.rpc.GroupHeartbeatRequest;
 import io.skerry.proto.types.ChunkReceipt;
@@ -30,67 +30,69 @@ final class GroupHeartbeats {
   private static final int MAX_REPORTS = 4_096;
 
   /// Heartbeat interval while anti-entropy is narrowing down a difference.
-  private static final int NEXT_MILLIS_BUSY = 100;
+  private static final int BUSY_INTERVAL_MILLIS = 100;
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
-  private final CapabilityIssuer grants;
-  private final MembershipHandlers.Leader leader;
-  private final CorruptionReports damage;
-  private final NodeTaskMessages instructions;
-  private final ProgressTokens marks;
+  private final CapabilityIssuer capabilities;
+  private final MembershipHandlers.LeaderContext leader;
+  private final CorruptionReports corruptionReports;
+  private final NodeTaskMessages tasks;
+  private final ProgressTokens progressTokens;
 
   GroupHeartbeats(
-      RequestResolver access,
+      RequestResolver resolver,
       GroupCalls calls,
       Mutations mutations,
       KeyRing keys,
-      CapabilityIssuer grants,
-      MembershipHandlers.Leader leader) {
-    this.access = access;
+      CapabilityIssuer capabilities,
+      MembershipHandlers.LeaderContext leader) {
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
-    this.grants = grants;
+    this.capabilities = capabilities;
     this.leader = leader;
-    this.damage = new CorruptionReports(calls, mutations);
-    this.instructions =
-        new NodeTaskMessages(access, mutations, grants, leader.cluster(), leader.convergences());
-    this.marks = new ProgressTokens(access, calls, keys, leader.setBack());
+    this.corruptionReports = new CorruptionReports(calls, mutations);
+    this.tasks =
+        new NodeTaskMessages(
+            resolver, mutations, capabilities, leader.cluster(), leader.antiEntropy());
+    this.progressTokens = new ProgressTokens(resolver, calls, keys, leader.onRollback());
   }
 
-  GroupHeartbeatReply answer(GroupHeartbeatRequest request) {
-    GroupReplica replica = access.leader(request.getGroup());
-    access.refuseGone();
+  GroupHeartbeatReply handle(GroupHeartbeatRequest request) {
+    GroupReplica replica = resolver.leader(request.getGroup());
+    resolver.requireNotRevoked();
     Node node = checkNode(request, RequestResolver.identity());
-    ByteString mark = marks.exchange(replica, request.getMark());
-    confirm(replica, node, request);
-    damage.take(replica, node, request);
-    List<DigestQuestion> questions =
+    ByteString progressToken = progressTokens.exchange(replica, request.getProgressToken());
+    confirmTasks(replica, node, request);
+    corruptionReports.handle(replica, node, request);
+    List<ChunkDigestRequest> digestRequests =
         leader
-            .convergences()
+            .antiEntropy()
             .group(replica.group())
             .map(it -> DigestMessages.exchange(it, node.id(), request))
             .orElse(List.of());
     GroupHeartbeatReply reply =
-        calls.readApplied(replica, view -> instructions.of(view, replica, node));
-    return with(questions, reply).setMark(mark).build();
+        calls.readApplied(replica, view -> tasks.buildReply(view, replica, node));
+    return withDigestRequests(digestRequests, reply).setProgressToken(progressToken).build();
   }
 
-  private static GroupHeartbeatReply.Builder with(
-      List<DigestQuestion> questions, GroupHeartbeatReply reply) {
-    boolean searching = !questions.stream().allMatch(DigestQuestion::getWhole);
+  private static GroupHeartbeatReply.Builder withDigestRequests(
+      List<ChunkDigestRequest> digestRequests, GroupHeartbeatReply reply) {
+    boolean searching = !digestRequests.stream().allMatch(ChunkDigestRequest::getFromStart);
     return reply.toBuilder()
-        .addAllQuestions(questions)
-        .setNextMillis(searching ? NEXT_MILLIS_BUSY : reply.getNextMillis());
+        .addAllDigestQueries(digestRequests)
+        .setNextHeartbeatMillis(searching ? BUSY_INTERVAL_MILLIS : reply.getNextHeartbeatMillis());
   }
 
   private Node checkNode(GroupHeartbeatRequest request, PeerIdentity identity) {
     if (request.getIncarnation() != leader.incarnation()) {
       throw new RpcException(
-          ErrorCode.WRONG_CLUSTER, "incarnation mismatch: the cluster is at incarnation " + leader.incarnation());
+          ErrorCode.WRONG_CLUSTER,
+          "incarnation mismatch: the cluster is at incarnation " + leader.incarnation());
     }
-    return access
+    return resolver
         .find(rows -> rows.node(request.getNode()))
         .filter(node -> node.role() == Role.STORAGE && identity.role() == Role.STORAGE)
         .filter(node -> node.name().equals(identity.name()))
@@ -101,7 +103,7 @@ final class GroupHeartbeats {
                     identity.principal() + " is not node " + request.getNode()));
   }
 
-  private void confirm(GroupReplica replica, Node node, GroupHeartbeatRequest request) {
+  private void confirmTasks(GroupReplica replica, Node node, GroupHeartbeatRequest request) {
     int reports = request.getDeletedCount() + request.getFetchedCount();
     if (reports > MAX_REPORTS || request.getFailedCount() > MAX_REPORTS) {
       throw RequestMapper.invalid("a heartbeat can report at most " + MAX_REPORTS + " tasks");
@@ -115,10 +117,10 @@ final class GroupHeartbeats {
     }
     if (reports > 0) {
       List<ChunkReceipt> fetched =
-          grants.verified(request.getFetchedList(), access.rows()).stream()
+          capabilities.verifyReceipts(request.getFetchedList(), resolver.snapshot()).stream()
               .filter(receipt -> receipt.node() == node.id())
               .toList();
-      mutations.submitFree(
+      mutations.submitWithoutSession(
           replica,
           Caller.SERVICE,
           new ConfirmTasks(

@@ -6,11 +6,11 @@ import io.skerry.daemon.heartbeat.HeartbeatSource;
 import io.skerry.daemon.heartbeat.NodeProfile;
 import io.skerry.daemon.tls.CertificateRenewal;
 import io.skerry.metadata.membership.PeerHeartbeatSender;
-import io.skerry.metadata.membership.PeerHeartbeatSender.Answer.Elsewhere;
-import io.skerry.metadata.membership.PeerHeartbeatSender.Answer.Heard;
-import io.skerry.metadata.membership.PeerHeartbeatSender.Answer.Refused;
-import io.skerry.metadata.membership.PeerHeartbeatSender.Answer.Removed;
-import io.skerry.metadata.membership.PeerHeartbeatSender.Answer.ShowKey;
+import io.skerry.metadata.membership.PeerHeartbeatSender.Response.Accepted;
+import io.skerry.metadata.membership.PeerHeartbeatSender.Response.KeyChallenge;
+import io.skerry.metadata.membership.PeerHeartbeatSender.Response.NotLeader;
+import io.skerry.metadata.membership.PeerHeartbeatSender.Response.Rejected;
+import io.skerry.metadata.membership.PeerHeartbeatSender.Response.Removed;
 import io.skerry.proto.rpc.ErrorDetail;
 import io.skerry.proto.rpc.HeartbeatReply;
 import io.skerry.proto.rpc.HeartbeatRequest;
@@ -26,17 +26,17 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /// Sends a metadata server's heartbeats to the root group's leader over the Raft connections.
-public final class LeaderHeartbeat implements PeerHeartbeatSender.Line {
+public final class LeaderHeartbeat implements PeerHeartbeatSender.Transport {
   private static final long TIMEOUT_MILLIS = 2_000;
 
-  private final Self self;
+  private final LocalServer self;
   private final Function<String, Channel> channels;
   private final HeartbeatSource source;
 
   /// The identity and addresses of this server.
   ///
   /// @param learner whether it asks to join as a non-voting member
-  public record Self(
+  public record LocalServer(
       String cluster,
       String node,
       String site,
@@ -47,7 +47,7 @@ public final class LeaderHeartbeat implements PeerHeartbeatSender.Line {
 
   /// @param channels returns the channel for an address
   public LeaderHeartbeat(
-      Self self,
+      LocalServer self,
       Function<String, Channel> channels,
       CertificateRenewal certificate,
       InstantSource clock) {
@@ -60,7 +60,7 @@ public final class LeaderHeartbeat implements PeerHeartbeatSender.Line {
   }
 
   @Override
-  public PeerHeartbeatSender.Answer report(
+  public PeerHeartbeatSender.Response report(
       String leaderAddress, PeerHeartbeatSender.Report report) {
     try {
       HeartbeatReply reply =
@@ -70,28 +70,28 @@ public final class LeaderHeartbeat implements PeerHeartbeatSender.Line {
       Optional<String> incompatible =
           FormatLevel.incompatibility(reply.getFormatLevel(), FormatLevel.supported());
       if (incompatible.isPresent()) {
-        return new Refused(incompatible.get());
+        return new Rejected(incompatible.get());
       }
       source.renewCertificate(reply);
-      return reply.getRemoved() ? new Removed() : answer(reply);
+      return reply.getRemoved() ? new Removed() : fromProto(reply);
     } catch (StatusRuntimeException e) {
       Optional<ErrorDetail> detail = ErrorTrailer.detail(e);
       ErrorCode code =
           detail.map(it -> ErrorCode.ofNumber(it.getCode())).orElse(ErrorCode.UNAVAILABLE);
       if (code == ErrorCode.NOT_LEADER) {
-        return new Elsewhere(detail.map(ErrorDetail::getLeaderAddress).orElse(""));
+        return new NotLeader(detail.map(ErrorDetail::getLeaderAddress).orElse(""));
       }
       if (code.retryable() || code == ErrorCode.UNAVAILABLE || code == ErrorCode.INTERNAL) {
         throw e;
       }
-      return new Refused(detail.map(ErrorDetail::getMessage).orElse(code.text()));
+      return new Rejected(detail.map(ErrorDetail::getMessage).orElse(code.text()));
     }
   }
 
-  private static PeerHeartbeatSender.Answer answer(HeartbeatReply reply) {
+  private static PeerHeartbeatSender.Response fromProto(HeartbeatReply reply) {
     return reply.getKeyCheck().isEmpty()
-        ? new Heard(reply.getTimeMillis(), Set.copyOf(reply.getUnfitServersList()))
-        : new ShowKey(reply.getKeyCheck().toByteArray());
+        ? new Accepted(reply.getTimeMillis(), Set.copyOf(reply.getIneligibleLeadersList()))
+        : new KeyChallenge(reply.getKeyCheck().toByteArray());
   }
 
   private HeartbeatRequest request(PeerHeartbeatSender.Report report) {
@@ -100,16 +100,16 @@ public final class LeaderHeartbeat implements PeerHeartbeatSender.Line {
         .setJoinAddress(self.joinAddress())
         .setLearner(self.learner())
         .setStopping(report.stopping())
-        .setKeyFits(report.keyFits())
+        .setMasterKeyVerified(report.keyVerified())
         .setStarting(!report.member())
         .setCapacityBytes(report.disk().capacityBytes())
         .setFreeBytes(report.disk().freeBytes())
-        .addAllMasterKeys(report.keys().masters())
-        .setMasterVersion(report.keys().version())
-        .setKeyProblem(report.keys().problem())
-        .setDamage(report.damage())
-        .addAllReached(report.reach().reached())
-        .addAllMissed(report.reach().missed())
+        .addAllMasterKeys(report.keys().keyNames())
+        .setMasterKeyVersion(report.keys().version())
+        .setMasterKeyError(report.keys().problem())
+        .setCorruption(report.corruption())
+        .addAllReachablePeers(report.reachability().reachable())
+        .addAllUnreachablePeers(report.reachability().unreachable())
         .build();
   }
 }

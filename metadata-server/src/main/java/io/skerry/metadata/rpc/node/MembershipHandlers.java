@@ -55,11 +55,11 @@ public final class MembershipHandlers
 
   private static final int MAX_LINE_CHARS = 2_000;
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final Mutations mutations;
   private final KeyRing keys;
-  private final CapabilityIssuer grants;
-  private final Leader leader;
+  private final CapabilityIssuer capabilities;
+  private final LeaderContext leader;
   private final PeerCalls peers;
   private final ServerCertificates certificates;
   private final GroupHeartbeats groups;
@@ -69,30 +69,30 @@ public final class MembershipHandlers
   /// @param antiEntropy anti-entropy of the data groups, each of which has its own leader
   /// @param onRollback called with the evidence if this server's data turns out to have been rolled
   ///   back
-  public record Leader(
+  public record LeaderContext(
       String cluster,
       long incarnation,
-      HeartbeatTracker ledger,
+      HeartbeatTracker heartbeats,
       Peers peers,
       Duration nodeLease,
-      AntiEntropyGroups convergences,
-      Consumer<String> setBack) {}
+      AntiEntropyGroups antiEntropy,
+      Consumer<String> onRollback) {}
 
   public MembershipHandlers(
-      RequestResolver access,
+      RequestResolver resolver,
       GroupCalls calls,
       Mutations mutations,
       KeyRing keys,
-      CapabilityIssuer grants,
-      Leader leader) {
-    this.access = access;
+      CapabilityIssuer capabilities,
+      LeaderContext leader) {
+    this.resolver = resolver;
     this.mutations = mutations;
     this.keys = keys;
-    this.grants = grants;
+    this.capabilities = capabilities;
     this.leader = leader;
-    this.peers = new PeerCalls(access, mutations, leader);
+    this.peers = new PeerCalls(resolver, mutations, leader);
     this.certificates = new ServerCertificates(calls, keys);
-    this.groups = new GroupHeartbeats(access, calls, mutations, keys, grants, leader);
+    this.groups = new GroupHeartbeats(resolver, calls, mutations, keys, capabilities, leader);
   }
 
   @Override
@@ -103,45 +103,47 @@ public final class MembershipHandlers
         () -> {
           PeerIdentity identity = RequestResolver.identity();
           checkIdentity(request, identity);
-          GroupReplica root = access.root();
+          GroupReplica root = resolver.root();
           leader
-              .ledger()
-              .twins()
-              .heard(
-                  identity.principal(), request.getProcess(), RemoteAddressInterceptor.address());
+              .heartbeats()
+              .duplicates()
+              .recordHeartbeat(
+                  identity.principal(),
+                  request.getInstanceId(),
+                  RemoteAddressInterceptor.address());
           Node.Space space = new Node.Space(request.getCapacityBytes(), request.getFreeBytes());
           boolean metadata = identity.role() == Role.METADATA;
           // Never reject an existing metadata server for skew: its clock may be the correct one.
-          boolean refusable =
-              request.getStarting() && (!metadata || peers.newcomer(request.getName()));
+          boolean enforceSkewLimit =
+              request.getStarting() && (!metadata || peers.isJoining(request.getName()));
           HeartbeatTracker.Report report =
               new HeartbeatTracker.Report(
                   space,
-                  skewMillis(request, refusable),
-                  certificateLeft(request),
+                  skewMillis(request, enforceSkewLimit),
+                  certificateTimeLeft(request),
                   new AvailableMasterKeys(
                       request.getMasterKeysList(),
-                      request.getMasterVersion(),
-                      request.getKeyProblem()),
-                  oneLine(request.getDamage()),
-                  oneLine(String.join("; ", request.getLostDisksList())),
+                      request.getMasterKeyVersion(),
+                      request.getMasterKeyError()),
+                  oneLine(request.getCorruption()),
+                  oneLine(String.join("; ", request.getFailedDisksList())),
                   formatLevel(request));
           if (metadata) {
             HeartbeatReply reply = peers.reply(request, report);
-            return peers.newcomer(request.getName())
+            return peers.isJoining(request.getName())
                 ? reply
-                : certificates.with(root, request, identity, reply);
+                : certificates.withRenewal(root, request, identity, reply);
           }
-          if (access.rows().cluster().isEmpty()) {
+          if (resolver.snapshot().cluster().isEmpty()) {
             throw new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping");
           }
-          int node = note(root, request, identity.role(), space);
-          leader.ledger().heard(node, report);
+          int node = recordNode(root, request, identity.role(), space);
+          leader.heartbeats().recordHeartbeat(node, report);
           HeartbeatReply.Builder reply = reply(node, identity.role());
           if (identity.role() == Role.STORAGE) {
             probe(request).ifPresent(reply::setProbe);
           }
-          return certificates.with(root, request, identity, reply.build());
+          return certificates.withRenewal(root, request, identity, reply.build());
         });
   }
 
@@ -158,19 +160,20 @@ public final class MembershipHandlers
                   request.getCluster()));
     }
     if (!request.getName().equals(identity.name())
-        || !request.getRole().equals(identity.role().word())) {
+        || !request.getRole().equals(identity.role().label())) {
       throw new RpcException(
           ErrorCode.ROLE_REFUSED,
           "the certificate identifies %s, but the heartbeat claims to be from %s/%s"
               .formatted(identity.principal(), request.getRole(), request.getName()));
     }
-    access.refuseGone();
+    resolver.requireNotRevoked();
   }
 
   /// Returns the format level that the server supports, rejecting the heartbeat if it is too low.
   private int formatLevel(HeartbeatRequest request) {
     int supported = request.getFormatLevel();
-    Optional<String> reason = FormatLevel.incompatibility(access.rows().formatLevel(), supported);
+    Optional<String> reason =
+        FormatLevel.incompatibility(resolver.snapshot().formatLevel(), supported);
     if (reason.isPresent()) {
       throw new RpcException(ErrorCode.ROLE_REFUSED, reason.get());
     }
@@ -178,23 +181,24 @@ public final class MembershipHandlers
   }
 
   /// Reduces untrusted text to a single line of bounded length.
-  private static String oneLine(String all) {
-    String told = all.length() > MAX_LINE_CHARS ? all.substring(0, MAX_LINE_CHARS) + "..." : all;
-    return told.replaceAll("\\p{Cntrl}", " ");
+  private static String oneLine(String text) {
+    String truncated =
+        text.length() > MAX_LINE_CHARS ? text.substring(0, MAX_LINE_CHARS) + "..." : text;
+    return truncated.replaceAll("\\p{Cntrl}", " ");
   }
 
-  private Optional<Duration> certificateLeft(HeartbeatRequest request) {
-    long ends = request.getCertificateEndsMillis();
-    return ends == 0
+  private Optional<Duration> certificateTimeLeft(HeartbeatRequest request) {
+    long expiresAtMillis = request.getCertificateExpiresAtMillis();
+    return expiresAtMillis == 0
         ? Optional.empty()
-        : Optional.of(Duration.ofMillis(ends - mutations.nowMillis()));
+        : Optional.of(Duration.ofMillis(expiresAtMillis - mutations.nowMillis()));
   }
 
   /// Returns how far the node's clock is ahead of this server's.
-  private long skewMillis(HeartbeatRequest request, boolean refusable) {
+  private long skewMillis(HeartbeatRequest request, boolean enforceSkewLimit) {
     long now = mutations.nowMillis();
     long skewMillis = request.getClockMillis() - now;
-    if (refusable && Math.abs(skewMillis) > MAX_SKEW.toMillis()) {
+    if (enforceSkewLimit && Math.abs(skewMillis) > MAX_SKEW.toMillis()) {
       throw new RpcException(
           ErrorCode.CLOCK_SKEW,
           "the node's clock reads %s, but the metadata leader's reads %s; synchronize the clocks"
@@ -205,29 +209,30 @@ public final class MembershipHandlers
   }
 
   /// Registers the node or commits changes to its state. Returns its ID.
-  private int note(GroupReplica root, HeartbeatRequest request, Role role, Node.Space space) {
-    Optional<Node> known =
-        access.rows().nodes().stream()
+  private int recordNode(GroupReplica root, HeartbeatRequest request, Role role, Node.Space space) {
+    Optional<Node> existing =
+        resolver.snapshot().nodes().stream()
             .filter(node -> node.role() == role && node.name().equals(request.getName()))
             .findFirst();
-    if (known.isEmpty()) {
-      Node.Place place = new Node.Place(request.getSite(), request.getRack());
+    if (existing.isEmpty()) {
+      Node.Location location = new Node.Location(request.getSite(), request.getRack());
       int node =
           submit(
-              root, new RegisterNode(request.getName(), role, place, request.getAddress(), space));
-      leader.ledger().arrived();
+              root,
+              new RegisterNode(request.getName(), role, location, request.getAddress(), space));
+      leader.heartbeats().recordArrival();
       LOG.atInfo().addKeyValue("node", request.getName()).log("node registered");
       return node;
     }
-    Node node = known.get();
-    refuseTwin(node, request);
-    notePlace(root, node, request);
+    Node node = existing.get();
+    rejectDuplicate(node, request);
+    updateLocation(root, node, request);
     boolean up = !request.getStopping();
     if (node.up() != up
         || !node.address().equals(request.getAddress())
-        || node.space().differs(space)) {
+        || node.space().differsSignificantly(space)) {
       if (up && !node.up()) {
-        leader.ledger().arrived();
+        leader.heartbeats().recordArrival();
       }
       LOG.atInfo().addKeyValue("node", node.name()).addKeyValue("up", up).log("node state changed");
       submit(root, new SetNodeState(node.id(), up, request.getAddress(), space));
@@ -237,34 +242,36 @@ public final class MembershipHandlers
 
   /// Rejects a second process with the same node name, which would split one member's chunks over
   /// two disks. A node whose address has changed must wait for its old lease to expire.
-  private void refuseTwin(Node node, HeartbeatRequest request) {
+  private void rejectDuplicate(Node node, HeartbeatRequest request) {
     if (node.up()
         && !node.address().equals(request.getAddress())
-        && leader.ledger().leased(node.id(), leader.nodeLease())) {
+        && leader.heartbeats().hasLease(node.id(), leader.nodeLease())) {
       throw new RpcException(
           ErrorCode.RETRY,
-          "node %s is already running at %s; stop one of the two processes".formatted(node.name(), node.address()));
+          "node %s is already running at %s; stop one of the two processes"
+              .formatted(node.name(), node.address()));
     }
   }
 
   /// Records a changed location. A storage node may change only its rack, because its data may have
   /// a site constraint.
-  private void notePlace(GroupReplica root, Node node, HeartbeatRequest request) {
-    Node.Place place = new Node.Place(request.getSite(), request.getRack());
-    if (!request.getStarting() || place.equals(node.place())) {
+  private void updateLocation(GroupReplica root, Node node, HeartbeatRequest request) {
+    Node.Location location = new Node.Location(request.getSite(), request.getRack());
+    if (!request.getStarting() || location.equals(node.location())) {
       return;
     }
-    if (node.role() == Role.STORAGE && !place.site().equals(node.place().site())) {
+    if (node.role() == Role.STORAGE && !location.site().equals(node.location().site())) {
       throw new RpcException(
           ErrorCode.ROLE_REFUSED,
           "node %s is at site %s; to move it, drain it and join under another name"
-              .formatted(node.name(), node.place().site()));
+              .formatted(node.name(), node.location().site()));
     }
-    submit(root, new RegisterNode(node.name(), node.role(), place, node.address(), node.space()));
+    submit(
+        root, new RegisterNode(node.name(), node.role(), location, node.address(), node.space()));
   }
 
   private int submit(GroupReplica root, Command command) {
-    return Math.toIntExact(mutations.submitFree(root, Caller.SERVICE, command).id());
+    return Math.toIntExact(mutations.submitWithoutSession(root, Caller.SERVICE, command).id());
   }
 
   private HeartbeatReply.Builder reply(int node, Role role) {
@@ -274,40 +281,40 @@ public final class MembershipHandlers
             .setIncarnation(leader.incarnation())
             .setTimeMillis(mutations.nowMillis())
             .setLeaseMillis((int) leader.nodeLease().toMillis())
-            .setFormatLevel(access.rows().formatLevel())
-            .setCapabilityMillis(grants.validityMillis())
+            .setFormatLevel(resolver.snapshot().formatLevel())
+            .setCapabilityTtlMillis(capabilities.ttlMillis())
             .setServers(AdvertisedServers.serverList(leader.peers()));
     if (role != Role.METADATA) {
-      access.groups().data().forEach(replica -> reply.addGroups(replica.group()));
+      resolver.groups().data().forEach(replica -> reply.addGroups(replica.group()));
     }
     if (role == Role.STORAGE) {
-      for (Secret secret : access.rows().macSecrets()) {
+      for (Secret secret : resolver.snapshot().macSecrets()) {
         reply.addMacKeys(
             MacKey.newBuilder()
                 .setVersion(secret.version())
                 .setCapabilityKey(ByteString.copyFrom(keys.capabilityKey(secret, node)))
                 .setReceiptKey(ByteString.copyFrom(keys.receiptKey(secret, node))));
       }
-      access.rows().revoked().stream()
-          .filter(user -> recent(user.revokedAtMillis()))
+      resolver.snapshot().revokedUsers().stream()
+          .filter(user -> isRecentRevocation(user.revokedAtMillis()))
           .forEach(
               user ->
-                  reply.addRevoked(
+                  reply.addRevocations(
                       Revocation.newBuilder()
                           .setName(user.name())
                           .setAtMillis(user.revokedAtMillis())));
-      access.rows().nodes().stream()
-          .filter(other -> recent(other.revokedAtMillis()))
+      resolver.snapshot().nodes().stream()
+          .filter(other -> isRecentRevocation(other.revokedAtMillis()))
           .forEach(
               other ->
-                  reply.addRevoked(
+                  reply.addRevocations(
                       Revocation.newBuilder()
                           .setName(other.principal())
                           .setAtMillis(other.revokedAtMillis())));
-      access.rows().revokedTokens().stream()
-          .filter(token -> recent(token.atMillis()))
+      resolver.snapshot().revokedTokens().stream()
+          .filter(token -> isRecentRevocation(token.atMillis()))
           .forEach(token -> reply.addRevokedTokens(token.id()));
-      reply.setScrubPaused(access.paused(Job.SCRUB));
+      reply.setScrubPaused(resolver.isPaused(Job.SCRUB));
     }
     return reply;
   }
@@ -315,13 +322,15 @@ public final class MembershipHandlers
   /// Records the result of a storage node's last connectivity probe and returns the next peer to
   /// probe.
   private Optional<NodeAddress> probe(HeartbeatRequest request) {
-    NodeProbes probes = leader.ledger().probes();
-    if (request.hasProbed()) {
-      probes.told(
-          request.getName(), request.getProbed().getNode(), request.getProbed().getReached());
+    NodeProbes probes = leader.heartbeats().probes();
+    if (request.hasProbeResult()) {
+      probes.recordResult(
+          request.getName(),
+          request.getProbeResult().getNode(),
+          request.getProbeResult().getReachable());
     }
     return probes
-        .next(request.getName(), access.rows().nodes())
+        .next(request.getName(), resolver.snapshot().nodes())
         .map(
             it ->
                 NodeAddress.newBuilder()
@@ -333,14 +342,14 @@ public final class MembershipHandlers
 
   /// Returns whether a capability issued before the revocation may still be valid. None is issued
   /// afterwards.
-  private boolean recent(long revokedAtMillis) {
+  private boolean isRecentRevocation(long revokedAtMillis) {
     long age = mutations.nowMillis() - revokedAtMillis;
-    return age < 2L * grants.validityMillis() + MAX_SKEW.toMillis();
+    return age < 2L * capabilities.ttlMillis() + MAX_SKEW.toMillis();
   }
 
   @Override
   public void groupHeartbeat(
       GroupHeartbeatRequest request, StreamObserver<GroupHeartbeatReply> observer) {
-    Responses.send(observer, "GroupHeartbeat", () -> groups.answer(request));
+    Responses.send(observer, "GroupHeartbeat", () -> groups.handle(request));
   }
 }

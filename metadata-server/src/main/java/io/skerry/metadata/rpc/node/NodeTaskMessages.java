@@ -17,9 +17,9 @@ import io.skerry.metadata.rpc.auth.Mutations;
 import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.proto.rpc.ChunkRef;
 import io.skerry.proto.rpc.FetchTask;
-import io.skerry.proto.rpc.FragmentSource;
 import io.skerry.proto.rpc.GroupHeartbeatReply;
-import io.skerry.proto.rpc.Rebuild;
+import io.skerry.proto.rpc.ShardRebuildInfo;
+import io.skerry.proto.rpc.ShardSourceInfo;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.Role;
@@ -32,42 +32,45 @@ import java.util.concurrent.ConcurrentHashMap;
 /// Builds the tasks that a data group's leader sends to storage nodes: delete chunks, fetch
 /// replicas and rebuild shards.
 final class NodeTaskMessages {
-  private static final int NEXT_MILLIS = 1_000;
-  private static final int NEXT_MILLIS_BUSY = 100;
+  private static final int INTERVAL_MILLIS = 1_000;
+  private static final int BUSY_INTERVAL_MILLIS = 100;
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final Mutations mutations;
-  private final CapabilityIssuer grants;
+  private final CapabilityIssuer capabilities;
   private final String cluster;
-  private final AntiEntropyGroups convergences;
+  private final AntiEntropyGroups antiEntropy;
   private final Map<Integer, NodeTasks> tasks = new ConcurrentHashMap<>();
 
   /// @param cluster the cluster name in the nodes' certificates
   NodeTaskMessages(
-      RequestResolver access,
+      RequestResolver resolver,
       Mutations mutations,
-      CapabilityIssuer grants,
+      CapabilityIssuer capabilities,
       String cluster,
-      AntiEntropyGroups convergences) {
-    this.access = access;
+      AntiEntropyGroups antiEntropy) {
+    this.resolver = resolver;
     this.mutations = mutations;
-    this.grants = grants;
+    this.capabilities = capabilities;
     this.cluster = cluster;
-    this.convergences = convergences;
+    this.antiEntropy = antiEntropy;
   }
 
   /// Returns a heartbeat response with the node's pending tasks.
-  GroupHeartbeatReply of(View view, GroupReplica replica, Node node) {
-    NodeTasks own = tasks.computeIfAbsent(replica.group(), group -> new NodeTasks());
-    RootGroupSnapshot rows = access.rows();
+  GroupHeartbeatReply buildReply(View view, GroupReplica replica, Node node) {
+    NodeTasks groupTasks = tasks.computeIfAbsent(replica.group(), group -> new NodeTasks());
+    RootGroupSnapshot rows = resolver.snapshot();
     List<Garbage> deletes =
-        access.paused(Job.RECLAIM) ? List.of() : deletes(own, view, replica, node.id());
+        resolver.isPaused(Job.GC) ? List.of() : deletes(groupTasks, view, replica, node.id());
     List<NodeTasks.Fetch> fetches =
-        access.paused(Job.REPAIR) ? List.of() : own.fetches(view, node.id());
+        resolver.isPaused(Job.REPAIR) ? List.of() : groupTasks.fetches(view, node.id());
     GroupHeartbeatReply.Builder reply =
         GroupHeartbeatReply.newBuilder()
             .setIndex(view.index())
-            .setNextMillis(NodeTasks.busy(node, deletes, fetches) ? NEXT_MILLIS_BUSY : NEXT_MILLIS);
+            .setNextHeartbeatMillis(
+                NodeTasks.hasMoreWork(node, deletes, fetches)
+                    ? BUSY_INTERVAL_MILLIS
+                    : INTERVAL_MILLIS);
     for (Garbage garbage : deletes) {
       reply.addDelete(
           ChunkRef.newBuilder().setChunk(RequestMapper.chunk(garbage.chunk())).setPg(garbage.pg()));
@@ -76,26 +79,25 @@ final class NodeTaskMessages {
     return reply.build();
   }
 
-  private List<Garbage> deletes(NodeTasks own, View view, GroupReplica replica, int node) {
+  private List<Garbage> deletes(NodeTasks groupTasks, View view, GroupReplica replica, int node) {
     long now = mutations.nowMillis();
-    return convergences.group(replica.group()).filter(AntiEntropy::behind).isPresent()
-        ? own.deletesOfDeadChunks(view, node, now, replica.holds()::kept)
-        : own.deletes(view, node, now, replica.holds()::kept);
+    return antiEntropy.group(replica.group()).filter(AntiEntropy::isBehind).isPresent()
+        ? groupTasks.deletesOfDeadChunks(view, node, now, replica.openFiles()::isChunkLeased)
+        : groupTasks.deletes(view, node, now, replica.openFiles()::isChunkLeased);
   }
 
   private FetchTask task(NodeTasks.Fetch fetch, Node node, RootGroupSnapshot rows) {
     String principal = new PeerIdentity(cluster, Role.STORAGE, node.name()).principal();
     List<PlacementGroup> groups = new ArrayList<>(List.of(fetch.placementGroup()));
-    CapabilityIssuer.Right right =
-        new CapabilityIssuer.Right(
+    CapabilityIssuer.ChunkAccess readAccess =
+        new CapabilityIssuer.ChunkAccess(
             fetch.chunk().id(), ChunkOperation.READ, principal, fetch.sources());
     FetchTask.Builder task = FetchTask.newBuilder();
     if (fetch.rebuild().isPresent()) {
       NodeTasks.Rebuild rebuild = fetch.rebuild().get();
       task.setRebuild(
-          rebuild(rebuild, principal, rows)
-              .setFragment(rebuild.coded().number(fetch.chunk().id())));
-      rebuild.shards().forEach(other -> groups.add(other.placementGroup()));
+          rebuild(rebuild, principal, rows).setShard(rebuild.coded().indexOf(fetch.chunk().id())));
+      rebuild.shards().forEach(source -> groups.add(source.placementGroup()));
     }
     return task.setChunk(RequestMapper.chunk(fetch.chunk().id()))
         .setPg(fetch.placementGroup().id())
@@ -103,27 +105,29 @@ final class NodeTaskMessages {
         .setLength(fetch.chunk().length())
         .setChecksum(fetch.chunk().checksum())
         .setReplace(fetch.replace())
-        .setSource(grants.grant(right, fetch.placementGroup(), rows))
+        .setSource(capabilities.grant(readAccess, fetch.placementGroup(), rows))
         .addAllNodes(CapabilityIssuer.nodes(groups, rows))
         .build();
   }
 
   /// Describes the source shards from which the node rebuilds a missing shard.
-  private Rebuild.Builder rebuild(
-      NodeTasks.Rebuild from, String principal, RootGroupSnapshot rows) {
-    Chunk.Coded coded = from.coded();
-    Rebuild.Builder rebuild =
-        Rebuild.newBuilder().setData(coded.coding().data()).setParity(coded.coding().parity());
-    for (NodeTasks.Fragment other : from.shards()) {
-      ChunkId id = other.chunk().id();
-      CapabilityIssuer.Right right =
-          new CapabilityIssuer.Right(id, ChunkOperation.READ, principal, other.holders());
+  private ShardRebuildInfo.Builder rebuild(
+      NodeTasks.Rebuild plan, String principal, RootGroupSnapshot rows) {
+    Chunk.ShardSet coded = plan.coded();
+    ShardRebuildInfo.Builder rebuild =
+        ShardRebuildInfo.newBuilder()
+            .setDataShards(coded.scheme().data())
+            .setParityShards(coded.scheme().parity());
+    for (NodeTasks.Shard source : plan.shards()) {
+      ChunkId id = source.chunk().id();
+      CapabilityIssuer.ChunkAccess readAccess =
+          new CapabilityIssuer.ChunkAccess(id, ChunkOperation.READ, principal, source.holders());
       rebuild.addSources(
-          FragmentSource.newBuilder()
-              .setFragment(coded.number(id))
-              .setLength(other.chunk().length())
-              .setChecksum(other.chunk().checksum())
-              .setGrant(grants.grant(right, other.placementGroup(), rows)));
+          ShardSourceInfo.newBuilder()
+              .setShard(coded.indexOf(id))
+              .setLength(source.chunk().length())
+              .setChecksum(source.chunk().checksum())
+              .setGrant(capabilities.grant(readAccess, source.placementGroup(), rows)));
     }
     return rebuild;
   }

@@ -26,37 +26,39 @@ import org.slf4j.LoggerFactory;
 final class PeerCalls {
   private static final Logger LOG = LoggerFactory.getLogger(PeerCalls.class);
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final Mutations mutations;
-  private final MembershipHandlers.Leader leader;
+  private final MembershipHandlers.LeaderContext leader;
 
-  PeerCalls(RequestResolver access, Mutations mutations, MembershipHandlers.Leader leader) {
-    this.access = access;
+  PeerCalls(
+      RequestResolver resolver, Mutations mutations, MembershipHandlers.LeaderContext leader) {
+    this.resolver = resolver;
     this.mutations = mutations;
     this.leader = leader;
   }
 
   /// Returns whether the cluster is bootstrapped and has no metadata server with this name.
-  boolean newcomer(String name) {
-    return !access.rows().peersEver().isEmpty() && access.rows().peer(name).isEmpty();
+  boolean isJoining(String name) {
+    return !resolver.snapshot().peersIncludingRemoved().isEmpty()
+        && resolver.snapshot().peer(name).isEmpty();
   }
 
   HeartbeatReply reply(HeartbeatRequest request, HeartbeatTracker.Report report) {
-    Optional<Peer> known = access.rows().peer(request.getName());
+    Optional<Peer> existing = resolver.snapshot().peer(request.getName());
     HeartbeatReply.Builder reply =
         HeartbeatReply.newBuilder()
-            .setFormatLevel(access.rows().formatLevel())
+            .setFormatLevel(resolver.snapshot().formatLevel())
             .setIncarnation(leader.incarnation())
             .setTimeMillis(mutations.nowMillis());
-    if (known.isPresent() && !known.get().present()) {
+    if (existing.isPresent() && !existing.get().isMember()) {
       return reply.setRemoved(true).build();
     }
     if (request.getStopping()) {
-      leader.ledger().voterStopped(request.getName());
+      leader.heartbeats().recordPeerShutdown(request.getName());
       return reply.build();
     }
-    if (newcomer(request.getName())) {
-      if (!request.getKeyFits()) {
+    if (isJoining(request.getName())) {
+      if (!request.getMasterKeyVerified()) {
         return reply.setKeyCheck(keyCheck()).build();
       }
       register(request);
@@ -64,27 +66,28 @@ final class PeerCalls {
           .addKeyValue("node", request.getName())
           .addKeyValue("address", request.getAddress())
           .log("metadata server registered");
-    } else if (known
-        .filter(peer -> !told(request).equals(peer.in(Peer.State.SERVING)))
+    } else if (existing
+        .filter(peer -> !reportedPeer(request).equals(peer.withState(Peer.State.SERVING)))
         .isPresent()) {
       register(request);
     }
-    PeerReachability reach =
+    PeerReachability reachability =
         new PeerReachability(
-            Set.copyOf(request.getReachedList()), Set.copyOf(request.getMissedList()));
-    if (!leader.ledger().voterReported(request.getName(), report, reach)) {
+            Set.copyOf(request.getReachablePeersList()),
+            Set.copyOf(request.getUnreachablePeersList()));
+    if (!leader.heartbeats().recordPeerHeartbeat(request.getName(), report, reachability)) {
       throw new RpcException(ErrorCode.RETRY, "the cluster is still bootstrapping");
     }
     return reply
-        .addAllUnfitServers(LeaderEligibility.unfit(leader.ledger()))
+        .addAllIneligibleLeaders(LeaderEligibility.ineligible(leader.heartbeats()))
         .setServers(AdvertisedServers.serverList(leader.peers()))
         .build();
   }
 
-  private static Peer told(HeartbeatRequest request) {
+  private static Peer reportedPeer(HeartbeatRequest request) {
     return new Peer(
         request.getName(),
-        new Node.Place(request.getSite(), request.getRack()),
+        new Node.Location(request.getSite(), request.getRack()),
         request.getAddress(),
         request.getJoinAddress(),
         Peer.State.SERVING);
@@ -93,15 +96,19 @@ final class PeerCalls {
   /// Returns a wrapped secret for the joining server to test its master key on. The Raft log would
   /// give it the same bytes anyway.
   private ByteString keyCheck() {
-    return ByteString.copyFrom(KeyRing.newest(access.rows().macSecrets()).wrapped());
+    return ByteString.copyFrom(KeyRing.newest(resolver.snapshot().macSecrets()).wrapped());
   }
 
   private void register(HeartbeatRequest request) {
-    Peer peer = told(request);
-    mutations.submitFree(
-        access.root(),
+    Peer peer = reportedPeer(request);
+    mutations.submitWithoutSession(
+        resolver.root(),
         Caller.SERVICE,
         new RegisterPeer(
-            peer.name(), peer.place(), peer.address(), peer.joinAddress(), request.getLearner()));
+            peer.name(),
+            peer.location(),
+            peer.address(),
+            peer.joinAddress(),
+            request.getLearner()));
   }
 }

@@ -14,63 +14,67 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /// Detects a metadata group that was restarted from old disk images by storing its progress on
-/// storage nodes (ADR 0133). A progress token is a Raft index and its MAC. Nodes cannot forge
+/// storage nodes (ADR 0027). A progress token is a Raft index and its MAC. Nodes cannot forge
 /// tokens, and a restore invalidates them by changing the secret.
 final class ProgressTokens {
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final KeyRing keys;
-  private final Consumer<String> setBack;
-  private final AtomicBoolean noticed = new AtomicBoolean();
+  private final Consumer<String> onRollback;
+  private final AtomicBoolean rollbackDetected = new AtomicBoolean();
 
   /// @param onRollback stops this server permanently with the given reason
-  ProgressTokens(RequestResolver access, GroupCalls calls, KeyRing keys, Consumer<String> setBack) {
-    this.access = access;
+  ProgressTokens(
+      RequestResolver resolver, GroupCalls calls, KeyRing keys, Consumer<String> onRollback) {
+    this.resolver = resolver;
     this.calls = calls;
     this.keys = keys;
-    this.setBack = setBack;
+    this.onRollback = onRollback;
   }
 
   /// Checks a node's token and returns a new one, or an empty one while this server has no leader
   /// lease. Both steps use linearizable reads, so the index never decreases in a healthy group.
   ///
   /// @throws RpcException if a rollback has been detected
-  ByteString exchange(GroupReplica replica, ByteString shown) {
-    if (access.rows().macSecrets().isEmpty()) {
+  ByteString exchange(GroupReplica replica, ByteString token) {
+    if (resolver.snapshot().macSecrets().isEmpty()) {
       return ByteString.EMPTY;
     }
-    byte[] key = keys.markKey(access.rows().macSecrets().getFirst(), replica.group());
-    long once = index(key, shown);
-    if (once > replica.appliedIndex()) {
-      long now = calls.confirmedIndex(replica);
-      if (once > now && !noticed.getAndSet(true)) {
-        setBack.accept(
+    byte[] key =
+        keys.progressTokenKey(resolver.snapshot().macSecrets().getFirst(), replica.group());
+    long provenIndex = verifiedIndex(key, token);
+    if (provenIndex > replica.appliedIndex()) {
+      long currentIndex = calls.confirmedIndex(replica);
+      if (provenIndex > currentIndex && !rollbackDetected.getAndSet(true)) {
+        onRollback.accept(
             "group %s is at index %s, but node %s has proof that it had reached index %s"
-                .formatted(replica.group(), now, RequestResolver.identity().name(), once));
+                .formatted(
+                    replica.group(), currentIndex, RequestResolver.identity().name(), provenIndex));
       }
     }
-    if (noticed.get()) {
-      throw new RpcException(ErrorCode.RETRY, "metadata rollback detected; this server is stopping");
+    if (rollbackDetected.get()) {
+      throw new RpcException(
+          ErrorCode.RETRY, "metadata rollback detected; this server is stopping");
     }
     return replica
         .leasedView()
         .map(
             view -> {
               try (view) {
-                return mark(key, view.index());
+                return sign(key, view.index());
               }
             })
         .orElse(ByteString.EMPTY);
   }
 
-  static ByteString mark(byte[] key, long index) {
+  static ByteString sign(byte[] key, long index) {
     byte[] signed = ByteBuffer.allocate(Long.BYTES).putLong(index).array();
     return ByteString.copyFrom(signed).concat(ByteString.copyFrom(Macs.sign(key, signed)));
   }
 
   /// Returns the index in a token, or 0 if its MAC is invalid.
-  static long index(byte[] key, ByteString mark) {
-    long index = mark.size() < Long.BYTES ? 0 : mark.asReadOnlyByteBuffer().getLong();
-    return MessageDigest.isEqual(mark(key, index).toByteArray(), mark.toByteArray()) ? index : 0;
+  static long verifiedIndex(byte[] key, ByteString token) {
+    long index = token.size() < Long.BYTES ? 0 : token.asReadOnlyByteBuffer().getLong();
+    return MessageDigest.isEqual(sign(key, index).toByteArray(), token.toByteArray()) ? index : 0;
   }
 }

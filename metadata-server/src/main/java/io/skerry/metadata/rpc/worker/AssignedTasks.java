@@ -14,21 +14,21 @@ import java.util.Map;
 /// @param <T> identifies the data that a task may replace
 final class AssignedTasks<T> {
   /// A worker runs one task at a time, but several processes may share its name.
-  private static final int REMEMBERED = 16;
+  private static final int MAX_TASKS_PER_WORKER = 16;
 
   private final Map<String, Deque<T>> byWorker = new HashMap<>();
 
-  synchronized void give(Caller worker, T task) {
+  synchronized void assign(Caller worker, T task) {
     Deque<T> tasks = byWorker.computeIfAbsent(worker.principal(), any -> new ArrayDeque<>());
     tasks.addFirst(task);
-    if (tasks.size() > REMEMBERED) {
+    if (tasks.size() > MAX_TASKS_PER_WORKER) {
       tasks.removeLast();
     }
   }
 
   /// @throws RpcException `STALE` if the task was not assigned, which is normal after a leader
   ///   change
-  synchronized void require(Caller worker, T task) {
+  synchronized void requireAssigned(Caller worker, T task) {
     Deque<T> tasks = byWorker.get(worker.principal());
     if (tasks == null || !tasks.contains(task)) {
       throw new RpcException(ErrorCode.STALE, "this server did not assign the task to this worker");

@@ -19,11 +19,11 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rpc.fs.Replies;
 import io.skerry.metadata.rules.chunk.AllocationRequest;
 import io.skerry.metadata.rules.permission.Caller;
-import io.skerry.proto.rpc.CodeChunkRequest;
-import io.skerry.proto.rpc.CodeTask;
+import io.skerry.proto.rpc.ClaimTaskReply;
+import io.skerry.proto.rpc.ClaimTaskRequest;
+import io.skerry.proto.rpc.CommitShardsRequest;
+import io.skerry.proto.rpc.EncodeTask;
 import io.skerry.proto.rpc.MutationReply;
-import io.skerry.proto.rpc.TakeTaskReply;
-import io.skerry.proto.rpc.TakeTaskRequest;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ChunkOperation;
 import io.skerry.proto.types.ErrorCode;
@@ -34,72 +34,75 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Assigns erasure coding tasks to workers and commits their results (ADR 0057).
+/// Assigns erasure coding tasks to workers and commits their results (ADR 0019).
 final class ErasureCodingTasks {
   /// How long replicas are retained after encoding, for readers that opened the file just before.
   /// Capped at the namespace's minimum chunk age for erasure coding.
-  private static final Duration REPLICAS_STAY = Duration.ofMinutes(10);
+  private static final Duration REPLICA_RETENTION = Duration.ofMinutes(10);
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
-  private final CapabilityIssuer grants;
+  private final CapabilityIssuer capabilities;
   private final Replies replies;
   private final SecureRandom random = new SecureRandom();
-  private final AssignedTasks<ChunkId> given = new AssignedTasks<>();
-  private final Map<Integer, ErasureCodingScheduler> desks = new ConcurrentHashMap<>();
+  private final AssignedTasks<ChunkId> assigned = new AssignedTasks<>();
+  private final Map<Integer, ErasureCodingScheduler> schedulers = new ConcurrentHashMap<>();
 
   ErasureCodingTasks(
-      RequestResolver access,
+      RequestResolver resolver,
       GroupCalls calls,
       Mutations mutations,
-      CapabilityIssuer grants,
+      CapabilityIssuer capabilities,
       Replies replies) {
-    this.access = access;
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
-    this.grants = grants;
+    this.capabilities = capabilities;
     this.replies = replies;
   }
 
-  private ErasureCodingScheduler desk(GroupReplica replica) {
-    return desks.computeIfAbsent(replica.group(), group -> new ErasureCodingScheduler());
+  private ErasureCodingScheduler scheduler(GroupReplica replica) {
+    return schedulers.computeIfAbsent(replica.group(), group -> new ErasureCodingScheduler());
   }
 
   /// Returns whether a chunk is due for encoding. Also drops replicas that backups no longer need.
-  boolean waiting(GroupReplica replica) {
-    if (access.paused(Job.CODING)) {
+  boolean hasPending(GroupReplica replica) {
+    if (resolver.isPaused(Job.ERASURE_CODING)) {
       return false;
     }
     long now = mutations.nowMillis();
-    boolean waiting = calls.readApplied(replica, view -> desk(replica).waiting(view, now));
-    List<ChunkId> droppable = desk(replica).droppable();
+    boolean pending = calls.readApplied(replica, view -> scheduler(replica).hasWork(view, now));
+    List<ChunkId> droppable = scheduler(replica).drainDroppable();
     if (!droppable.isEmpty()) {
-      mutations.submitFree(
-          replica, Caller.SERVICE, new DropReplicas(now + replica.holds().lifeMillis(), droppable));
+      mutations.submitWithoutSession(
+          replica,
+          Caller.SERVICE,
+          new DropReplicas(now + replica.openFiles().ttlMillis(), droppable));
     }
-    return waiting;
+    return pending;
   }
 
   /// Assigns the next due chunk and allocates its shards.
-  Optional<TakeTaskReply> take(GroupReplica replica, Caller caller, TakeTaskRequest request) {
-    Optional<ErasureCodingScheduler.Due> due =
-        access.paused(Job.CODING)
+  Optional<ClaimTaskReply> assign(GroupReplica replica, Caller caller, ClaimTaskRequest request) {
+    Optional<ErasureCodingScheduler.Candidate> due =
+        resolver.isPaused(Job.ERASURE_CODING)
             ? Optional.empty()
-            : calls.readApplied(replica, view -> desk(replica).take(view, mutations.nowMillis()));
+            : calls.readApplied(
+                replica, view -> scheduler(replica).take(view, mutations.nowMillis()));
     if (due.isEmpty()) {
       return Optional.empty();
     }
-    AllocationRequest demand =
+    AllocationRequest allocation =
         new AllocationRequest(
             request.getId().getSession(),
             1,
             random.nextLong(),
             request.getAvoidNodesList(),
-            access.rows().mapVersion());
-    Namespace.CodingRule rule = due.get().rule();
+            resolver.snapshot().mapVersion());
+    Namespace.ErasureRule rule = due.get().rule();
     AllocateStripe command =
-        new AllocateStripe(caller, due.get().namespace().id(), rule.coding(), demand);
+        new AllocateStripe(caller, due.get().namespace().id(), rule.scheme(), allocation);
     GroupCalls.Applied applied;
     try {
       applied = mutations.submit(replica, caller, request.getId(), command);
@@ -107,81 +110,83 @@ final class ErasureCodingTasks {
       if (e.code() != ErrorCode.NO_SPACE) {
         throw e;
       }
-      desk(replica).giveBack(due.get(), mutations.nowMillis());
+      scheduler(replica).deferForLackOfSpace(due.get(), mutations.nowMillis());
       return Optional.empty(); // the health check reports the shortage of nodes
     }
-    given.give(caller, due.get().chunk().id());
+    assigned.assign(caller, due.get().chunk().id());
     List<ChunkId> shards = applied.outcome().chunks();
-    Replies.Writer writer = new Replies.Writer(request.getId().getSession(), access.rows());
-    Replies.Right read = new Replies.Right(ChunkOperation.READ, caller);
+    Replies.Writer writer = new Replies.Writer(request.getId().getSession(), resolver.snapshot());
+    Replies.Access read = new Replies.Access(ChunkOperation.READ, caller);
     return calls.readApplied(
         replica,
         view ->
-            task(view, due.get(), caller, replies.handout(view, shards, caller, writer))
+            task(view, due.get(), caller, replies.allocationGrants(view, shards, caller, writer))
                 .map(
                     task ->
-                        task.addAllWritten(replies.handout(view, shards, read, writer).grants()))
+                        task.addAllReadGrants(
+                            replies.allocationGrants(view, shards, read, writer).grants()))
                 .map(
                     task ->
-                        TakeTaskReply.newBuilder()
-                            .setWaiting(true)
+                        ClaimTaskReply.newBuilder()
+                            .setPending(true)
                             .setLeaseMillis((int) ErasureCodingScheduler.LEASE.toMillis())
-                            .setCode(task)
+                            .setEncode(task)
                             .build()));
   }
 
   /// Builds the task. Returns empty if the chunk was deleted or is being moved.
-  private Optional<CodeTask.Builder> task(
-      View view, ErasureCodingScheduler.Due due, Caller caller, Replies.Handout shards) {
+  private Optional<EncodeTask.Builder> task(
+      View view, ErasureCodingScheduler.Candidate due, Caller caller, Replies.ChunkGrants shards) {
     Optional<Chunk> chunk =
         view.get(Chunk.key(due.chunk().id()))
             .filter(
                 row ->
-                    CommitErasureCoding.codable(row)
-                        && !ErasureCodingScheduler.awaitsWitness(view, row));
+                    CommitErasureCoding.isEligible(row)
+                        && !ErasureCodingScheduler.awaitsSecondReplica(view, row));
     Optional<PlacementGroup> group = chunk.flatMap(row -> view.get(PlacementGroup.key(row.pg())));
-    if (group.isEmpty() || shards.grants().size() != due.rule().coding().shards()) {
+    if (group.isEmpty() || shards.grants().size() != due.rule().scheme().shards()) {
       return Optional.empty();
     }
     return Optional.of(
-        CodeTask.newBuilder()
-            .setSource(replies.readGrant(chunk.get(), caller, group.get(), access.rows()))
+        EncodeTask.newBuilder()
+            .setSource(replies.readGrant(chunk.get(), caller, group.get(), resolver.snapshot()))
             .setLength(chunk.get().length())
             .setChecksum(chunk.get().checksum())
             .setBlockBytes(due.namespace().policy().blockBytes())
-            .setData(due.rule().coding().data())
-            .setParity(due.rule().coding().parity())
-            .addAllFragments(shards.grants())
+            .setDataShards(due.rule().scheme().data())
+            .setParityShards(due.rule().scheme().parity())
+            .addAllWriteGrants(shards.grants())
             .addAllNodes(shards.nodes())
-            .addAllNodes(CapabilityIssuer.nodes(List.of(group.get()), access.rows())));
+            .addAllNodes(CapabilityIssuer.nodes(List.of(group.get()), resolver.snapshot())));
   }
 
   /// Commits the uploaded shards, which replace the chunk's replicas.
-  MutationReply code(CodeChunkRequest request) {
-    GroupReplica replica = access.leader(request.getGroup());
-    Caller caller = access.caller();
+  MutationReply commit(CommitShardsRequest request) {
+    GroupReplica replica = resolver.leader(request.getGroup());
+    Caller caller = resolver.caller();
     ChunkId id = RequestMapper.chunk(request.getChunk());
-    given.require(caller, id);
+    assigned.requireAssigned(caller, id);
     Optional<Namespace> namespace =
         calls.readApplied(
             replica,
             view ->
                 view.get(Chunk.key(id)).flatMap(row -> view.get(Namespace.key(row.namespace()))));
-    Optional<Namespace.CodingRule> rule = namespace.flatMap(row -> row.policy().coding());
+    Optional<Namespace.ErasureRule> rule = namespace.flatMap(row -> row.policy().erasureRule());
     if (rule.isEmpty()) {
-      throw new RpcException(ErrorCode.STALE, "the chunk was deleted, or erasure coding was disabled");
+      throw new RpcException(
+          ErrorCode.STALE, "the chunk was deleted, or erasure coding was disabled");
     }
-    long stay = Math.min(REPLICAS_STAY.toSeconds(), rule.get().afterSeconds());
+    long retentionSeconds = Math.min(REPLICA_RETENTION.toSeconds(), rule.get().afterSeconds());
     CommitErasureCoding command =
         new CommitErasureCoding(
             caller,
             request.getId().getSession(),
             id,
-            rule.get().coding(),
-            grants.verified(request.getFragmentsList(), access.rows()),
+            rule.get().scheme(),
+            capabilities.verifyReceipts(request.getShardsList(), resolver.snapshot()),
             mutations.nowMillis()
-                + replica.holds().lifeMillis()
-                + Duration.ofSeconds(stay).toMillis());
+                + replica.openFiles().ttlMillis()
+                + Duration.ofSeconds(retentionSeconds).toMillis());
     GroupCalls.Applied applied = mutations.submit(replica, caller, request.getId(), command);
     return MutationReply.newBuilder().setIndex(applied.index()).build();
   }

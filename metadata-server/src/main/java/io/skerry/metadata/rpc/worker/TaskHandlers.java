@@ -30,12 +30,12 @@ import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.security.KeyRing;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.rpc.AllocateChunksReply;
-import io.skerry.proto.rpc.CodeChunkRequest;
+import io.skerry.proto.rpc.ClaimTaskReply;
+import io.skerry.proto.rpc.ClaimTaskRequest;
+import io.skerry.proto.rpc.CommitShardsRequest;
 import io.skerry.proto.rpc.CompactTask;
 import io.skerry.proto.rpc.MutationReply;
 import io.skerry.proto.rpc.ReplaceExtentsRequest;
-import io.skerry.proto.rpc.TakeTaskReply;
-import io.skerry.proto.rpc.TakeTaskRequest;
 import io.skerry.proto.rpc.TaskServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.InodeId;
@@ -48,198 +48,210 @@ import java.util.concurrent.ConcurrentHashMap;
 /// gRPC handlers that assign tasks to workers and commit their results. An assignment contains the
 /// keys and capabilities for that task only, and is never persisted.
 public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
-  private static final int NEXT_MILLIS = 2_000;
+  private static final int POLL_INTERVAL_MILLIS = 2_000;
 
   /// Maximum number of compaction candidates examined per call.
-  private static final int MAX_LOOKS = 16;
+  private static final int MAX_CANDIDATES = 16;
 
   /// Compaction has priority, but random writes can keep it busy indefinitely. Erasure coding goes
   /// first in one of this many calls so that it does not starve.
   private static final int CODING_FIRST_ONE_IN = 4;
 
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
   private final Replies replies;
-  private final ContentCalls contents;
+  private final ContentCalls contentCalls;
   private final SecureRandom random = new SecureRandom();
-  private final Map<Integer, CompactionScheduler> desks = new ConcurrentHashMap<>();
-  private final AssignedTasks<List<Extent>> given = new AssignedTasks<>();
-  private final ErasureCodingTasks coding;
+  private final Map<Integer, CompactionScheduler> schedulers = new ConcurrentHashMap<>();
+  private final AssignedTasks<List<Extent>> assigned = new AssignedTasks<>();
+  private final ErasureCodingTasks erasureCoding;
   private final TranscodeTasks transcode;
 
   public TaskHandlers(
-      RequestResolver access,
+      RequestResolver resolver,
       GroupCalls calls,
       Mutations mutations,
       KeyRing keys,
-      CapabilityIssuer grants) {
-    this.access = access;
+      CapabilityIssuer capabilities) {
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
-    this.replies = new Replies(keys, grants);
-    this.contents = new ContentCalls(access, mutations, keys, grants);
-    this.coding = new ErasureCodingTasks(access, calls, mutations, grants, replies);
-    this.transcode = new TranscodeTasks(access, calls, mutations);
+    this.replies = new Replies(keys, capabilities);
+    this.contentCalls = new ContentCalls(resolver, mutations, keys, capabilities);
+    this.erasureCoding = new ErasureCodingTasks(resolver, calls, mutations, capabilities, replies);
+    this.transcode = new TranscodeTasks(resolver, calls, mutations);
   }
 
   @Override
-  public void takeTask(TakeTaskRequest request, StreamObserver<TakeTaskReply> observer) {
-    Responses.send(observer, "TakeTask", () -> take(request));
+  public void claimTask(ClaimTaskRequest request, StreamObserver<ClaimTaskReply> observer) {
+    Responses.send(observer, "ClaimTask", () -> assign(request));
   }
 
-  private TakeTaskReply take(TakeTaskRequest request) {
-    BlockingPolicy.here(); // restart before any task is assigned
-    GroupReplica replica = access.leader(request.getGroup());
-    Caller caller = access.caller();
-    CompactionScheduler scheduler = desk(replica);
+  private ClaimTaskReply assign(ClaimTaskRequest request) {
+    BlockingPolicy.requireBlockingThread(); // restart before any task is assigned
+    GroupReplica replica = resolver.leader(request.getGroup());
+    Caller caller = resolver.caller();
+    CompactionScheduler scheduler = scheduler(replica);
     if (!request.hasId()) {
-      boolean waiting =
-          (!access.paused(Job.COMPACTION)
+      boolean pending =
+          (!resolver.isPaused(Job.COMPACTION)
                   && calls.readApplied(
-                      replica, view -> scheduler.waiting(view, mutations.nowMillis())))
-              || coding.waiting(replica)
-              || transcode.waiting(replica);
-      return TakeTaskReply.newBuilder().setWaiting(waiting).setNextMillis(NEXT_MILLIS).build();
+                      replica, view -> scheduler.hasWork(view, mutations.nowMillis())))
+              || erasureCoding.hasPending(replica)
+              || transcode.hasPending(replica);
+      return ClaimTaskReply.newBuilder()
+          .setPending(pending)
+          .setNextPollMillis(POLL_INTERVAL_MILLIS)
+          .build();
     }
     if (random.nextInt(CODING_FIRST_ONE_IN) == 0
-        && (coding.waiting(replica) || transcode.waiting(replica))) {
-      Optional<TakeTaskReply> task = code(replica, caller, request);
+        && (erasureCoding.hasPending(replica) || transcode.hasPending(replica))) {
+      Optional<ClaimTaskReply> task = assignErasureTask(replica, caller, request);
       if (task.isPresent()) {
         return task.get();
       }
     }
-    for (int i = 0; i < MAX_LOOKS; i++) {
-      Optional<CompactionCandidate> area =
-          access.paused(Job.COMPACTION)
+    for (int i = 0; i < MAX_CANDIDATES; i++) {
+      Optional<CompactionCandidate> candidate =
+          resolver.isPaused(Job.COMPACTION)
               ? Optional.empty()
               : calls.readApplied(replica, view -> scheduler.take(view, mutations.nowMillis()));
-      if (area.isEmpty()) {
-        return code(replica, caller, request)
-            .orElse(TakeTaskReply.newBuilder().setNextMillis(NEXT_MILLIS).build());
+      if (candidate.isEmpty()) {
+        return assignErasureTask(replica, caller, request)
+            .orElse(ClaimTaskReply.newBuilder().setNextPollMillis(POLL_INTERVAL_MILLIS).build());
       }
-      Optional<CompactionRange> found = look(replica, area.get());
+      Optional<CompactionRange> found = findRange(replica, candidate.get());
       if (found.isPresent()) {
-        Order order = new Order(replica, caller, request);
-        TakeTaskReply reply = compact(order, scheduler.part(area.get(), found.get()));
+        TaskContext context = new TaskContext(replica, caller, request);
+        ClaimTaskReply reply =
+            assignCompaction(context, scheduler.selectSubrange(candidate.get(), found.get()));
         if (!reply.hasCompact()) {
-          scheduler.finished(area.get().key(), /* changed= */ true, mutations.nowMillis());
+          scheduler.release(candidate.get().key(), /* changed= */ true, mutations.nowMillis());
         }
         return reply;
       }
     }
-    return TakeTaskReply.newBuilder().setWaiting(true).build();
+    return ClaimTaskReply.newBuilder().setPending(true).build();
   }
 
   /// Prefers erasure coding to transcoding, whose replicated output would otherwise accumulate.
-  private Optional<TakeTaskReply> code(
-      GroupReplica replica, Caller caller, TakeTaskRequest request) {
-    Optional<TakeTaskReply> cutting = coding.take(replica, caller, request);
-    if (cutting.isPresent()) {
-      return cutting;
+  private Optional<ClaimTaskReply> assignErasureTask(
+      GroupReplica replica, Caller caller, ClaimTaskRequest request) {
+    Optional<ClaimTaskReply> encoding = erasureCoding.assign(replica, caller, request);
+    if (encoding.isPresent()) {
+      return encoding;
     }
     return transcode
         .take(replica)
-        .map(it -> compact(new Order(replica, caller, transcode.sparing(replica, request)), it));
+        .map(
+            it ->
+                assignCompaction(
+                    new TaskContext(replica, caller, transcode.avoidingFullNodes(replica, request)),
+                    it));
   }
 
-  private CompactionScheduler desk(GroupReplica replica) {
-    return desks.computeIfAbsent(replica.group(), group -> new CompactionScheduler());
+  private CompactionScheduler scheduler(GroupReplica replica) {
+    return schedulers.computeIfAbsent(replica.group(), group -> new CompactionScheduler());
   }
 
   /// Finds a range to compact in a candidate. If there is none, advances the candidate.
-  private Optional<CompactionRange> look(GroupReplica replica, CompactionCandidate area) {
-    CompactionRange.Look look =
+  private Optional<CompactionRange> findRange(GroupReplica replica, CompactionCandidate candidate) {
+    CompactionRange.SearchResult search =
         calls.readApplied(
             replica,
             view -> {
               Optional<Namespace> namespace =
-                  view.get(Namespace.key(area.namespace())).filter(row -> !row.erased());
+                  view.get(Namespace.key(candidate.namespace())).filter(row -> !row.isErased());
               return namespace.isEmpty()
-                  ? new CompactionRange.Look(Optional.empty(), area.end())
-                  : CompactionRange.look(view, area, namespace.get().policy().chunkBytes());
+                  ? new CompactionRange.SearchResult(Optional.empty(), candidate.end())
+                  : CompactionRange.search(view, candidate, namespace.get().policy().chunkBytes());
             });
-    if (look.found().isEmpty()) {
-      mutations.submitFree(
-          replica, Caller.SERVICE, new AdvanceCompactionCandidate(area, look.next()));
-      desk(replica).finished(area.key(), /* changed= */ false, mutations.nowMillis());
+    if (search.found().isEmpty()) {
+      mutations.submitWithoutSession(
+          replica, Caller.SERVICE, new AdvanceCompactionCandidate(candidate, search.next()));
+      scheduler(replica).release(candidate.key(), /* changed= */ false, mutations.nowMillis());
     }
-    return look.found();
+    return search.found();
   }
 
-  private record Order(GroupReplica replica, Caller caller, TakeTaskRequest request) {}
+  private record TaskContext(GroupReplica replica, Caller caller, ClaimTaskRequest request) {}
 
-  private TakeTaskReply compact(Order order, CompactionRange stretch) {
-    TakeTaskRequest request = order.request();
-    AllocationRequest demand =
+  private ClaimTaskReply assignCompaction(TaskContext context, CompactionRange range) {
+    ClaimTaskRequest request = context.request();
+    AllocationRequest allocationRequest =
         new AllocationRequest(
             request.getId().getSession(),
             1,
             random.nextLong(),
             request.getAvoidNodesList(),
-            access.rows().mapVersion());
-    int namespace = stretch.extents().get(0).namespace();
-    AllocateChunks allocation = new AllocateChunks(order.caller(), namespace, demand, List.of());
+            resolver.snapshot().mapVersion());
+    int namespace = range.extents().get(0).namespace();
+    AllocateChunks allocation =
+        new AllocateChunks(context.caller(), namespace, allocationRequest, List.of());
     GroupCalls.Applied applied =
-        mutations.submit(order.replica(), order.caller(), request.getId(), allocation);
-    return calls.readApplied(order.replica(), view -> answer(view, order, stretch, applied));
+        mutations.submit(context.replica(), context.caller(), request.getId(), allocation);
+    return calls.readApplied(
+        context.replica(), view -> buildCompactionTask(view, context, range, applied));
   }
 
-  private TakeTaskReply answer(
-      View view, Order order, CompactionRange stretch, GroupCalls.Applied applied)
+  private ClaimTaskReply buildCompactionTask(
+      View view, TaskContext context, CompactionRange range, GroupCalls.Applied applied)
       throws RejectedException {
-    Extent first = stretch.extents().get(0);
-    Caller caller = order.caller();
+    Extent first = range.extents().get(0);
+    Caller caller = context.caller();
     OpenForRead.Content content;
     try {
       FileTarget file = new FileTarget(first.namespace(), first.inode(), List.of());
-      int extents = stretch.extents().size();
+      int extents = range.extents().size();
       content =
-          new OpenForRead(caller, file, /* held= */ true, first.offset(), extents, 0).answer(view);
+          new OpenForRead(caller, file, /* held= */ true, first.offset(), extents, 0).execute(view);
     } catch (RejectedException e) {
-      return TakeTaskReply.newBuilder().setWaiting(true).build(); // the file was deleted
+      return ClaimTaskReply.newBuilder().setPending(true).build(); // the file was deleted
     }
     int count = content.extents().size();
-    if (!content.extents().equals(stretch.extents().subList(0, count))) {
-      return TakeTaskReply.newBuilder().setWaiting(true).build(); // concurrent write
+    if (!content.extents().equals(range.extents().subList(0, count))) {
+      return ClaimTaskReply.newBuilder().setPending(true).build(); // concurrent write
     }
-    given.give(caller, content.extents());
+    assigned.assign(caller, content.extents());
     Namespace namespace = content.namespace();
-    Replies.Writer writer = new Replies.Writer(order.request().getId().getSession(), access.rows());
-    Replies.Handout handout = replies.handout(view, applied.outcome().chunks(), caller, writer);
+    Replies.Writer writer =
+        new Replies.Writer(context.request().getId().getSession(), resolver.snapshot());
+    Replies.ChunkGrants allocated =
+        replies.allocationGrants(view, applied.outcome().chunks(), caller, writer);
     AllocateChunksReply target =
         AllocateChunksReply.newBuilder()
-            .addAllGrants(handout.grants())
-            .addAllNodes(handout.nodes())
+            .addAllGrants(allocated.grants())
+            .addAllNodes(allocated.nodes())
             .addAllKeys(replies.keys(view, namespace, List.of(content.inode().fileKey())))
-            .setMinCopies(namespace.policy().minReplicas())
+            .setMinReplicas(namespace.policy().minReplicas())
             .setBlockBytes(namespace.policy().blockBytes())
             .setChunkBytes(CompactionRange.MAX_BYTES)
             .setCompression(namespace.policy().compression().number())
             .setInlineBytes(
-                new RequestResolver.Place(namespace, order.replica())
-                    .inlineRoom()
+                new RequestResolver.Location(namespace, context.replica())
+                    .inlineCapacity()
                     .maxFileBytes(view, namespace.policy()))
             .build();
-    return TakeTaskReply.newBuilder()
-        .setWaiting(true)
+    return ClaimTaskReply.newBuilder()
+        .setPending(true)
         .setLeaseMillis((int) CompactionScheduler.LEASE.toMillis())
         .setCompact(
             CompactTask.newBuilder()
                 .setNamespace(namespace.name())
-                .setContent(replies.open(content, caller, access.rows(), view.index()))
+                .setSource(replies.open(content, caller, resolver.snapshot(), view.index()))
                 .setTarget(target))
         .build();
   }
 
   @Override
-  public void codeChunk(CodeChunkRequest request, StreamObserver<MutationReply> observer) {
+  public void commitShards(CommitShardsRequest request, StreamObserver<MutationReply> observer) {
     Responses.send(
         observer,
-        "CodeChunk",
+        "CommitShards",
         () -> {
-          BlockingPolicy.here();
-          return coding.code(request);
+          BlockingPolicy.requireBlockingThread();
+          return erasureCoding.commit(request);
         });
   }
 
@@ -250,8 +262,8 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
   }
 
   private MutationReply replace(ReplaceExtentsRequest request) {
-    BlockingPolicy.here();
-    RequestResolver.Place place = access.place(request.getNamespace());
+    BlockingPolicy.requireBlockingThread();
+    RequestResolver.Location location = resolver.locate(request.getNamespace());
     if (request.getExtentsCount() == 0 || request.getExtentsCount() > CompactionRange.MAX_EXTENTS) {
       throw RequestMapper.invalid(
           "a request must replace between 1 and " + CompactionRange.MAX_EXTENTS + " extents");
@@ -262,37 +274,39 @@ public final class TaskHandlers extends TaskServiceGrpc.TaskServiceImplBase {
             .map(
                 extent ->
                     new Extent(
-                        place.namespace().id(),
+                        location.namespace().id(),
                         inode,
                         RequestMapper.size(extent.getOffset()),
                         RequestMapper.chunk(extent.getChunk()),
                         extent.getChunkOffset(),
                         extent.getLength()))
             .toList();
-    Caller caller = access.caller();
-    given.require(caller, extents);
+    Caller caller = resolver.caller();
+    assigned.requireAssigned(caller, extents);
     ReplaceExtents command =
         new ReplaceExtents(
             mutations.nowNanos(),
             caller,
             request.getId().getSession(),
-            place.namespace().id(),
+            location.namespace().id(),
             inode,
             extents,
             request.getKey(),
-            contents.newChunks(List.of(request.getChunk()), place).get(0));
-    RowKey<CompactionCandidate> area =
+            contentCalls.newChunks(List.of(request.getChunk()), location).get(0));
+    RowKey<CompactionCandidate> candidate =
         CompactionCandidate.key(
-            place.namespace().id(), inode, CompactionCandidate.areaOf(extents.get(0).offset()));
-    CompactionScheduler scheduler = desk(place.replica());
+            location.namespace().id(),
+            inode,
+            CompactionCandidate.regionOf(extents.get(0).offset()));
+    CompactionScheduler scheduler = scheduler(location.replica());
     try {
       GroupCalls.Applied applied =
-          mutations.submit(place.replica(), caller, request.getId(), command);
-      scheduler.finished(area, /* changed= */ false, mutations.nowMillis());
+          mutations.submit(location.replica(), caller, request.getId(), command);
+      scheduler.release(candidate, /* changed= */ false, mutations.nowMillis());
       return MutationReply.newBuilder().setIndex(applied.index()).build();
     } catch (RpcException e) {
       if (e.code() == ErrorCode.VERSION_CONFLICT) {
-        scheduler.finished(area, /* changed= */ true, mutations.nowMillis());
+        scheduler.release(candidate, /* changed= */ true, mutations.nowMillis());
       }
       throw e; // after other errors, the range is not retried until the task's lease expires
     }

@@ -11,60 +11,62 @@ import io.skerry.metadata.rpc.auth.RequestResolver;
 import io.skerry.metadata.rules.extent.CompactionRange;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.ClusterMap;
-import io.skerry.proto.rpc.TakeTaskRequest;
+import io.skerry.proto.rpc.ClaimTaskRequest;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/// Selects file ranges to rewrite because they use a previous erasure scheme (ADR 0145). Workers
+/// Selects file ranges to rewrite because they use a previous erasure scheme (ADR 0019). Workers
 /// receive them as ordinary compaction tasks.
 final class TranscodeTasks {
-  private final RequestResolver access;
+  private final RequestResolver resolver;
   private final GroupCalls calls;
   private final Mutations mutations;
-  private final Map<Integer, TranscodeScheduler> desks = new ConcurrentHashMap<>();
+  private final Map<Integer, TranscodeScheduler> schedulers = new ConcurrentHashMap<>();
 
-  TranscodeTasks(RequestResolver access, GroupCalls calls, Mutations mutations) {
-    this.access = access;
+  TranscodeTasks(RequestResolver resolver, GroupCalls calls, Mutations mutations) {
+    this.resolver = resolver;
     this.calls = calls;
     this.mutations = mutations;
   }
 
-  private TranscodeScheduler desk(GroupReplica replica) {
-    return desks.computeIfAbsent(replica.group(), group -> new TranscodeScheduler());
+  private TranscodeScheduler scheduler(GroupReplica replica) {
+    return schedulers.computeIfAbsent(replica.group(), group -> new TranscodeScheduler());
   }
 
-  boolean waiting(GroupReplica replica) {
-    return !access.paused(Job.CODING)
-        && calls.readApplied(replica, view -> desk(replica).waiting(view, mutations.nowMillis()));
+  boolean hasPending(GroupReplica replica) {
+    return !resolver.isPaused(Job.ERASURE_CODING)
+        && calls.readApplied(
+            replica, view -> scheduler(replica).hasWork(view, mutations.nowMillis()));
   }
 
   /// Returns the next range, first splitting an extent that is too large for a worker's memory.
   Optional<CompactionRange> take(GroupReplica replica) {
-    Optional<CompactionRange> found = access.paused(Job.CODING) ? Optional.empty() : next(replica);
+    Optional<CompactionRange> found =
+        resolver.isPaused(Job.ERASURE_CODING) ? Optional.empty() : next(replica);
     if (found.isEmpty() || fits(found.get())) {
       return found;
     }
     SplitExtent split =
         new SplitExtent(found.get().extents().getFirst(), TranscodeScheduler.MAX_BYTES);
-    mutations.submitFree(replica, Caller.SERVICE, split);
+    mutations.submitWithoutSession(replica, Caller.SERVICE, split);
     return next(replica).filter(TranscodeTasks::fits);
   }
 
   private Optional<CompactionRange> next(GroupReplica replica) {
-    return calls.readApplied(replica, view -> desk(replica).take(view, mutations.nowMillis()));
+    return calls.readApplied(replica, view -> scheduler(replica).take(view, mutations.nowMillis()));
   }
 
-  private static boolean fits(CompactionRange stretch) {
-    return stretch.bytes() <= TranscodeScheduler.MAX_BYTES;
+  private static boolean fits(CompactionRange range) {
+    return range.bytes() <= TranscodeScheduler.MAX_BYTES;
   }
 
   /// Adds the nodes that are low on free space to the request's nodes to avoid.
-  TakeTaskRequest sparing(GroupReplica replica, TakeTaskRequest request) {
+  ClaimTaskRequest avoidingFullNodes(GroupReplica replica, ClaimTaskRequest request) {
     return request.toBuilder()
         .addAllAvoidNodes(
             calls.readApplied(
-                replica, view -> BackgroundWriteHeadroom.lacking(ClusterMap.of(view))))
+                replica, view -> BackgroundWriteHeadroom.excludedNodes(ClusterMap.of(view))))
         .build();
   }
 }

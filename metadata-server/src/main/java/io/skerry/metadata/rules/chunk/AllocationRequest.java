@@ -16,7 +16,7 @@ public record AllocationRequest(
     long seed,
     List<Integer> avoidNodes,
     long mapVersion,
-    boolean maybeSmall) {
+    boolean allowInline) {
   public AllocationRequest {
     avoidNodes = List.copyOf(avoidNodes);
   }

@@ -38,98 +38,105 @@ public final class ChunkAllocation {
 
   /// Allocates chunks in writable placement groups. If there is none and inlining is allowed,
   /// allocates chunks that can only be stored inline.
-  public List<ChunkId> allocate(int namespace, AllocationRequest demand) throws RejectedException {
-    if (demand.count() < 0 || demand.count() > MAX_COUNT) {
+  public List<ChunkId> allocate(int namespace, AllocationRequest request) throws RejectedException {
+    if (request.count() < 0 || request.count() > MAX_COUNT) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, demand.count() + " chunks requested; the count must be between 0 and " + MAX_COUNT);
+          ErrorCode.INVALID_ARGUMENT,
+          request.count() + " chunks requested; the count must be between 0 and " + MAX_COUNT);
     }
-    if (demand.count() == 0) {
+    if (request.count() == 0) {
       return List.of();
     }
-    requireSession(state, caller, demand.session());
-    Namespace space =
+    requireSession(state, caller, request.session());
+    Namespace namespaceRow =
         state
             .get(Namespace.key(namespace))
             .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
-    ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
+    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
     List<PlacementGroup> candidates =
-        Placement.candidates(state.clusterMap(), space.policy(), demand.avoidNodes());
-    List<ChunkId> chunks = new ArrayList<>(demand.count());
-    for (int i = 0; i < demand.count(); i++) {
-      Optional<PlacementGroup> group = Placement.pick(candidates, demand.seed() + i);
-      if (group.isEmpty() && !(demand.maybeSmall() && space.policy().inlineBytes() > 0)) {
-        throw noneFor(space.policy(), demand);
+        Placement.candidates(state.clusterMap(), namespaceRow.policy(), request.avoidNodes());
+    List<ChunkId> chunks = new ArrayList<>(request.count());
+    for (int i = 0; i < request.count(); i++) {
+      Optional<PlacementGroup> group = Placement.pick(candidates, request.seed() + i);
+      if (group.isEmpty() && !(request.allowInline() && namespaceRow.policy().inlineBytes() > 0)) {
+        throw placementFailure(namespaceRow.policy(), request);
       }
       long counter = state.next(Counter.Kind.CHUNK, 0);
-      ChunkId chunk = ChunkId.of(cluster.incarnation(), space.group(), counter);
+      ChunkId chunk = ChunkId.of(cluster.incarnation(), namespaceRow.group(), counter);
       int pg = group.map(PlacementGroup::id).orElse(Chunk.INLINE);
       int epoch = group.map(PlacementGroup::epoch).orElse(0);
       state.put(
           new Allocation(
-              demand.session(), chunk, namespace, pg, epoch, space.policy().minReplicas()));
+              request.session(), chunk, namespace, pg, epoch, namespaceRow.policy().minReplicas()));
       chunks.add(chunk);
     }
     return chunks;
   }
 
   /// Allocates the shard IDs for one chunk, one in each placement group of a stripe.
-  public List<ChunkId> allocateStripe(int namespace, ErasureScheme coding, AllocationRequest demand)
-      throws RejectedException {
-    requireSession(state, caller, demand.session());
-    Namespace space =
+  public List<ChunkId> allocateStripe(
+      int namespace, ErasureScheme scheme, AllocationRequest request) throws RejectedException {
+    requireSession(state, caller, request.session());
+    Namespace namespaceRow =
         state
             .get(Namespace.key(namespace))
             .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
-    ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
+    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
     List<PlacementGroup> stripe =
         Stripes.choose(
             state.clusterMap(),
-            Stripes.Kind.of(coding, space.policy().sites()),
-            demand.seed(),
-            demand.avoidNodes());
+            Stripes.Kind.of(scheme, namespaceRow.policy().sites()),
+            request.seed(),
+            request.avoidNodes());
     if (stripe.isEmpty()) {
       throw new RejectedException(
           ErrorCode.NO_SPACE,
-          coding + " requires " + coding.shards() + " storage nodes that are up and have free space");
+          scheme
+              + " requires "
+              + scheme.shards()
+              + " storage nodes that are up and have free space");
     }
     List<ChunkId> chunks = new ArrayList<>(stripe.size());
     for (PlacementGroup group : stripe) {
       ChunkId chunk =
           ChunkId.of(
-              cluster.incarnation(), space.group(), state.next(Counter.Kind.CHUNK, /* scope= */ 0));
-      state.put(new Allocation(demand.session(), chunk, namespace, group.id(), group.epoch()));
+              cluster.incarnation(),
+              namespaceRow.group(),
+              state.next(Counter.Kind.CHUNK, /* scope= */ 0));
+      state.put(new Allocation(request.session(), chunk, namespace, group.id(), group.epoch()));
       chunks.add(chunk);
     }
     return chunks;
   }
 
   /// Lets the session write the file until it closes it, even if the mode changes.
-  public void hold(long session, Inode file) throws RejectedException {
+  public void addWriteHandle(long session, Inode file) throws RejectedException {
     requireSession(state, caller, session);
     Allocation handle = Allocation.handle(session, file.namespace(), file.id());
     Optional<Allocation> before = state.get(handle.key());
     if (before.isEmpty()) {
-      state.put(handle.withOpens(1));
-    } else if (before.get().opens() > 0) {
-      state.put(handle.withOpens(before.get().opens() + 1));
+      state.put(handle.withOpenCount(1));
+    } else if (before.get().openCount() > 0) {
+      state.put(handle.withOpenCount(before.get().openCount() + 1));
     }
   }
 
   /// Fails with SESSION_LOST unless the session exists and belongs to the caller.
   public static void requireSession(StateReader state, Caller caller, long session)
       throws RejectedException {
-    boolean own = state.get(Session.key(session)).filter(caller::owns).isPresent();
-    if (!own) {
+    boolean owned = state.get(Session.key(session)).filter(caller::owns).isPresent();
+    if (!owned) {
       throw new RejectedException(ErrorCode.SESSION_LOST);
     }
   }
 
   /// Builds the error for a failed placement. It is retryable if a cluster map change is pending.
-  private RejectedException noneFor(Namespace.Policy policy, AllocationRequest demand) {
-    long known = state.get(MapVersion.only()).map(MapVersion::version).orElse(0L);
-    if (known < demand.mapVersion()) {
+  private RejectedException placementFailure(Namespace.Policy policy, AllocationRequest request) {
+    long localVersion = state.get(MapVersion.singletonKey()).map(MapVersion::version).orElse(0L);
+    if (localVersion < request.mapVersion()) {
       return new RejectedException(
-          ErrorCode.RETRY, "the namespace's metadata group has not received the latest cluster map yet");
+          ErrorCode.RETRY,
+          "the namespace's metadata group has not received the latest cluster map yet");
     }
     if (awaitsNewMembers(policy)) {
       return new RejectedException(
@@ -138,11 +145,13 @@ public final class ChunkAllocation {
     if (SiteRules.awaitsGroups(state, policy)) {
       return new RejectedException(
           ErrorCode.RETRY,
-          "placement groups at " + policy.sites() + " have not been created yet; see skerry health");
+          "placement groups at "
+              + policy.sites()
+              + " have not been created yet; see skerry health");
     }
     return new RejectedException(
-        Placement.hasRoom(state.clusterMap(), policy)
-            ? ErrorCode.NOT_ENOUGH_COPIES
+        Placement.hasCapacity(state.clusterMap(), policy)
+            ? ErrorCode.NOT_ENOUGH_REPLICAS
             : ErrorCode.NO_SPACE,
         "No placement group has "
             + policy.minReplicas()
@@ -153,9 +162,9 @@ public final class ChunkAllocation {
   private boolean awaitsNewMembers(Namespace.Policy policy) {
     List<PlacementGroup> groups =
         state.clusterMap().groups().stream()
-            .filter(group -> group.keeps(policy.replicas(), policy.sites()))
+            .filter(group -> group.matchesPolicy(policy.replicas(), policy.sites()))
             .toList();
-    long up = state.clusterMap().nodes().stream().filter(it -> it.takesData() && it.up()).count();
+    long up = state.clusterMap().nodes().stream().filter(it -> it.acceptsData() && it.up()).count();
     return up >= policy.replicas()
         && !groups.isEmpty()
         && groups.stream().allMatch(group -> group.members().size() < policy.minReplicas());

@@ -18,7 +18,7 @@ public final class ErasureCodedChunks {
 
   /// Schedules the deletion of all replicas and shards of a chunk.
   public static void discard(Overlay state, Chunk chunk, long notBeforeMillis) {
-    if (!chunk.placeless()) {
+    if (!chunk.hasNoReplicas()) {
       GarbageRows.discard(state, chunk, notBeforeMillis);
     }
     for (Chunk shard : shards(state, chunk)) {
@@ -29,49 +29,49 @@ public final class ErasureCodedChunks {
 
   /// Returns a chunk's shards, data shards first; empty if it is not erasure-coded.
   public static List<Chunk> shards(StateReader state, Chunk chunk) {
-    return chunk.coded().stream()
-        .flatMap(coded -> coded.shards().stream())
+    return chunk.shardSet().stream()
+        .flatMap(shardSet -> shardSet.shards().stream())
         .map(id -> state.get(Chunk.key(id)).orElseThrow())
         .toList();
   }
 
   /// Returns whether, according to the metadata, every shard is on a node that is up.
-  public static boolean whole(StateReader state, Chunk chunk) {
+  public static boolean allShardsAvailable(StateReader state, Chunk chunk) {
     return chunk
-        .coded()
-        .filter(it -> shardsAtHand(state, chunk) == it.coding().shards())
+        .shardSet()
+        .filter(it -> availableShards(state, chunk) == it.scheme().shards())
         .isPresent();
   }
 
   /// For a chunk with both replicas and shards, returns whether all shards are available, or enough
   /// to decode while no replica is.
-  public static boolean betterThanReplicas(StateReader state, Chunk chunk) {
-    return chunk.coded().isPresent()
-        && (whole(state, chunk)
-            || (!atHand(state, chunk)
-                && shardsAtHand(state, chunk) >= chunk.coded().get().coding().data()));
+  public static boolean shouldReadShards(StateReader state, Chunk chunk) {
+    return chunk.shardSet().isPresent()
+        && (allShardsAvailable(state, chunk)
+            || (!isAvailable(state, chunk)
+                && availableShards(state, chunk) >= chunk.shardSet().get().scheme().data()));
   }
 
-  private static long shardsAtHand(StateReader state, Chunk chunk) {
-    return shards(state, chunk).stream().filter(shard -> atHand(state, shard)).count();
+  private static long availableShards(StateReader state, Chunk chunk) {
+    return shards(state, chunk).stream().filter(shard -> isAvailable(state, shard)).count();
   }
 
-  private static boolean atHand(StateReader state, Chunk chunk) {
+  private static boolean isAvailable(StateReader state, Chunk chunk) {
     return holders(state, chunk).stream()
         .filter(node -> !mayLackChunks(state, chunk.pg(), node))
         .anyMatch(node -> state.get(Node.key(node)).filter(Node::up).isPresent());
   }
 
   /// Returns whether the replicas were retained for a backup that predates the shards.
-  public static boolean keptForBackup(Chunk chunk) {
-    return chunk.coded().filter(coded -> coded.backup() != 0).isPresent();
+  public static boolean hasBackupReplicas(Chunk chunk) {
+    return chunk.shardSet().filter(shardSet -> shardSet.backup() != 0).isPresent();
   }
 
   /// Returns whether a shard can be reconstructed from the other shards.
   ///
   /// @param lostNode a node to exclude as a source
-  public static boolean recoverable(StateReader state, Chunk shard, int without) {
-    Optional<Chunk> chunk = shard.partOf().flatMap(of -> state.get(Chunk.key(of)));
+  public static boolean isRecoverable(StateReader state, Chunk shard, int lostNode) {
+    Optional<Chunk> chunk = shard.partOf().flatMap(parent -> state.get(Chunk.key(parent)));
     return chunk.isPresent()
         && shards(state, chunk.get()).stream()
                 .filter(other -> !other.id().equals(shard.id()))
@@ -79,9 +79,10 @@ public final class ErasureCodedChunks {
                     other ->
                         holders(state, other).stream()
                             .anyMatch(
-                                node -> node != without && !mayLackChunks(state, other.pg(), node)))
+                                node ->
+                                    node != lostNode && !mayLackChunks(state, other.pg(), node)))
                 .count()
-            >= chunk.get().coded().orElseThrow().coding().data();
+            >= chunk.get().shardSet().orElseThrow().scheme().data();
   }
 
   /// Returns the nodes that are certain to store the chunk. A leaving member is excluded because it
@@ -96,14 +97,14 @@ public final class ErasureCodedChunks {
                 switch (member.state()) {
                   case FULL -> true;
                   case MOVING -> chunk.epoch() < member.since();
-                  case FILLING, LEAVING, SURPLUS -> false;
+                  case BACKFILLING, LEAVING, SURPLUS -> false;
                 })
         .map(PlacementGroup.Member::node)
-        .filter(node -> !deleting.contains(node) && !owes(state, node, chunk))
+        .filter(node -> !deleting.contains(node) && !isMissing(state, node, chunk))
         .toList();
   }
 
-  private static boolean owes(StateReader state, int node, Chunk chunk) {
+  private static boolean isMissing(StateReader state, int node, Chunk chunk) {
     ChunkId id = chunk.id();
     return state.get(MissingReplica.key(node, chunk.pg(), id)).isPresent();
   }
@@ -111,6 +112,9 @@ public final class ErasureCodedChunks {
   /// Returns whether anti-entropy found a mismatch on the member. Until it is resolved, none of the
   /// member's replicas can be relied on.
   public static boolean mayLackChunks(StateReader state, int pg, int node) {
-    return state.get(Inconsistency.key(pg, node)).filter(Inconsistency::mayLack).isPresent();
+    return state
+        .get(Inconsistency.key(pg, node))
+        .filter(Inconsistency::mayBeMissingChunks)
+        .isPresent();
   }
 }

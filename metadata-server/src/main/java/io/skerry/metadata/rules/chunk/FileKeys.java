@@ -17,9 +17,9 @@ public final class FileKeys {
   private FileKeys() {}
 
   /// Returns whether a file key is unusable because the namespace key that wraps it was destroyed.
-  public static boolean lost(StateReader state, int namespace, long id) {
+  public static boolean isDestroyed(StateReader state, int namespace, long id) {
     Namespace row = state.get(Namespace.key(namespace)).orElseThrow();
-    if (row.keyVersion() == 1 && !row.erased()) {
+    if (row.keyVersion() == 1 && !row.isErased()) {
       return false;
     }
     int oldest = oldestKeyVersion(state, namespace);
@@ -31,36 +31,36 @@ public final class FileKeys {
 
   /// Marks the file's key as exposed if the change may have revoked a user's read access. That user
   /// may know the key, so it must not encrypt new data.
-  public static Inode guarded(Inode before, Inode after) {
+  public static Inode markExposedIfRestricted(Inode before, Inode after) {
     Inode.Ownership old = before.ownership();
-    Inode.Ownership now = after.ownership();
-    boolean fewer =
-        old.uid() != now.uid()
-            || old.gid() != now.gid()
+    Inode.Ownership updated = after.ownership();
+    boolean restricted =
+        old.uid() != updated.uid()
+            || old.gid() != updated.gid()
             || before.extras().acl() != after.extras().acl()
-            || (old.mode() & ~now.mode() & ANY_READ) != 0;
-    return fewer && after.fileKey() != 0
-        ? after.withExtras(after.extras().withKeyKnown(true))
+            || (old.mode() & ~updated.mode() & ANY_READ) != 0;
+    return restricted && after.fileKey() != 0
+        ? after.withExtras(after.extras().withKeyExposed(true))
         : after;
   }
 
   /// Returns whether new data needs a new key: the current one is destroyed, or it is exposed and
   /// the file is not open.
-  public static boolean spent(StateReader state, Inode file, boolean held) {
-    return FileKeys.lost(state, file.namespace(), file.fileKey())
-        || (file.extras().keyKnown() && !held);
+  public static boolean needsNewKey(StateReader state, Inode file, boolean open) {
+    return FileKeys.isDestroyed(state, file.namespace(), file.fileKey())
+        || (file.extras().keyExposed() && !open);
   }
 
   /// Stores a new file key. Fails with RETRY if it is wrapped by an outdated namespace key, because
   /// rewrapping could miss it and it would be lost with that version.
   public static void add(Overlay state, int namespace, long id, WrappedKey wrapped)
       throws RejectedException {
-    boolean present =
+    boolean current =
         state
             .get(Namespace.key(namespace))
-            .filter(row -> row.keyVersion() == wrapped.version() && !row.erased())
+            .filter(row -> row.keyVersion() == wrapped.version() && !row.isErased())
             .isPresent();
-    if (!present) {
+    if (!current) {
       throw new RejectedException(ErrorCode.RETRY, "The namespace key changed during the request");
     }
     state.put(new FileKey(namespace, id, wrapped, 0, true));
@@ -69,7 +69,10 @@ public final class FileKeys {
   /// Returns the oldest namespace key version that may still wrap a usable file key.
   public static int oldestKeyVersion(StateReader state, int namespace) {
     long version =
-        state.get(Counter.key(Counter.Kind.KEYS_UNDER, namespace)).map(Counter::last).orElse(0L);
+        state
+            .get(Counter.key(Counter.Kind.OLDEST_KEY_VERSION, namespace))
+            .map(Counter::value)
+            .orElse(0L);
     return Math.max(1, (int) version);
   }
 }

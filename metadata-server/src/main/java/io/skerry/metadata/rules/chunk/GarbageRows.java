@@ -21,7 +21,12 @@ public final class GarbageRows {
   /// Schedules the deletion of a chunk's replicas and clears its missing-replica rows.
   public static void discard(Overlay state, Chunk chunk, long notBeforeMillis) {
     PlacementGroup group = state.get(PlacementGroup.key(chunk.pg())).orElseThrow();
-    note(state, chunk.id(), group, notBeforeMillis, member -> emptied(state, chunk, member));
+    scheduleDeletion(
+        state,
+        chunk.id(),
+        group,
+        notBeforeMillis,
+        member -> isAlreadyDeleted(state, chunk, member));
     for (int node : group.nodes()) {
       if (state.get(MissingReplica.key(node, chunk.pg(), chunk.id())).isPresent()) {
         state.delete(MissingReplica.key(node, chunk.pg(), chunk.id()));
@@ -32,7 +37,7 @@ public final class GarbageRows {
   /// Schedules the deletion of a chunk that was never committed.
   public static void discard(Overlay state, Allocation allocation, long notBeforeMillis) {
     PlacementGroup group = state.get(PlacementGroup.key(allocation.pg())).orElseThrow();
-    note(
+    scheduleDeletion(
         state,
         allocation.chunk(),
         group,
@@ -42,10 +47,10 @@ public final class GarbageRows {
 
   /// Returns whether a surplus member's sweep is done and no deletion of this chunk is pending on
   /// it.
-  private static boolean emptied(Overlay state, Chunk chunk, Member member) {
+  private static boolean isAlreadyDeleted(Overlay state, Chunk chunk, Member member) {
     return state
             .get(Sweep.key(chunk.pg(), member.node()))
-            .filter(sweep -> sweep.isOf(member) && sweep.done())
+            .filter(sweep -> sweep.appliesTo(member) && sweep.done())
             .isPresent()
         && state
             .get(Garbage.key(chunk.id()))
@@ -57,15 +62,15 @@ public final class GarbageRows {
   ///
   /// @param lacksChunk selects surplus members to omit, since a member cannot be dropped while a
   ///   row references it
-  private static void note(
+  private static void scheduleDeletion(
       Overlay state,
       ChunkId chunk,
       PlacementGroup group,
       long notBeforeMillis,
-      Predicate<Member> lacksIt) {
+      Predicate<Member> lacksChunk) {
     List<Integer> nodes =
         group.members().stream()
-            .filter(member -> member.state() != State.SURPLUS || !lacksIt.test(member))
+            .filter(member -> member.state() != State.SURPLUS || !lacksChunk.test(member))
             .map(Member::node)
             .toList();
     if (!nodes.isEmpty()) {
@@ -82,11 +87,11 @@ public final class GarbageRows {
       return false;
     }
     Garbage garbage = row.get();
-    List<Integer> left = garbage.nodes().stream().filter(member -> member != node).toList();
-    if (left.isEmpty()) {
+    List<Integer> remaining = garbage.nodes().stream().filter(member -> member != node).toList();
+    if (remaining.isEmpty()) {
       state.delete(garbage.key());
     } else {
-      state.put(new Garbage(chunk, garbage.pg(), garbage.notBeforeMillis(), left));
+      state.put(new Garbage(chunk, garbage.pg(), garbage.notBeforeMillis(), remaining));
     }
     return true;
   }

@@ -12,16 +12,20 @@ public record InlineCheck(StateReader state, Namespace.Policy policy) {
   /// @param fileBytes the file size including this chunk
   public void verify(NewChunk chunk, NewChunk.Inline inline, long fileBytes)
       throws RejectedException {
-    int max = inline.room().maxFileBytes(state, policy);
+    int max = inline.capacity().maxFileBytes(state, policy);
     if (fileBytes > max) {
       throw new RejectedException(
           ErrorCode.NOT_INLINE,
           "A file of " + fileBytes + " bytes cannot be stored inline; the current limit is " + max);
     }
-    if (!possible(inline.encrypted().length, chunk.length())) {
+    if (!isValidLength(inline.encrypted().length, chunk.length())) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "Chunk of " + chunk.length() + " bytes has an invalid encrypted length of " + inline.encrypted().length + " bytes");
+          "Chunk of "
+              + chunk.length()
+              + " bytes has an invalid encrypted length of "
+              + inline.encrypted().length
+              + " bytes");
     }
     if (BlockLayout.checksum(inline.encrypted()) != inline.checksum()) {
       throw new RejectedException(
@@ -30,8 +34,9 @@ public record InlineCheck(StateReader state, Namespace.Policy policy) {
   }
 
   /// Only a single-block chunk may be compressed, because block boundaries are not stored.
-  private boolean possible(int encryptedBytes, int length) {
+  private boolean isValidLength(int encryptedBytes, int length) {
     return encryptedBytes == BlockLayout.encryptedBytes(length, policy.blockBytes())
-        || (length <= policy.blockBytes() && BlockLayout.possible(encryptedBytes, length));
+        || (length <= policy.blockBytes()
+            && BlockLayout.isValidEncryptedLength(encryptedBytes, length));
   }
 }

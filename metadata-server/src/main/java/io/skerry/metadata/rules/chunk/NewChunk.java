@@ -14,17 +14,17 @@ import java.util.Optional;
 /// @param length plaintext length in bytes
 /// @param receipts storage node receipts whose MACs have been verified
 /// @param inline the data, if it is to be stored in the metadata group instead of on storage nodes
-/// @param mappings additional file ranges stored in the same chunk (ADR 0138)
+/// @param mappings additional file ranges stored in the same chunk (ADR 0015)
 public record NewChunk(
     long offset,
     ChunkId chunk,
     int length,
     List<ChunkReceipt> receipts,
     Optional<Inline> inline,
-    List<Jump> jumps) {
+    List<ExtentMapping> mappings) {
   public NewChunk {
     receipts = List.copyOf(receipts);
-    jumps = List.copyOf(jumps);
+    mappings = List.copyOf(mappings);
   }
 
   /// Creates a chunk stored on storage nodes.
@@ -43,26 +43,26 @@ public record NewChunk(
   /// @param checksum their CRC-32C, computed by the writer
   /// @param capacity the metadata group's current inline capacity
   @SuppressWarnings("ArrayRecordComponent") // passed through; never compared
-  public record Inline(byte[] encrypted, int checksum, InlineCapacity room) {
+  public record Inline(byte[] encrypted, int checksum, InlineCapacity capacity) {
     @Override
     public String toString() {
-      return "Inline[bytes " + encrypted.length + ", " + room + "]";
+      return "Inline[bytes " + encrypted.length + ", " + capacity + "]";
     }
   }
 
   /// Maps the chunk's bytes from `chunkOffset` up to the next mapping to the file offset `offset`.
-  public record Jump(int chunkOffset, long offset) {}
+  public record ExtentMapping(int chunkOffset, long offset) {}
 
-  public NewChunk withJumps(List<Jump> changed) {
+  public NewChunk withMappings(List<ExtentMapping> changed) {
     return new NewChunk(offset, chunk, length, receipts, inline, changed);
   }
 
   /// Returns the initial extent and one per mapping. Out-of-order mappings produce empty extents.
   public List<Extent> extents(int namespace, InodeId inode) {
-    List<Extent> extents = new ArrayList<>(jumps.size() + 1);
-    Jump from = new Jump(0, offset);
-    for (int i = 0; i <= jumps.size(); i++) {
-      Jump to = i < jumps.size() ? jumps.get(i) : new Jump(length, 0);
+    List<Extent> extents = new ArrayList<>(mappings.size() + 1);
+    ExtentMapping from = new ExtentMapping(0, offset);
+    for (int i = 0; i <= mappings.size(); i++) {
+      ExtentMapping to = i < mappings.size() ? mappings.get(i) : new ExtentMapping(length, 0);
       int bytes = Math.clamp((long) to.chunkOffset - from.chunkOffset, 0, Integer.MAX_VALUE);
       extents.add(new Extent(namespace, inode, from.offset, chunk, from.chunkOffset, bytes));
       from = to;

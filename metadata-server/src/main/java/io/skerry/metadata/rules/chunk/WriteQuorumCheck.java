@@ -26,24 +26,25 @@ public record WriteQuorumCheck(StateReader state, long incarnation, Namespace.Po
     PlacementGroup group =
         state
             .get(PlacementGroup.key(allocation.pg()))
-            .orElseThrow(() -> tooFew(chunk, "it was allocated without a placement group"));
-    List<Integer> mayHold = group.holders();
+            .orElseThrow(
+                () -> notEnoughReplicas(chunk, "it was allocated without a placement group"));
+    List<Integer> eligible = group.holders();
     Set<Integer> holders = new TreeSet<>();
     Set<Integer> checksums = new TreeSet<>();
-    boolean changed = false;
+    boolean membershipChanged = false;
     for (ChunkReceipt receipt : chunk.receipts()) {
-      if (!fits(chunk, group, receipt)) {
+      if (!matches(chunk, group, receipt)) {
         continue;
       }
-      if (mayHold.contains(receipt.node())) {
+      if (eligible.contains(receipt.node())) {
         holders.add(receipt.node());
         checksums.add(receipt.checksum());
       } else if (receipt.epoch() < group.epoch()) {
-        changed = true;
+        membershipChanged = true;
       }
     }
     if (checksums.size() > 1) {
-      throw tooFew(chunk, "the receipts have different checksums");
+      throw notEnoughReplicas(chunk, "the receipts have different checksums");
     }
     int quorum =
         allocation.writeQuorum() == 0
@@ -51,14 +52,14 @@ public record WriteQuorumCheck(StateReader state, long incarnation, Namespace.Po
             : Math.min(allocation.writeQuorum(), policy.minReplicas());
     if (holders.size() < quorum) {
       String reason = holders.size() + " replicas were stored, " + quorum + " are required";
-      throw changed ? staleEpoch(chunk, group, reason) : tooFew(chunk, reason);
+      throw membershipChanged ? staleEpoch(chunk, group, reason) : notEnoughReplicas(chunk, reason);
     }
     List<Integer> missing =
         group.writers().stream().filter(node -> !holders.contains(node)).toList();
     return new Verified(group, checksums.iterator().next(), missing);
   }
 
-  private boolean fits(NewChunk chunk, PlacementGroup group, ChunkReceipt receipt) {
+  private boolean matches(NewChunk chunk, PlacementGroup group, ChunkReceipt receipt) {
     return receipt.chunk().equals(chunk.chunk())
         && receipt.length() == chunk.length()
         && receipt.incarnation() == incarnation
@@ -73,8 +74,8 @@ public record WriteQuorumCheck(StateReader state, long incarnation, Namespace.Po
             .formatted(chunk.chunk(), group.id(), group.epoch(), reason));
   }
 
-  private static RejectedException tooFew(NewChunk chunk, String reason) {
+  private static RejectedException notEnoughReplicas(NewChunk chunk, String reason) {
     return new RejectedException(
-        ErrorCode.NOT_ENOUGH_COPIES, "Chunk " + chunk.chunk() + ": " + reason);
+        ErrorCode.NOT_ENOUGH_REPLICAS, "Chunk " + chunk.chunk() + ": " + reason);
   }
 }

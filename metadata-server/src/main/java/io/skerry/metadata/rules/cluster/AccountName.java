@@ -13,22 +13,26 @@ public final class AccountName {
 
   /// Rejects an invalid user, user group or node name.
   public static void requireAccount(String name) throws RejectedException {
-    require(ACCOUNT, name, "use at most 32 characters from a-z 0-9 _ . -, starting with a letter or _");
+    require(
+        ACCOUNT, name, "use at most 32 characters from a-z 0-9 _ . -, starting with a letter or _");
   }
 
   /// Rejects an invalid namespace name.
   public static void requireNamespace(String name) throws RejectedException {
-    require(NAMESPACE, name, "use at most 63 characters from a-z 0-9 . _ -, starting with a letter or digit");
+    require(
+        NAMESPACE,
+        name,
+        "use at most 63 characters from a-z 0-9 . _ -, starting with a letter or digit");
   }
 
   private static void require(Pattern pattern, String name, String rule) throws RejectedException {
     if (!pattern.matcher(name).matches()) {
       throw new RejectedException(
-          ErrorCode.INVALID_ARGUMENT, "\"" + shown(name) + "\" is not a valid name: " + rule);
+          ErrorCode.INVALID_ARGUMENT, "\"" + sanitize(name) + "\" is not a valid name: " + rule);
     }
   }
 
-  private static String shown(String name) {
+  private static String sanitize(String name) {
     String printable = name.replaceAll("\\p{Cntrl}", "?");
     return printable.length() <= 64 ? printable : printable.substring(0, 64) + "...";
   }

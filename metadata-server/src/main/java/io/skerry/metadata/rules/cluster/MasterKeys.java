@@ -12,13 +12,13 @@ public final class MasterKeys {
 
   public static int version(StateReader state) {
     return state
-        .get(ActiveMasterKey.only())
+        .get(ActiveMasterKey.singletonKey())
         .map(ActiveMasterKey::version)
-        .orElse(ActiveMasterKey.FIRST);
+        .orElse(ActiveMasterKey.INITIAL_VERSION);
   }
 
   /// Fails with RETRY if the key was wrapped before a rotation, which therefore did not rewrap it.
-  public static void require(StateReader state, WrappedKey key) throws RejectedException {
+  public static void requireCurrent(StateReader state, WrappedKey key) throws RejectedException {
     if (key.version() != version(state)) {
       throw new RejectedException(ErrorCode.RETRY, "The master key changed during the request");
     }

@@ -9,45 +9,50 @@ import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 
-/// Rules for dedicated data groups and custom voter sets (ADR 0074).
+/// Rules for dedicated data groups and custom voter sets (ADR 0005).
 public final class MetadataGroups {
   /// Each group uses threads and memory on every metadata server, because all servers host all
   /// groups.
-  static final int MAX_OWN = 32;
+  static final int MAX_DEDICATED = 32;
 
   private MetadataGroups() {}
 
   public static MetadataGroup of(Overlay state, Namespace namespace) {
     return state
         .get(MetadataGroup.key(namespace.group()))
-        .orElse(MetadataGroup.usual(namespace.group()));
+        .orElse(MetadataGroup.withDefaults(namespace.group()));
   }
 
   /// Creates a data group with the cluster's current voters and returns its number.
-  public static int found(Overlay state, VoterLiveness seen) throws RejectedException {
-    ClusterIdentity cluster = state.get(ClusterIdentity.only()).orElseThrow();
+  public static int create(Overlay state, VoterLiveness liveness) throws RejectedException {
+    ClusterIdentity cluster = state.get(ClusterIdentity.singletonKey()).orElseThrow();
     int number =
-        1 + MetadataGroup.last(cluster, state.scan(MetadataGroup.all(), Integer.MAX_VALUE));
-    if (number > Math.min(cluster.dataGroups() + MAX_OWN, MetadataGroup.MAX_NUMBER)) {
+        1
+            + MetadataGroup.highestNumber(
+                cluster, state.scan(MetadataGroup.all(), Integer.MAX_VALUE));
+    if (number > Math.min(cluster.dataGroups() + MAX_DEDICATED, MetadataGroup.MAX_NUMBER)) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          "The limit of " + (number - 1) + " data groups has been reached; create the namespace without --dedicated-group");
+          "The limit of "
+              + (number - 1)
+              + " data groups has been reached; create the namespace without --dedicated-group");
     }
-    List<Peer> founders =
-        state.scan(Peer.all(), Integer.MAX_VALUE).stream().filter(Peer::votes).toList();
+    List<Peer> initialVoters =
+        state.scan(Peer.all(), Integer.MAX_VALUE).stream().filter(Peer::isVoter).toList();
     // A group that cannot elect a leader would block repair, which waits for all groups.
-    if (founders.stream().map(Peer::name).filter(seen.up()::contains).count()
-        <= founders.size() / 2) {
+    if (initialVoters.stream().map(Peer::name).filter(liveness.up()::contains).count()
+        <= initialVoters.size() / 2) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
           "Too few metadata servers are up to create a metadata group; see skerry health");
     }
-    state.put(new MetadataGroup(number, founders.stream().map(Peer::address).toList(), List.of()));
+    state.put(
+        new MetadataGroup(number, initialVoters.stream().map(Peer::address).toList(), List.of()));
     return number;
   }
 
   /// Fails if the server is in any group's custom voter set.
-  public static void requireUnnamed(Overlay state, String server) throws RejectedException {
+  public static void requireNotCustomVoter(Overlay state, String server) throws RejectedException {
     for (Namespace namespace : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
       if (of(state, namespace).voters().contains(server)) {
         throw new RejectedException(

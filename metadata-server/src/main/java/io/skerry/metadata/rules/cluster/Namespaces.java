@@ -11,7 +11,7 @@ import io.skerry.proto.types.ErrorCode;
 public final class Namespaces {
   private Namespaces() {}
 
-  public static Namespace named(StateReader state, String name) throws RejectedException {
+  public static Namespace requireByName(StateReader state, String name) throws RejectedException {
     for (Namespace namespace : state.scan(Namespace.all(), Integer.MAX_VALUE)) {
       if (namespace.name().equals(name)) {
         return namespace;
@@ -21,7 +21,7 @@ public final class Namespaces {
   }
 
   /// Stores the namespace and triggers its import by the data group. The outcome holds its ID.
-  public static Outcome change(Overlay state, Namespace changed) {
+  public static Outcome update(Overlay state, Namespace changed) {
     state.put(changed);
     MapVersions.bump(state);
     return Outcome.done((long) changed.id());

@@ -10,28 +10,28 @@ import io.skerry.proto.types.SiteReplicas;
 import java.util.List;
 import java.util.Optional;
 
-/// Rules for namespaces with a site constraint (ADR 0071).
+/// Rules for namespaces with a site constraint (ADR 0018).
 public final class SiteRules {
   private SiteRules() {}
 
   /// Rejects sites with too few storage nodes, which usually indicates a misspelled name.
   ///
   /// @param unit "replica" or "shard", for the error message
-  public static void requireNodes(Overlay state, SiteReplicas sites, String each)
+  public static void requireNodes(Overlay state, SiteReplicas sites, String unit)
       throws RejectedException {
     for (String site : sites.names()) {
-      long there = nodesAt(state, site);
-      if (there < sites.at(site)) {
+      long available = nodesAt(state, site);
+      if (available < sites.replicasAt(site)) {
         throw new RejectedException(
             ErrorCode.INVALID_ARGUMENT,
             ("Site %s has %d serving storage nodes but needs %d, one per %s; see skerry node list")
-                .formatted(site, there, sites.at(site), each));
+                .formatted(site, available, sites.replicasAt(site), unit));
       }
     }
   }
 
   /// Returns the namespaces with this constraint, which share placement groups.
-  public static List<Namespace> boundTo(Overlay state, SiteReplicas sites) {
+  public static List<Namespace> namespacesWith(Overlay state, SiteReplicas sites) {
     return state.scan(Namespace.all(), Integer.MAX_VALUE).stream()
         .filter(namespace -> namespace.policy().sites().equals(sites))
         .toList();
@@ -39,65 +39,72 @@ public final class SiteRules {
 
   /// Returns whether no namespace has this constraint, as when it changed after placement groups
   /// were planned.
-  public static boolean givenUp(Overlay state, SiteReplicas sites) {
-    return !sites.anywhere() && boundTo(state, sites).isEmpty();
+  public static boolean isUnused(Overlay state, SiteReplicas sites) {
+    return !sites.isUnconstrained() && namespacesWith(state, sites).isEmpty();
   }
 
   public static String siteOf(Overlay state, int node) {
-    return state.get(Node.key(node)).orElseThrow().place().site();
+    return state.get(Node.key(node)).orElseThrow().location().site();
   }
 
   /// Fails if placement groups with this constraint still write to their previous sites.
-  public static void requireArrived(Overlay state, SiteReplicas sites) throws RejectedException {
-    boolean arrived =
+  public static void requireMigrationComplete(Overlay state, SiteReplicas sites)
+      throws RejectedException {
+    boolean complete =
         state.clusterMap().groups().stream()
-            .filter(group -> group.sitesOfContents().equals(sites))
+            .filter(group -> group.dataSites().equals(sites))
             .flatMap(group -> group.writers().stream())
             .flatMap(node -> state.get(Node.key(node)).stream())
-            .allMatch(node -> sites.allows(node.place().site()));
-    if (!arrived) {
+            .allMatch(node -> sites.allows(node.location().site()));
+    if (!complete) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          "Data of other namespaces is still moving to " + sites + "; retry when skerry health shows that it has finished");
+          "Data of other namespaces is still moving to "
+              + sites
+              + "; retry when skerry health shows that it has finished");
     }
   }
 
   /// Returns the number of serving storage nodes at a site.
   public static long nodesAt(Overlay state, String site) {
     return state.clusterMap().nodes().stream()
-        .filter(node -> node.takesData() && node.place().site().equals(site))
+        .filter(node -> node.acceptsData() && node.location().site().equals(site))
         .count();
   }
 
   /// Rejects a policy that could store data outside its sites, or whose erasure scheme would not
   /// survive the loss of a site.
-  public static void requireKept(Overlay state, Namespace.Policy policy) throws RejectedException {
-    if (!policy.sites().anywhere() && policy.inlineBytes() > 0) {
+  public static void requireCompatiblePolicy(Overlay state, Namespace.Policy policy)
+      throws RejectedException {
+    if (!policy.sites().isUnconstrained() && policy.inlineBytes() > 0) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          ("A site constraint (%s) cannot be combined with inline files, because metadata may be stored at any site")
+          ("A site constraint (%s) cannot be combined with inline files, because metadata may be"
+               + " stored at any site")
               .formatted(policy.sites()));
     }
-    Optional<SiteErasureCoding> bound =
-        policy.coding().flatMap(rule -> SiteErasureCoding.of(rule.coding(), policy.sites()));
-    if (bound.isPresent()) {
-      requireAsSafe(bound.get());
+    Optional<SiteErasureCoding> layout =
+        policy.erasureRule().flatMap(rule -> SiteErasureCoding.of(rule.scheme(), policy.sites()));
+    if (layout.isPresent()) {
+      requireSurvivesSiteLoss(layout.get());
     }
   }
 
-  private static void requireAsSafe(SiteErasureCoding bound) throws RejectedException {
-    if (bound.weakerThanReplicas()) {
+  private static void requireSurvivesSiteLoss(SiteErasureCoding layout) throws RejectedException {
+    if (layout.isWeakerThanReplicas()) {
       throw new RejectedException(
           ErrorCode.INVALID_ARGUMENT,
-          ("Shards of %s would be placed at %s and, unlike replicas, would not survive the loss of a site; use more parity (rs-3-3 for two sites, rs-4-2 for three) or none: skerry namespace set NAME erasure-coding=...")
-              .formatted(bound.coding(), bound.shares()));
+          ("Shards of %s would be placed at %s and, unlike replicas, would not survive the loss of"
+               + " a site; use more parity (rs-3-3 for two sites, rs-4-2 for three) or none: skerry"
+               + " namespace set NAME erasure-coding=...")
+              .formatted(layout.scheme(), layout.shardsPerSite()));
     }
   }
 
   /// Returns whether the policy has a new site constraint for which no placement groups exist yet.
   public static boolean awaitsGroups(Overlay state, Namespace.Policy policy) {
-    return !policy.sites().anywhere()
+    return !policy.sites().isUnconstrained()
         && state.clusterMap().groups().stream()
-            .noneMatch(group -> group.keeps(policy.replicas(), policy.sites()));
+            .noneMatch(group -> group.matchesPolicy(policy.replicas(), policy.sites()));
   }
 }

@@ -16,7 +16,7 @@ public final class StorageNodes {
   public static Node require(Overlay state, int id) throws RejectedException {
     return state
         .get(Node.key(id))
-        .filter(node -> node.role() == Role.STORAGE && node.duty() != Node.Duty.REMOVED)
+        .filter(node -> node.role() == Role.STORAGE && node.adminState() != Node.AdminState.REMOVED)
         .orElseThrow(
             () -> new RejectedException(ErrorCode.NOT_FOUND, "No such storage node: " + id));
   }
@@ -25,7 +25,7 @@ public final class StorageNodes {
   public static Node requirePresent(Overlay state, int id) throws RejectedException {
     return state
         .get(Node.key(id))
-        .filter(node -> node.duty() != Node.Duty.REMOVED)
+        .filter(node -> node.adminState() != Node.AdminState.REMOVED)
         .orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND, "No such node: " + id));
   }
 

@@ -20,47 +20,50 @@ public record VoterLiveness(List<String> up, List<String> voting) {
     voting = List.copyOf(voting);
   }
 
-  private boolean counts(String name) {
+  private boolean isLiveVoter(String name) {
     return up.contains(name) && voting.contains(name);
   }
 
   /// Returns the metadata server, or fails if it is unknown or removed.
-  public static Peer require(Overlay state, String name) throws RejectedException {
+  public static Peer requirePeer(Overlay state, String name) throws RejectedException {
     return state
         .get(Peer.key(name))
-        .filter(Peer::present)
+        .filter(Peer::isMember)
         .orElseThrow(
             () -> new RejectedException(ErrorCode.NOT_FOUND, "No such metadata server: " + name));
   }
 
   /// Fails unless the remaining voters have a live majority.
-  public void requireWithout(Overlay state, String name) throws RejectedException {
+  public void requireQuorumWithout(Overlay state, String name) throws RejectedException {
     List<String> others =
         state.scan(Peer.all(), Integer.MAX_VALUE).stream()
-            .filter(peer -> peer.votes() && !peer.name().equals(name))
+            .filter(peer -> peer.isVoter() && !peer.name().equals(name))
             .map(Peer::name)
             .toList();
     if (others.isEmpty()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
           name
-              + " is the last voting metadata server; add another one first: skerry token create metadata");
+              + " is the last voting metadata server; add another one first: skerry token create"
+              + " metadata");
     }
     int needed = others.size() / 2 + 1;
-    long answering = others.stream().filter(this::counts).count();
-    if (answering < needed) {
+    long live = others.stream().filter(this::isLiveVoter).count();
+    if (live < needed) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          ("Without %s, %d voters would remain; %d must be up and voting in every metadata group, but only %d are; start the others, or add a server and wait until it is a voter")
-              .formatted(name, others.size(), needed, answering));
+          ("Without %s, %d voters would remain; %d must be up and voting in every metadata group,"
+               + " but only %d are; start the others, or add a server and wait until it is a voter")
+              .formatted(name, others.size(), needed, live));
     }
   }
 
-  public static void requireRoom(List<Peer> all) throws RejectedException {
-    if (all.stream().filter(Peer::votes).count() >= MAX_VOTERS) {
+  public static void requireBelowVoterLimit(List<Peer> all) throws RejectedException {
+    if (all.stream().filter(Peer::isVoter).count() >= MAX_VOTERS) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED,
-          ("The limit of %d voting metadata servers has been reached; remove one first, or add this one as a learner: skerry join --learner")
+          ("The limit of %d voting metadata servers has been reached; remove one first, or add this"
+               + " one as a learner: skerry join --learner")
               .formatted(MAX_VOTERS));
     }
   }

@@ -22,11 +22,11 @@ import java.util.concurrent.TimeUnit;
 ///
 /// @param fileKey ID of the key that encrypted the chunks
 public record ChunkCommitter(
-    Overlay state, long session, int namespace, long fileKey, long bornNanos) {
+    Overlay state, long session, int namespace, long fileKey, long nowNanos) {
   /// Commits a chunk, which must be allocated to the session and have enough replicas.
   ///
   /// @param fileBytes the file size including this chunk
-  public void take(NewChunk chunk, long fileBytes) throws RejectedException {
+  public void commit(NewChunk chunk, long fileBytes) throws RejectedException {
     Allocation allocation =
         state
             .get(Allocation.key(session, chunk.chunk()))
@@ -35,17 +35,17 @@ public record ChunkCommitter(
     Namespace.Policy policy = state.get(Namespace.key(namespace)).orElseThrow().policy();
     Chunk row =
         chunk.inline().isPresent()
-            ? kept(policy, chunk, fileBytes)
-            : stored(policy, chunk, allocation);
+            ? commitInline(policy, chunk, fileBytes)
+            : commitReplicated(policy, chunk, allocation);
     state.delete(allocation.key());
     state.put(row);
-    FileContent.useKey(state, namespace, fileKey, 1);
+    FileContent.adjustKeyReferences(state, namespace, fileKey, 1);
   }
 
   /// Verifies the write quorum and records a missing replica for each member without a receipt.
-  private Chunk stored(Namespace.Policy policy, NewChunk chunk, Allocation allocation)
+  private Chunk commitReplicated(Namespace.Policy policy, NewChunk chunk, Allocation allocation)
       throws RejectedException {
-    long incarnation = state.get(ClusterIdentity.only()).orElseThrow().incarnation();
+    long incarnation = state.get(ClusterIdentity.singletonKey()).orElseThrow().incarnation();
     WriteQuorumCheck.Verified replicas =
         new WriteQuorumCheck(state, incarnation, policy).verify(allocation, chunk);
     int pg = allocation.pg();
@@ -54,7 +54,7 @@ public record ChunkCommitter(
   }
 
   /// Validates and stores the data of an inline chunk.
-  private Chunk kept(Namespace.Policy policy, NewChunk chunk, long fileBytes)
+  private Chunk commitInline(Namespace.Policy policy, NewChunk chunk, long fileBytes)
       throws RejectedException {
     NewChunk.Inline inline = chunk.inline().orElseThrow();
     new InlineCheck(state, policy).verify(chunk, inline, fileBytes);
@@ -74,7 +74,7 @@ public record ChunkCommitter(
         length,
         checksum,
         length,
-        TimeUnit.NANOSECONDS.toMillis(bornNanos),
+        TimeUnit.NANOSECONDS.toMillis(nowNanos),
         Optional.empty(),
         Optional.empty());
   }

@@ -29,16 +29,16 @@ public record CompactionRange(List<Extent> extents) {
   /// a large chunk is worth compacting only if less than half of it is live.
   public static final int MAX_BYTES = BlockLayout.MAX_CHUNK_BYTES / 2;
 
-  static final long PIECE_BYTES = 256L << 10;
+  static final long EXTENT_COST_BYTES = 256L << 10;
 
   /// Minimum net benefit, in bytes, that justifies the overhead of a task.
   private static final long MIN_GAIN = 512L << 10;
 
   /// The score of an extent that must not be part of any range.
-  private static final long NEVER = Long.MIN_VALUE / 2;
+  private static final long INELIGIBLE = Long.MIN_VALUE / 2;
 
   /// Maximum number of extents scanned per call.
-  private static final int MAX_LOOKED_AT = 8 * MAX_EXTENTS;
+  private static final int MAX_SCANNED = 8 * MAX_EXTENTS;
 
   public CompactionRange {
     extents = List.copyOf(extents);
@@ -60,90 +60,96 @@ public record CompactionRange(List<Extent> extents) {
   ///
   /// @param next the offset at which to resume if nothing was found; the region's end if the search
   ///   is complete
-  public record Look(Optional<CompactionRange> found, long next) {}
+  public record SearchResult(Optional<CompactionRange> found, long next) {}
 
   /// Searches a bounded part of a region for the next range to compact.
   ///
   /// @param chunkBytes the namespace's chunk size
-  public static Look look(StateReader state, CompactionCandidate area, int chunkBytes) {
-    Optional<Inode> file = state.get(Inode.key(area.namespace(), area.inode()));
-    if (file.filter(row -> FileKeys.lost(state, row.namespace(), row.fileKey())).isPresent()) {
-      return new Look(Optional.empty(), area.end());
+  public static SearchResult search(
+      StateReader state, CompactionCandidate candidate, int chunkBytes) {
+    Optional<Inode> file = state.get(Inode.key(candidate.namespace(), candidate.inode()));
+    if (file.filter(row -> FileKeys.isDestroyed(state, row.namespace(), row.fileKey()))
+        .isPresent()) {
+      return new SearchResult(Optional.empty(), candidate.end());
     }
-    RowRange<Extent> rest = Extent.from(area.namespace(), area.inode(), area.from());
-    for (int seen = 0; seen < MAX_LOOKED_AT; seen += MAX_EXTENTS) {
-      List<Extent> page = state.scan(rest, MAX_EXTENTS);
-      List<Extent> inside = page.stream().filter(e -> e.offset() < area.end()).toList();
+    RowRange<Extent> remaining =
+        Extent.from(candidate.namespace(), candidate.inode(), candidate.from());
+    for (int scanned = 0; scanned < MAX_SCANNED; scanned += MAX_EXTENTS) {
+      List<Extent> page = state.scan(remaining, MAX_EXTENTS);
+      List<Extent> inside = page.stream().filter(e -> e.offset() < candidate.end()).toList();
       Optional<CompactionRange> found =
-          best(inside, new Worth(state, inside), Math.min(chunkBytes, MAX_BYTES));
+          best(inside, new Scorer(state, inside), Math.min(chunkBytes, MAX_BYTES));
       if (found.isPresent() || inside.size() < MAX_EXTENTS) {
-        return new Look(found, area.end());
+        return new SearchResult(found, candidate.end());
       }
-      rest = rest.after(page.get(page.size() - 1).key());
+      remaining = remaining.after(page.get(page.size() - 1).key());
     }
-    List<Extent> next = state.scan(rest, 1);
-    return new Look(Optional.empty(), next.isEmpty() ? area.end() : next.get(0).offset());
+    List<Extent> next = state.scan(remaining, 1);
+    return new SearchResult(
+        Optional.empty(), next.isEmpty() ? candidate.end() : next.get(0).offset());
   }
 
   /// Returns whether merging a run of these extents saves at least the cost of `minExtents`
   /// extents, ignoring dead bytes.
-  static boolean crowded(List<Extent> extents, int pieces) {
-    return gain(extents, extent -> PIECE_BYTES - extent.length(), MAX_BYTES).gain
-        >= pieces * PIECE_BYTES;
+  static boolean isFragmented(List<Extent> extents, int minExtents) {
+    return bestRun(extents, extent -> EXTENT_COST_BYTES - extent.length(), MAX_BYTES).bestRun
+        >= minExtents * EXTENT_COST_BYTES;
   }
 
   private static Optional<CompactionRange> best(
-      List<Extent> extents, ToLongFunction<Extent> worth, int chunkBytes) {
-    Best best = gain(extents, worth, chunkBytes);
-    return best.gain - PIECE_BYTES < MIN_GAIN
+      List<Extent> extents, ToLongFunction<Extent> scorer, int chunkBytes) {
+    ScoredRun best = bestRun(extents, scorer, chunkBytes);
+    return best.bestRun - EXTENT_COST_BYTES < MIN_GAIN
         ? Optional.empty()
         : Optional.of(new CompactionRange(extents.subList(best.from, best.to)));
   }
 
-  private record Best(int from, int to, long gain) {}
+  private record ScoredRun(int from, int to, long bestRun) {}
 
   /// Returns the contiguous run with the highest total score that fits in one chunk.
-  private static Best gain(List<Extent> extents, ToLongFunction<Extent> worth, int chunkBytes) {
-    Best best = new Best(0, 0, 0);
+  private static ScoredRun bestRun(
+      List<Extent> extents, ToLongFunction<Extent> scorer, int chunkBytes) {
+    ScoredRun best = new ScoredRun(0, 0, 0);
     int from = 0;
     long gain = 0;
     for (int i = 0; i < extents.size(); i++) {
       Extent extent = extents.get(i);
-      boolean joins =
+      boolean extendsRun =
           i > from
               && gain > 0
               && extents.get(i - 1).end() == extent.offset()
               && extent.end() - extents.get(from).offset() <= chunkBytes;
-      if (!joins) {
+      if (!extendsRun) {
         from = i;
         gain = 0;
       }
-      gain += extent.length() > MAX_BYTES ? NEVER : worth.applyAsLong(extent);
-      if (gain > best.gain) {
-        best = new Best(from, i + 1, gain);
+      gain += extent.length() > MAX_BYTES ? INELIGIBLE : scorer.applyAsLong(extent);
+      if (gain > best.bestRun) {
+        best = new ScoredRun(from, i + 1, gain);
       }
     }
     return best;
   }
 
   /// Scores an extent by the benefit of rewriting it minus the cost.
-  private static final class Worth implements ToLongFunction<Extent> {
+  private static final class Scorer implements ToLongFunction<Extent> {
     private final Map<ChunkId, Chunk> chunks = new TreeMap<>();
-    private final Map<ChunkId, Long> here = new TreeMap<>();
+    private final Map<ChunkId, Long> referencedBytes = new TreeMap<>();
 
     /// Whether each file key is destroyed, in which case workers cannot read its chunks.
-    private final Map<Long, Boolean> lost = new TreeMap<>();
+    private final Map<Long, Boolean> keyDestroyed = new TreeMap<>();
 
     private final BackupPins backups;
 
-    Worth(StateReader state, List<Extent> extents) {
-      backups = state.get(BackupPins.only()).orElse(BackupPins.NONE);
+    Scorer(StateReader state, List<Extent> extents) {
+      backups = state.get(BackupPins.singletonKey()).orElse(BackupPins.NONE);
       for (Extent extent : extents) {
-        here.merge(extent.chunk(), (long) extent.length(), Long::sum);
+        referencedBytes.merge(extent.chunk(), (long) extent.length(), Long::sum);
         chunks.computeIfAbsent(extent.chunk(), id -> state.get(Chunk.key(id)).orElseThrow());
       }
       for (Chunk chunk : chunks.values()) {
-        lost.computeIfAbsent(chunk.fileKey(), key -> FileKeys.lost(state, chunk.namespace(), key));
+        keyDestroyed.computeIfAbsent(
+            chunk.fileKey(), key -> FileKeys.isDestroyed(state, chunk.namespace(), key));
       }
     }
 
@@ -152,15 +158,16 @@ public record CompactionRange(List<Extent> extents) {
     @Override
     public long applyAsLong(Extent extent) {
       Chunk chunk = Optional.ofNullable(chunks.get(extent.chunk())).orElseThrow();
-      if (lost.getOrDefault(chunk.fileKey(), false)) {
-        return NEVER;
+      if (keyDestroyed.getOrDefault(chunk.fileKey(), false)) {
+        return INELIGIBLE;
       }
       long live = chunk.liveBytes();
-      boolean whole =
-          here.getOrDefault(extent.chunk(), 0L) >= live && !backups.covers(extent.chunk());
+      boolean freesChunk =
+          referencedBytes.getOrDefault(extent.chunk(), 0L) >= live
+              && !backups.covers(extent.chunk());
       long dead = Math.max(0, chunk.length() - live);
-      long freed = whole ? dead * extent.length() / live : -extent.length();
-      return PIECE_BYTES + freed - extent.length();
+      long freed = freesChunk ? dead * extent.length() / live : -extent.length();
+      return EXTENT_COST_BYTES + freed - extent.length();
     }
   }
 }

@@ -17,44 +17,45 @@ public final class ExtentSearch {
   private final StateReader state;
   private final Inode file;
   private final long start;
-  private RowRange<Extent> rest;
-  private boolean arrived;
-  private boolean ended;
+  private RowRange<Extent> remaining;
+  private boolean reachedStart;
+  private boolean exhausted;
 
   /// @param boundary an offset that no extent crosses; 0 if none is known
-  public ExtentSearch(StateReader state, Inode file, long start, long seam) {
+  public ExtentSearch(StateReader state, Inode file, long start, long boundary) {
     this.state = state;
     this.file = file;
     this.start = start;
-    this.rest = from(Math.max(seam <= start ? seam : 0, start - BlockLayout.MAX_CHUNK_BYTES));
+    this.remaining =
+        from(Math.max(boundary <= start ? boundary : 0, start - BlockLayout.MAX_CHUNK_BYTES));
   }
 
   /// Returns up to `limit` further extents that end after the start offset, in order; empty at the
   /// end.
   public List<Extent> next(int limit) {
     List<Extent> found = List.of();
-    while (found.isEmpty() && !ended) {
-      int size = arrived ? limit : Math.min(limit, FIRST_PAGE);
-      List<Extent> page = state.scan(rest, size);
-      ended = page.size() < size;
+    while (found.isEmpty() && !exhausted) {
+      int size = reachedStart ? limit : Math.min(limit, FIRST_PAGE);
+      List<Extent> page = state.scan(remaining, size);
+      exhausted = page.size() < size;
       found = page.stream().filter(extent -> extent.end() > start).toList();
-      arrived = !found.isEmpty();
-      if (!ended) {
-        rest = arrived ? rest.after(page.getLast().key()) : nearer(page);
+      reachedStart = !found.isEmpty();
+      if (!exhausted) {
+        remaining = reachedStart ? remaining.after(page.getLast().key()) : skipAhead(page);
       }
     }
     return found;
   }
 
   /// Returns whether it is known that no extents remain.
-  public boolean ended() {
-    return ended;
+  public boolean isExhausted() {
+    return exhausted;
   }
 
   /// Returns a range that begins about one page before the start offset. Extents do not overlap, so
   /// any extent that begins at or before that offset is a safe starting point. Gallops backward
   /// from the offset, then bisects.
-  private RowRange<Extent> nearer(List<Extent> passed) {
+  private RowRange<Extent> skipAhead(List<Extent> passed) {
     long low = passed.getLast().end();
     long high = start;
     long page = (low - passed.getFirst().offset()) / passed.size() * FIRST_PAGE;

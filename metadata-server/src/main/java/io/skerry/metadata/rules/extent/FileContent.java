@@ -26,7 +26,7 @@ public final class FileContent {
 
   /// Maximum number of extents that one commit may overwrite, which yields a log entry of several
   /// megabytes. Higher than {@link #MAX_EXTENTS} because a writer cannot commit part of a chunk.
-  public static final int MAX_COVERED = 100_000;
+  public static final int MAX_OVERWRITTEN = 100_000;
 
   /// Maximum number of extents that one command may copy or move. Each changes two rows.
   static final int MAX_COPIED = 4_000;
@@ -41,64 +41,68 @@ public final class FileContent {
   private final long notBeforeMillis;
 
   /// The end of the last removed range, which no extent crosses.
-  private long seam;
+  private long boundary;
 
-  private int covered;
+  private int overwritten;
 
   public FileContent(Overlay state, Inode file, long nowNanos) {
     this.state = state;
     this.file = file;
-    this.notBeforeMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos) + state.holds().lifeMillis();
+    this.notBeforeMillis = TimeUnit.NANOSECONDS.toMillis(nowNanos) + state.leases().ttlMillis();
   }
 
   /// Unmaps the bytes in `[start, end)`, trimming or splitting extents at the edges. Calls in
   /// ascending order visit each extent about once.
-  public void cut(long start, long end) throws RejectedException {
-    each(start, end, MAX_EXTENTS, extent -> cut(extent, start, end));
-    seam = end;
+  public void removeRange(long start, long end) throws RejectedException {
+    forEachOverlapping(start, end, MAX_EXTENTS, extent -> removeRange(extent, start, end));
+    boundary = end;
   }
 
   /// Like {@link #removeRange}, for a range overwritten by a commit. The limit is cumulative across
   /// calls.
-  public void cover(long start, long end) throws RejectedException {
-    covered += each(start, end, MAX_COVERED - covered, extent -> cut(extent, start, end));
-    seam = end;
-    if (covered > MAX_COVERED) {
+  public void overwriteRange(long start, long end) throws RejectedException {
+    overwritten +=
+        forEachOverlapping(
+            start, end, MAX_OVERWRITTEN - overwritten, extent -> removeRange(extent, start, end));
+    boundary = end;
+    if (overwritten > MAX_OVERWRITTEN) {
       throw tooMany();
     }
   }
 
   private static RejectedException tooMany() {
     return new RejectedException(
-        ErrorCode.FILE_TOO_LARGE, "The operation would change too many extents; split it into smaller ranges");
+        ErrorCode.FILE_TOO_LARGE,
+        "The operation would change too many extents; split it into smaller ranges");
   }
 
-  private interface Step {
-    void take(Extent extent);
+  private interface ExtentVisitor {
+    void visit(Extent extent);
   }
 
   /// Visits every extent that overlaps `[start, end)`.
   ///
   /// @param maxExtents limit, checked after each page, above which the command is rejected
   /// @return the number of extents visited
-  private int each(long start, long end, int maxExtents, Step step) throws RejectedException {
+  private int forEachOverlapping(long start, long end, int maxExtents, ExtentVisitor visitor)
+      throws RejectedException {
     if (start >= file.size()) {
       return 0; // fast path for appends: there are no extents past end of file
     }
-    ExtentSearch search = new ExtentSearch(state, file, start, seam);
-    int taken = 0;
+    ExtentSearch search = new ExtentSearch(state, file, start, boundary);
+    int visited = 0;
     for (int size = MIN_PAGE; ; size = Math.min(2 * size, MAX_PAGE)) {
       for (Extent extent : search.next(size)) {
         if (extent.offset() >= end) {
-          return taken;
+          return visited;
         }
-        step.take(extent);
-        taken++;
+        visitor.visit(extent);
+        visited++;
       }
-      if (search.ended()) {
-        return taken;
+      if (search.isExhausted()) {
+        return visited;
       }
-      if (taken > maxExtents) {
+      if (visited > maxExtents) {
         throw tooMany();
       }
     }
@@ -123,11 +127,11 @@ public final class FileContent {
   /// until its last reference is removed.
   ///
   /// @return the number of extents
-  public int share(Inode with) throws RejectedException {
-    List<Extent> extents = few(0);
+  public int cloneInto(Inode target) throws RejectedException {
+    List<Extent> extents = extentsWithinLimit(0);
     for (Extent extent : extents) {
-      state.put(at(extent, with, extent.offset()));
-      refer(extent.chunk(), extent.length());
+      state.put(relocate(extent, target, extent.offset()));
+      addLiveBytes(extent.chunk(), extent.length());
     }
     return extents.size();
   }
@@ -135,8 +139,8 @@ public final class FileContent {
   /// Clones `[start, end)` into an unmapped range of the target.
   ///
   /// @param shift the target offset minus the source offset
-  public void share(long start, long end, Inode with, long by) throws RejectedException {
-    each(
+  public void cloneInto(long start, long end, Inode target, long shift) throws RejectedException {
+    forEachOverlapping(
         start,
         end,
         MAX_COPIED,
@@ -146,17 +150,17 @@ public final class FileContent {
           int length = (int) (Math.min(end, extent.end()) - from);
           state.put(
               new Extent(
-                  with.namespace(),
-                  with.id(),
-                  from + by,
+                  target.namespace(),
+                  target.id(),
+                  from + shift,
                   extent.chunk(),
                   extent.chunkOffset() + skipped,
                   length));
-          refer(extent.chunk(), length);
+          addLiveBytes(extent.chunk(), length);
         });
   }
 
-  private void refer(ChunkId id, long bytes) {
+  private void addLiveBytes(ChunkId id, long bytes) {
     Chunk chunk = state.get(Chunk.key(id)).orElseThrow();
     state.put(chunk.withLiveBytes(chunk.liveBytes() + bytes));
   }
@@ -165,42 +169,44 @@ public final class FileContent {
   ///
   /// @param alreadyMoved number of extents that the same command has moved so far
   /// @return the number of extents moved
-  public int move(Inode to, long end, int already) throws RejectedException {
-    List<Extent> extents = few(already);
+  public int move(Inode to, long end, int alreadyMoved) throws RejectedException {
+    List<Extent> extents = extentsWithinLimit(alreadyMoved);
     for (Extent extent : extents) {
       state.delete(extent.key());
-      state.put(at(extent, to, end + extent.offset()));
+      state.put(relocate(extent, to, end + extent.offset()));
     }
     return extents.size();
   }
 
   /// Returns all extents, or fails if there are more than one command may copy or move.
-  private List<Extent> few(int already) throws RejectedException {
-    int max = MAX_COPIED - already;
+  private List<Extent> extentsWithinLimit(int alreadyMoved) throws RejectedException {
+    int max = MAX_COPIED - alreadyMoved;
     List<Extent> extents = state.scan(Extent.of(file.namespace(), file.id()), max + 1);
     if (extents.size() > max) {
       throw new RejectedException(
           ErrorCode.FILE_TOO_LARGE,
-          "Cannot clone or move more than " + MAX_COPIED + " extents at once; copy the data instead");
+          "Cannot clone or move more than "
+              + MAX_COPIED
+              + " extents at once; copy the data instead");
     }
     return extents;
   }
 
   /// Returns a copy of the extent for another file and offset.
-  public static Extent at(Extent extent, Inode file, long offset) {
+  public static Extent relocate(Extent extent, Inode file, long offset) {
     return new Extent(
         file.namespace(), file.id(), offset, extent.chunk(), extent.chunkOffset(), extent.length());
   }
 
-  public boolean small(int maxExtents) {
+  public boolean hasAtMostExtents(int maxExtents) {
     return file.size() == 0
         || state.scan(Extent.of(file.namespace(), file.id()), maxExtents + 1).size() <= maxExtents;
   }
 
-  private void cut(Extent extent, long start, long end) {
+  private void removeRange(Extent extent, long start, long end) {
     state.delete(extent.key());
     if (extent.offset() < start) {
-      int kept = (int) (start - extent.offset());
+      int headLength = (int) (start - extent.offset());
       state.put(
           new Extent(
               extent.namespace(),
@@ -208,7 +214,7 @@ public final class FileContent {
               extent.offset(),
               extent.chunk(),
               extent.chunkOffset(),
-              kept));
+              headLength));
     }
     if (extent.end() > end) {
       int skipped = (int) (end - extent.offset());
@@ -238,10 +244,10 @@ public final class FileContent {
       state.put(chunk.withLiveBytes(live));
       return;
     }
-    if (chunk.coded().isPresent()) {
-      state.add(Counter.Kind.CODED_BYTES, chunk.namespace(), -chunk.length());
+    if (chunk.shardSet().isPresent()) {
+      state.add(Counter.Kind.ERASURE_CODED_BYTES, chunk.namespace(), -chunk.length());
     }
-    if (chunk.inline()) {
+    if (chunk.isInline()) {
       // Safe to delete now: readers received the data when they opened the file, and backups
       // contain it.
       state.delete(chunk.key());
@@ -251,27 +257,27 @@ public final class FileContent {
       state.delete(chunk.key());
       ErasureCodedChunks.discard(state, chunk, notBeforeMillis);
     }
-    useKey(state, chunk.namespace(), chunk.fileKey(), -1);
+    adjustKeyReferences(state, chunk.namespace(), chunk.fileKey(), -1);
   }
 
   /// Adjusts a key's chunk count and deletes the key if no chunk or file references it.
-  static void useKey(Overlay state, int namespace, long id, int delta) {
+  static void adjustKeyReferences(Overlay state, int namespace, long id, int delta) {
     FileKey key = state.get(FileKey.key(namespace, id)).orElseThrow();
-    keep(state, key.withUse(key.chunks() + delta, key.fileLives()));
+    storeOrDelete(state, key.withReferences(key.chunks() + delta, key.usedByFile()));
   }
 
   /// Drops a file's reference to its key.
-  public static void forgetFile(Overlay state, int namespace, long id) {
+  public static void releaseFileKey(Overlay state, int namespace, long id) {
     state
         .get(FileKey.key(namespace, id))
-        .ifPresent(key -> keep(state, key.withUse(key.chunks(), false)));
+        .ifPresent(key -> storeOrDelete(state, key.withReferences(key.chunks(), false)));
   }
 
-  private static void keep(Overlay state, FileKey key) {
+  private static void storeOrDelete(Overlay state, FileKey key) {
     if (key.chunks() < 0) {
       throw new IllegalStateException("file key " + key + " has a negative reference count");
     }
-    if (key.chunks() == 0 && !key.fileLives()) {
+    if (key.chunks() == 0 && !key.usedByFile()) {
       state.delete(key.key());
     } else {
       state.put(key);
@@ -282,14 +288,14 @@ public final class FileContent {
   ///
   /// @return whether the chunk was retained
   static boolean retainForBackup(Overlay state, Chunk dead) {
-    Optional<BackupPins> holds = state.get(BackupPins.only());
-    if (holds.filter(row -> row.covers(dead.id())).isEmpty()) {
+    Optional<BackupPins> pins = state.get(BackupPins.singletonKey());
+    if (pins.filter(row -> row.covers(dead.id())).isEmpty()) {
       return false;
     }
     state.put(dead.withLiveBytes(0));
     ErasureCodedChunks.shards(state, dead).forEach(it -> state.put(it.withLiveBytes(0)));
-    state.put(new RetainedChunk(holds.get().newest(), dead.id()));
-    state.add(Counter.Kind.HELD_BYTES, 0, dead.length());
+    state.put(new RetainedChunk(pins.get().newest(), dead.id()));
+    state.add(Counter.Kind.RETAINED_BYTES, 0, dead.length());
     return true;
   }
 }

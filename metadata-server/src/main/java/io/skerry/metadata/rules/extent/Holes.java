@@ -16,31 +16,31 @@ import java.util.TreeMap;
 /// Maintains each file's hole size from a command's changes to sizes and extents.
 public final class Holes {
   /// The change in total extent length per file.
-  private final Map<RowKey<Inode>, Long> filled = new TreeMap<>();
+  private final Map<RowKey<Inode>, Long> mappedDelta = new TreeMap<>();
 
   /// @param bytes negative for a removed extent
-  public void fill(Extent extent, long bytes) {
-    filled.merge(Inode.key(extent.namespace(), extent.inode()), bytes, Long::sum);
+  public void recordMapped(Extent extent, long bytes) {
+    mappedDelta.merge(Inode.key(extent.namespace(), extent.inode()), bytes, Long::sum);
   }
 
   /// Updates the hole size of each file that the command modified.
-  public void settle(Overlay own, StateReader before) {
-    for (Optional<Row> row : List.copyOf(own.changed(Table.INODE).values())) {
+  public void apply(Overlay overlay, StateReader before) {
+    for (Optional<Row> row : List.copyOf(overlay.changed(Table.INODE).values())) {
       row.map(Inode.class::cast)
           .filter(file -> file.type() == FileType.REGULAR)
-          .ifPresent(file -> settle(file, own, before));
+          .ifPresent(file -> apply(file, overlay, before));
     }
   }
 
-  private void settle(Inode file, Overlay own, StateReader before) {
+  private void apply(Inode file, Overlay overlay, StateReader before) {
     long holes = 0;
     if (file.size() > 0) {
-      Optional<Inode> was = before.get(file.key());
-      long stored = was.map(old -> old.size() - old.extras().holeBytes()).orElse(0L);
-      holes = Math.max(0, file.size() - stored - filled.getOrDefault(file.key(), 0L));
+      Optional<Inode> previous = before.get(file.key());
+      long stored = previous.map(old -> old.size() - old.extras().holeBytes()).orElse(0L);
+      holes = Math.max(0, file.size() - stored - mappedDelta.getOrDefault(file.key(), 0L));
     }
     if (holes != file.extras().holeBytes()) {
-      own.put(file.withExtras(file.extras().withHoleBytes(holes)));
+      overlay.put(file.withExtras(file.extras().withHoleBytes(holes)));
     }
   }
 }

@@ -20,10 +20,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/// Generates the change feed events of a batch (ADR 0038). Events are derived from row changes, so
+/// Generates the change feed events of a batch (ADR 0025). Events are derived from row changes, so
 /// commands do not emit them and cannot omit them.
 public final class FeedRecorder {
-  private final Map<Integer, FeedWriter> pens = new TreeMap<>();
+  private final Map<Integer, FeedWriter> writers = new TreeMap<>();
 
   /// An existing inode whose data or attributes changed.
   private record Changed(Kind kind, Inode inode) {}
@@ -32,47 +32,52 @@ public final class FeedRecorder {
   ///
   /// @param overlay the command's changes
   /// @param before the state before the command
-  public void add(Overlay own, StateReader before, DentryChanges entries, String who) {
-    Map<RowKey<?>, Optional<Row>> inodes = own.changed(Table.INODE);
+  public void add(Overlay overlay, StateReader before, DentryChanges entries, String principal) {
+    Map<RowKey<?>, Optional<Row>> inodes = overlay.changed(Table.INODE);
     if (inodes.isEmpty()) {
       return;
     }
-    Set<InodeId> born = born(before, entries);
-    List<Changed> changed = changed(own, before, entries, born);
-    for (Dentry entry : entries.gone()) {
-      if (sameChild(entries.come(), entry).isEmpty()) {
-        pen(entry.namespace()).removed(own, entry, who);
+    Set<InodeId> newInodes = newInodes(before, entries);
+    List<Changed> changed = modifiedInodes(overlay, before, entries, newInodes);
+    for (Dentry entry : entries.removed()) {
+      if (sameChild(entries.added(), entry).isEmpty()) {
+        writerFor(entry.namespace()).removed(overlay, entry, principal);
       }
     }
-    for (Dentry entry : entries.come()) {
+    for (Dentry entry : entries.added()) {
       boolean created =
-          born.contains(entry.child()) || (entries.gone().isEmpty() && nameless(before, entry));
-      come(own, entries, entry, created ? Kind.CREATED : Kind.LINKED, who);
+          newInodes.contains(entry.child())
+              || (entries.removed().isEmpty() && wasUnlinked(before, entry));
+      recordAdded(overlay, entries, entry, created ? Kind.CREATED : Kind.LINKED, principal);
     }
-    changed.forEach(one -> pen(one.inode().namespace()).changed(own, one.kind(), one.inode(), who));
+    changed.forEach(
+        change ->
+            writerFor(change.inode().namespace())
+                .changed(overlay, change.kind(), change.inode(), principal));
   }
 
   /// Returns whether the inode had no links, as in the trash. Watchers see linking it as a
   /// creation.
-  private static boolean nameless(StateReader before, Dentry entry) {
+  private static boolean wasUnlinked(StateReader before, Dentry entry) {
     return before
         .get(Inode.key(entry.namespace(), entry.child()))
         .filter(inode -> inode.links() == 0)
         .isPresent();
   }
 
-  private FeedWriter pen(int namespace) {
-    return pens.computeIfAbsent(namespace, FeedWriter::new);
+  private FeedWriter writerFor(int namespace) {
+    return writers.computeIfAbsent(namespace, FeedWriter::new);
   }
 
   /// @param kindIfNew the event kind to use unless the entry was renamed
-  private void come(Overlay own, DentryChanges entries, Dentry entry, Kind fresh, String who) {
-    Optional<Dentry> from = sameChild(entries.gone(), entry);
-    Kind kind = fresh;
+  private void recordAdded(
+      Overlay overlay, DentryChanges entries, Dentry entry, Kind kindIfNew, String principal) {
+    Optional<Dentry> from = sameChild(entries.removed(), entry);
+    Kind kind = kindIfNew;
     if (from.isPresent()) {
-      kind = taken(entries.come(), from.get()) ? Kind.EXCHANGED : Kind.MOVED;
+      kind = isNameReused(entries.added(), from.get()) ? Kind.EXCHANGED : Kind.MOVED;
     }
-    pen(entry.namespace()).come(own, kind, entry, from, who);
+    writerFor(entry.namespace()).added(overlay, kind, entry, from, principal);
   }
 
   private static Optional<Dentry> sameChild(List<Dentry> entries, Dentry entry) {
@@ -84,9 +89,9 @@ public final class FeedRecorder {
     return Optional.empty();
   }
 
-  private static boolean taken(List<Dentry> come, Dentry gone) {
-    for (Dentry entry : come) {
-      if (entry.parent().equals(gone.parent()) && entry.name().equals(gone.name())) {
+  private static boolean isNameReused(List<Dentry> added, Dentry removed) {
+    for (Dentry entry : added) {
+      if (entry.parent().equals(removed.parent()) && entry.name().equals(removed.name())) {
         return true;
       }
     }
@@ -95,75 +100,77 @@ public final class FeedRecorder {
 
   /// Returns the newly created inodes. IDs are sequential, so comparing with the counter avoids
   /// looking up nonexistent rows.
-  private static Set<InodeId> born(StateReader before, DentryChanges entries) {
-    Set<InodeId> born = new LinkedHashSet<>();
-    if (entries.come().isEmpty()) {
-      return born;
+  private static Set<InodeId> newInodes(StateReader before, DentryChanges entries) {
+    Set<InodeId> newInodes = new LinkedHashSet<>();
+    if (entries.added().isEmpty()) {
+      return newInodes;
     }
-    int namespace = entries.come().get(0).namespace();
+    int namespace = entries.added().get(0).namespace();
     long last =
-        before.get(Counter.key(Counter.Kind.INODE, namespace)).map(Counter::last).orElse(0L);
-    for (Dentry entry : entries.come()) {
+        before.get(Counter.key(Counter.Kind.INODE, namespace)).map(Counter::value).orElse(0L);
+    for (Dentry entry : entries.added()) {
       if (entry.child().value() > last) {
-        born.add(entry.child());
+        newInodes.add(entry.child());
       }
     }
-    return born;
+    return newInodes;
   }
 
-  private List<Changed> changed(
-      Overlay own, StateReader before, DentryChanges entries, Set<InodeId> born) {
-    Set<InodeId> busy = new LinkedHashSet<>();
-    entries.gone().forEach(entry -> busy.add(entry.parent()));
-    entries.come().forEach(entry -> busy.add(entry.parent()));
-    boolean attributes = !own.changed(Table.EXTENDED_ATTRIBUTE).isEmpty();
+  private List<Changed> modifiedInodes(
+      Overlay overlay, StateReader before, DentryChanges entries, Set<InodeId> newInodes) {
+    Set<InodeId> modifiedParents = new LinkedHashSet<>();
+    entries.removed().forEach(entry -> modifiedParents.add(entry.parent()));
+    entries.added().forEach(entry -> modifiedParents.add(entry.parent()));
+    boolean attributes = !overlay.changed(Table.EXTENDED_ATTRIBUTE).isEmpty();
     List<Changed> changed = new ArrayList<>();
-    for (Optional<Row> row : own.changed(Table.INODE).values()) {
+    for (Optional<Row> row : overlay.changed(Table.INODE).values()) {
       if (row.isEmpty()) {
         continue;
       }
-      Inode now = (Inode) row.get();
-      FeedWriter pen = pen(now.namespace());
-      pen.at(now.times().ctimeNanos());
-      Optional<Inode> was = born.contains(now.id()) ? Optional.empty() : before.get(now.key());
-      if (was.isPresent()) {
-        if (now.directory() && !alike(was.get(), now)) {
-          pen.changed(now.id());
+      Inode current = (Inode) row.get();
+      FeedWriter writer = writerFor(current.namespace());
+      writer.advanceTime(current.times().ctimeNanos());
+      Optional<Inode> previous =
+          newInodes.contains(current.id()) ? Optional.empty() : before.get(current.key());
+      if (previous.isPresent()) {
+        if (current.isDirectory() && !sameSnapshot(previous.get(), current)) {
+          writer.changed(current.id());
         }
-        kind(was.get(), now, busy.contains(now.id()), attributes)
-            .ifPresent(kind -> changed.add(new Changed(kind, now)));
+        kind(previous.get(), current, modifiedParents.contains(current.id()), attributes)
+            .ifPresent(kind -> changed.add(new Changed(kind, current)));
       }
     }
     return changed;
   }
 
   /// Returns whether the directory fields that the feed records are unchanged.
-  private static boolean alike(Inode was, Inode now) {
-    return was.parent() == now.parent()
-        && was.extras().name().equals(now.extras().name())
-        && was.ownership().equals(now.ownership())
-        && was.extras().acl() == now.extras().acl()
-        && (was.links() == 0) == (now.links() == 0);
+  private static boolean sameSnapshot(Inode previous, Inode current) {
+    return previous.parent() == current.parent()
+        && previous.extras().name().equals(current.extras().name())
+        && previous.ownership().equals(current.ownership())
+        && previous.extras().acl() == current.extras().acl()
+        && (previous.links() == 0) == (current.links() == 0);
   }
 
   /// @param entriesChanged whether the inode is a directory whose timestamps changed because its
   ///   entries did
   /// @param attributes whether the command changed extended attributes
-  private static Optional<Kind> kind(Inode was, Inode now, boolean busy, boolean attributes) {
-    if (was.version() != now.version()) {
+  private static Optional<Kind> kind(
+      Inode previous, Inode current, boolean entriesChanged, boolean attributes) {
+    if (previous.version() != current.version()) {
       return Optional.of(Kind.CONTENT);
     }
-    InodeExtras old = was.extras();
-    InodeExtras extras = now.extras();
-    boolean rights =
-        !was.ownership().equals(now.ownership())
+    InodeExtras old = previous.extras();
+    InodeExtras extras = current.extras();
+    boolean permissions =
+        !previous.ownership().equals(current.ownership())
             || old.acl() != extras.acl()
             || old.defaultAcl() != extras.defaultAcl();
     boolean times =
-        !busy
-            && (was.times().atimeNanos() != now.times().atimeNanos()
-                || was.times().mtimeNanos() != now.times().mtimeNanos());
-    return rights || times || attributes ? Optional.of(Kind.ATTRIBUTES) : Optional.empty();
+        !entriesChanged
+            && (previous.times().atimeNanos() != current.times().atimeNanos()
+                || previous.times().mtimeNanos() != current.times().mtimeNanos());
+    return permissions || times || attributes ? Optional.of(Kind.ATTRIBUTES) : Optional.empty();
   }
 
   /// Returns the row changes that store the events recorded so far.
@@ -172,14 +179,14 @@ public final class FeedRecorder {
   public List<Change> changes(StateReader state) {
     List<Change> counters = new ArrayList<>();
     List<Change> batches = new ArrayList<>();
-    pens.forEach(
-        (namespace, pen) -> {
-          if (pen.events() > 0) {
-            long known =
-                state.get(Counter.key(Counter.Kind.FEED, namespace)).map(Counter::last).orElse(0L);
-            long last = known + pen.events();
+    writers.forEach(
+        (namespace, writer) -> {
+          if (writer.eventCount() > 0) {
+            long previousLast =
+                state.get(Counter.key(Counter.Kind.FEED, namespace)).map(Counter::value).orElse(0L);
+            long last = previousLast + writer.eventCount();
             counters.add(new Change.Put(new Counter(Counter.Kind.FEED, namespace, last)));
-            batches.add(new Change.Put(pen.batch(last)));
+            batches.add(new Change.Put(writer.batch(last)));
           }
         });
     counters.addAll(batches);

@@ -4,8 +4,8 @@ import io.skerry.metadata.model.Dentry;
 import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.FeedBatch.Event;
 import io.skerry.metadata.model.FeedBatch.Kind;
-import io.skerry.metadata.model.FeedBatch.Place;
-import io.skerry.metadata.model.FeedBatch.What;
+import io.skerry.metadata.model.FeedBatch.Location;
+import io.skerry.metadata.model.FeedBatch.Subject;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.model.LinkName;
 import io.skerry.metadata.state.StateReader;
@@ -23,14 +23,14 @@ final class FeedWriter {
   static final int MAX_DEPTH = 512;
 
   /// Maximum number of additional hard links for which a file change is reported.
-  static final int MAX_NAMES = 1_000;
+  static final int MAX_LINKS = 1_000;
 
   /// Maximum number of directories read to resolve those links, each of which may have hundreds of
   /// ancestors.
   static final int MAX_DIRECTORIES = 4_096;
 
   private static final int UNKNOWN = -2;
-  private static final int NOWHERE = -1;
+  private static final int UNREACHABLE = -1;
 
   private final int namespace;
   private final List<FeedBatch.Directory> directories = new ArrayList<>();
@@ -38,13 +38,13 @@ final class FeedWriter {
   private final List<Event> events = new ArrayList<>();
   private final Map<InodeId, Integer> positions = new LinkedHashMap<>();
   private long timeNanos = Long.MIN_VALUE;
-  private long looked;
+  private long directoriesRead;
 
   FeedWriter(int namespace) {
     this.namespace = namespace;
   }
 
-  int events() {
+  int eventCount() {
     return events.size();
   }
 
@@ -52,7 +52,7 @@ final class FeedWriter {
     return new FeedBatch(namespace, last, timeNanos, directories, events);
   }
 
-  void at(long nanos) {
+  void advanceTime(long nanos) {
     timeNanos = Math.max(timeNanos, nanos);
   }
 
@@ -60,101 +60,108 @@ final class FeedWriter {
   /// and its descendants.
   void changed(InodeId directory) {
     // Restoring a directory from the trash makes its descendants reachable again.
-    if (positions.containsKey(directory) || positions.containsValue(NOWHERE)) {
+    if (positions.containsKey(directory) || positions.containsValue(UNREACHABLE)) {
       positions.clear();
     }
   }
 
-  void removed(StateReader state, Dentry entry, String who) {
-    What what = new What(entry.child(), entry.type(), 0, 0, /* hasChildren= */ false);
-    write(new Event(Kind.REMOVED, place(state, entry), Place.NONE, what, who));
+  void removed(StateReader state, Dentry entry, String principal) {
+    Subject subject = new Subject(entry.child(), entry.type(), 0, 0, /* hasChildren= */ false);
+    write(new Event(Kind.REMOVED, locationOf(state, entry), Location.NONE, subject, principal));
   }
 
-  void come(StateReader state, Kind kind, Dentry entry, Optional<Dentry> from, String who) {
+  void added(StateReader state, Kind kind, Dentry entry, Optional<Dentry> from, String principal) {
     Inode inode = state.get(Inode.key(namespace, entry.child())).orElseThrow();
-    Place old = from.map(entryBefore -> place(state, entryBefore)).orElse(Place.NONE);
-    write(new Event(kind, place(state, entry), old, what(inode), who));
+    Location old = from.map(entryBefore -> locationOf(state, entryBefore)).orElse(Location.NONE);
+    write(new Event(kind, locationOf(state, entry), old, subjectOf(inode), principal));
   }
 
   /// Records a data or attribute change, once per link.
-  void changed(StateReader state, Kind kind, Inode inode, String who) {
+  void changed(StateReader state, Kind kind, Inode inode, String principal) {
     if (inode.links() == 0 || inode.parent() == 0) {
       return;
     }
     int parent = position(state, new InodeId(inode.parent()));
-    write(new Event(kind, new Place(parent, inode.extras().name()), Place.NONE, what(inode), who));
-    if (inode.directory() || inode.links() == 1) {
+    write(
+        new Event(
+            kind,
+            new Location(parent, inode.extras().name()),
+            Location.NONE,
+            subjectOf(inode),
+            principal));
+    if (inode.isDirectory() || inode.links() == 1) {
       return;
     }
-    long end = looked + MAX_DIRECTORIES;
-    for (LinkName name : state.scan(LinkName.of(namespace, inode.id()), MAX_NAMES)) {
-      if (looked >= end) {
+    long end = directoriesRead + MAX_DIRECTORIES;
+    for (LinkName name : state.scan(LinkName.of(namespace, inode.id()), MAX_LINKS)) {
+      if (directoriesRead >= end) {
         return;
       }
-      Place place = new Place(position(state, name.parent()), name.name().value());
-      write(new Event(kind, place, Place.NONE, what(inode), who));
+      Location location = new Location(position(state, name.parent()), name.name().value());
+      write(new Event(kind, location, Location.NONE, subjectOf(inode), principal));
     }
   }
 
   private void write(Event event) {
-    if (event.place().exists()) {
+    if (event.location().exists()) {
       events.add(event);
     }
   }
 
-  private static What what(Inode inode) {
-    return new What(inode.id(), inode.type(), inode.size(), inode.version(), inode.children() > 0);
+  private static Subject subjectOf(Inode inode) {
+    return new Subject(
+        inode.id(), inode.type(), inode.size(), inode.version(), inode.children() > 0);
   }
 
-  private Place place(StateReader state, Dentry entry) {
-    return new Place(position(state, entry.parent()), entry.name().value());
+  private Location locationOf(StateReader state, Dentry entry) {
+    return new Location(position(state, entry.parent()), entry.name().value());
   }
 
   /// Returns a directory's index in the batch, adding it and its ancestors if necessary. Returns
   /// UNREACHABLE if it is detached from the root or nested too deeply.
   private int position(StateReader state, InodeId id) {
-    List<Inode> way = new ArrayList<>();
-    int above = positions.getOrDefault(id, UNKNOWN);
-    InodeId at = id;
-    while (above == UNKNOWN) {
-      looked++;
-      Optional<Inode> found = state.get(Inode.key(namespace, at)).filter(it -> it.links() > 0);
-      if (found.isEmpty() || way.size() == MAX_DEPTH) {
-        return nowhere(id);
+    List<Inode> ancestors = new ArrayList<>();
+    int parentIndex = positions.getOrDefault(id, UNKNOWN);
+    InodeId current = id;
+    while (parentIndex == UNKNOWN) {
+      directoriesRead++;
+      Optional<Inode> found = state.get(Inode.key(namespace, current)).filter(it -> it.links() > 0);
+      if (found.isEmpty() || ancestors.size() == MAX_DEPTH) {
+        return markUnreachable(id);
       }
-      way.add(found.get());
-      if (at.equals(InodeId.ROOT)) {
+      ancestors.add(found.get());
+      if (current.equals(InodeId.ROOT)) {
         break;
       }
-      at = new InodeId(found.get().parent());
-      above = positions.getOrDefault(at, UNKNOWN);
+      current = new InodeId(found.get().parent());
+      parentIndex = positions.getOrDefault(current, UNKNOWN);
     }
-    int depth = above < 0 ? 0 : depths.get(above);
-    if (above == NOWHERE || depth + way.size() > MAX_DEPTH) {
-      return nowhere(id);
+    int depth = parentIndex < 0 ? 0 : depths.get(parentIndex);
+    if (parentIndex == UNREACHABLE || depth + ancestors.size() > MAX_DEPTH) {
+      return markUnreachable(id);
     }
-    for (int i = way.size() - 1; i >= 0; i--) {
-      above = add(way.get(i), above);
+    for (int i = ancestors.size() - 1; i >= 0; i--) {
+      parentIndex = add(ancestors.get(i), parentIndex);
     }
-    return above;
+    return parentIndex;
   }
 
-  private int nowhere(InodeId id) {
-    positions.put(id, NOWHERE);
-    return NOWHERE;
+  private int markUnreachable(InodeId id) {
+    positions.put(id, UNREACHABLE);
+    return UNREACHABLE;
   }
 
-  private int add(Inode directory, int above) {
-    int own = directories.size();
+  private int add(Inode directory, int parentIndex) {
+    int index = directories.size();
     directories.add(
         new FeedBatch.Directory(
             directory.id(),
-            Math.max(above, NOWHERE),
+            Math.max(parentIndex, UNREACHABLE),
             directory.extras().name(),
             directory.ownership(),
             directory.extras().acl()));
-    depths.add(above < 0 ? 1 : depths.get(above) + 1);
-    positions.put(directory.id(), own);
-    return own;
+    depths.add(parentIndex < 0 ? 1 : depths.get(parentIndex) + 1);
+    positions.put(directory.id(), index);
+    return index;
   }
 }

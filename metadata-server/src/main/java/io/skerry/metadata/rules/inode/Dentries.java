@@ -21,21 +21,21 @@ public final class Dentries {
   /// Adds an entry. The name must not exist.
   public void add(Inode directory, Name name, Inode child) {
     state.put(new Dentry(child.namespace(), directory.id(), name, child.id(), child.type()));
-    count(directory.namespace(), directory.id(), child, 1);
+    updateParent(directory.namespace(), directory.id(), child, 1);
   }
 
   /// Removes an entry without modifying the child inode.
   public void remove(Dentry entry, Inode child) {
     state.delete(entry.key());
-    count(entry.namespace(), entry.parent(), child, -1);
+    updateParent(entry.namespace(), entry.parent(), child, -1);
   }
 
   /// Updates the parent's entry count and its link count, which includes each subdirectory's "..".
-  private void count(int namespace, InodeId id, Inode child, int delta) {
+  private void updateParent(int namespace, InodeId id, Inode child, int delta) {
     Inode directory = state.get(Inode.key(namespace, id)).orElseThrow();
     // The link count of a directory that is being purged stays 0.
-    boolean counts = directory.links() > 0 && child.type() == FileType.DIRECTORY;
-    int links = directory.links() + (counts ? delta : 0);
+    boolean affectsLinks = directory.links() > 0 && child.type() == FileType.DIRECTORY;
+    int links = directory.links() + (affectsLinks ? delta : 0);
     long children = directory.children() + delta;
     if (children < 0 || links == 1) {
       throw new IllegalStateException("directory " + id + " would have " + children + " entries");

@@ -15,7 +15,7 @@ import java.nio.charset.StandardCharsets;
 /// supported.
 public final class ExtendedAttributes {
   public static final String PREFIX = "user.";
-  public static final int NAME_BYTES_MAX = 255;
+  public static final int MAX_NAME_BYTES = 255;
   public static final int MAX_VALUE_BYTES = 64 << 10;
 
   /// Limit per inode, so that one command can delete all of its attributes.
@@ -29,15 +29,16 @@ public final class ExtendedAttributes {
   public static void requireName(String name) throws RejectedException {
     if (!name.startsWith(PREFIX)) {
       throw new RejectedException(
-          ErrorCode.NOT_SUPPORTED, "Only extended attributes with the prefix \"user.\" are supported");
+          ErrorCode.NOT_SUPPORTED,
+          "Only extended attributes with the prefix \"user.\" are supported");
     }
     if (name.length() == PREFIX.length() || name.indexOf('\0') >= 0) {
       throw new RejectedException(ErrorCode.INVALID_ARGUMENT, "Invalid extended attribute name");
     }
-    if (name.getBytes(StandardCharsets.UTF_8).length > NAME_BYTES_MAX) {
+    if (name.getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
       throw new RejectedException(
           ErrorCode.OUT_OF_RANGE,
-          "Extended attribute names are limited to " + NAME_BYTES_MAX + " bytes");
+          "Extended attribute names are limited to " + MAX_NAME_BYTES + " bytes");
     }
   }
 
@@ -45,18 +46,19 @@ public final class ExtendedAttributes {
   /// typically world-writable, only the owner may.
   public static void requireChangeable(StateReader state, Caller caller, Inode inode)
       throws RejectedException {
-    requireKind(inode);
+    requireSupportedType(inode);
     boolean sticky = (inode.ownership().mode() & Permissions.STICKY) != 0;
-    if (inode.directory() && sticky && !Permissions.ownerOrSuperuser(caller, inode)) {
+    if (inode.isDirectory() && sticky && !Permissions.isOwnerOrSuperuser(caller, inode)) {
       throw new RejectedException(ErrorCode.NOT_PERMITTED);
     }
     Permissions.require(state, caller, inode, Permissions.WRITE);
   }
 
-  private static void requireKind(Inode inode) throws RejectedException {
-    if (inode.type() != FileType.REGULAR && !inode.directory()) {
+  private static void requireSupportedType(Inode inode) throws RejectedException {
+    if (inode.type() != FileType.REGULAR && !inode.isDirectory()) {
       throw new RejectedException(
-          ErrorCode.NOT_PERMITTED, "Extended attributes are supported only on regular files and directories");
+          ErrorCode.NOT_PERMITTED,
+          "Extended attributes are supported only on regular files and directories");
     }
   }
 
@@ -68,11 +70,11 @@ public final class ExtendedAttributes {
   }
 
   /// Deletes all attributes of an inode.
-  static void drop(Overlay state, Inode inode) {
+  static void deleteAll(Overlay state, Inode inode) {
     if (inode.extras().attributeBytes() > 0) {
-      int all = MAX_TOTAL_BYTES / OVERHEAD_BYTES;
+      int maxCount = MAX_TOTAL_BYTES / OVERHEAD_BYTES;
       for (ExtendedAttribute row :
-          state.scan(ExtendedAttribute.of(inode.namespace(), inode.id()), all)) {
+          state.scan(ExtendedAttribute.of(inode.namespace(), inode.id()), maxCount)) {
         state.delete(row.key());
       }
     }

@@ -23,7 +23,7 @@ import java.util.List;
 /// Creates, unlinks and deletes inodes.
 public final class Inodes {
   /// A file with more extents is detached and purged in steps.
-  static final int EXTENTS_AT_ONCE = 1_000;
+  static final int MAX_IMMEDIATE_EXTENTS = 1_000;
 
   private final Overlay state;
   private final long nowNanos;
@@ -38,96 +38,97 @@ public final class Inodes {
   /// @param linkTarget target of a symbolic link; otherwise empty
   /// @param fileKey key ID of a regular file; otherwise 0
   /// @param device number of a device file; otherwise 0
-  public record Birth(FileType type, Mode mode, String linkTarget, long fileKey, long device) {
+  public record Spec(FileType type, Mode mode, String linkTarget, long fileKey, long device) {
     /// For types without a link target, key or device number.
-    public static Birth plain(FileType type, Mode mode) {
-      return new Birth(type, mode, "", 0, 0);
+    public static Spec plain(FileType type, Mode mode) {
+      return new Spec(type, mode, "", 0, 0);
     }
   }
 
   /// Checks that the name does not exist and that the caller may create it.
-  public void requireFree(Caller caller, PathWalk.Place place) throws RejectedException {
-    if (place.entry().isPresent()) {
+  public void requireCreatable(Caller caller, PathWalk.Slot slot) throws RejectedException {
+    if (slot.entry().isPresent()) {
       throw new RejectedException(ErrorCode.ALREADY_EXISTS);
     }
-    Permissions.require(state, caller, place.directory(), Permissions.WRITE | Permissions.EXECUTE);
+    Permissions.require(state, caller, slot.directory(), Permissions.WRITE | Permissions.EXECUTE);
   }
 
   /// Creates an inode and its entry after checking {@link #requireCreatable}.
-  public Inode create(Caller caller, PathWalk.Place place, Birth birth) throws RejectedException {
-    requireFree(caller, place);
-    return make(caller, place, birth);
+  public Inode create(Caller caller, PathWalk.Slot slot, Spec spec) throws RejectedException {
+    requireCreatable(caller, slot);
+    return createUnchecked(caller, slot, spec);
   }
 
   /// Creates an inode and its entry. The name and permissions must already have been checked.
-  public Inode make(Caller caller, PathWalk.Place place, Birth birth) {
-    Inode directory = place.directory();
+  public Inode createUnchecked(Caller caller, PathWalk.Slot slot, Spec spec) {
+    Inode directory = slot.directory();
     int namespace = directory.namespace();
     InodeId id = new InodeId(state.next(Counter.Kind.INODE, namespace));
-    AclRules.Inherited rights = rights(directory, birth);
-    boolean isDirectory = birth.type() == FileType.DIRECTORY;
+    AclRules.Inherited permissions = initialPermissions(directory, spec);
+    boolean isDirectory = spec.type() == FileType.DIRECTORY;
     Inode inode =
         new Inode(
             namespace,
             id,
-            birth.type(),
-            ownership(caller, directory, birth, rights.mode()),
+            spec.type(),
+            ownership(caller, directory, spec, permissions.mode()),
             Inode.Times.allAt(nowNanos),
-            birth.linkTarget().getBytes(StandardCharsets.UTF_8).length,
+            spec.linkTarget().getBytes(StandardCharsets.UTF_8).length,
             isDirectory ? 2 : 1,
             1,
             isDirectory ? directory.id().value() : 0,
-            birth.linkTarget(),
-            birth.fileKey(),
+            spec.linkTarget(),
+            spec.fileKey(),
             0,
-            extras(directory, birth, rights.entries()));
+            extras(directory, spec, permissions.entries()));
     state.put(inode);
     state.add(Counter.Kind.INODES_LIVE, namespace, 1);
-    new Dentries(state, nowNanos).add(directory, place.name(), inode);
+    new Dentries(state, nowNanos).add(directory, slot.name(), inode);
     return inode;
   }
 
   /// Decrements the link count and deletes the inode when it reaches zero.
   public void unlink(Inode inode) {
-    if (inode.directory() || inode.links() == 1) {
-      forget(inode);
+    if (inode.isDirectory() || inode.links() == 1) {
+      deleteOrDetach(inode);
     } else {
-      state.put(inode.withLinks(inode.links() - 1).touched(nowNanos));
+      state.put(inode.withLinks(inode.links() - 1).withCtime(nowNanos));
     }
   }
 
   /// Deletes an unlinked inode, or detaches it for background purging if it is open or large.
-  private void forget(Inode inode) {
+  private void deleteOrDetach(Inode inode) {
     if (inode.type() == FileType.REGULAR) {
       FileContent content = new FileContent(state, inode, nowNanos);
-      if (state.holds().held(inode.namespace(), inode.id()) || !content.small(EXTENTS_AT_ONCE)) {
-        detach(inode.touched(nowNanos));
+      if (state.leases().isLeased(inode.namespace(), inode.id())
+          || !content.hasAtMostExtents(MAX_IMMEDIATE_EXTENTS)) {
+        detach(inode.withCtime(nowNanos));
         return;
       }
-      forgetKey(inode);
-      content.purge(EXTENTS_AT_ONCE);
-    } else if (inode.directory() && inode.children() > 0) {
+      releaseKey(inode);
+      content.purge(MAX_IMMEDIATE_EXTENTS);
+    } else if (inode.isDirectory() && inode.children() > 0) {
       detach(inode);
       return;
     }
-    drop(inode);
+    delete(inode);
   }
 
   /// Releases the file's key, after which the file can no longer be accessed.
-  public Inode forgetKey(Inode file) {
+  public Inode releaseKey(Inode file) {
     if (file.fileKey() == 0) {
       return file;
     }
-    FileContent.forgetFile(state, file.namespace(), file.fileKey());
-    Inode without = file.withFileKey(0);
-    state.put(without);
-    return without;
+    FileContent.releaseFileKey(state, file.namespace(), file.fileKey());
+    Inode keyless = file.withFileKey(0);
+    state.put(keyless);
+    return keyless;
   }
 
   /// Deletes an inode that has no extents or entries left, along with its xattrs and ACL
   /// references.
-  public void drop(Inode inode) {
-    ExtendedAttributes.drop(state, inode);
+  public void delete(Inode inode) {
+    ExtendedAttributes.deleteAll(state, inode);
     Acls acls = new Acls(state, inode.namespace());
     acls.release(inode.extras().acl());
     acls.release(inode.extras().defaultAcl());
@@ -138,40 +139,40 @@ public final class Inodes {
   /// Queues an unlinked inode and its subtree for purging once they are no longer open. Clears a
   /// directory's parent, so that its descendants no longer resolve to the root.
   void detach(Inode inode) {
-    Inode nameless = inode.withLinks(0);
-    state.put(inode.directory() ? nameless.withName(0, "") : nameless);
+    Inode unlinked = inode.withLinks(0);
+    state.put(inode.isDirectory() ? unlinked.withName(0, "") : unlinked);
     long sequence = state.next(Counter.Kind.DETACHED, 0);
     state.put(new DetachedInode(sequence, inode.namespace(), inode.id()));
   }
 
   /// Restricts the requested mode by the directory's default ACL or, if there is none, by the
   /// umask.
-  private AclRules.Inherited rights(Inode directory, Birth birth) {
+  private AclRules.Inherited initialPermissions(Inode directory, Spec spec) {
     long defaults = directory.extras().defaultAcl();
-    return defaults == 0 || birth.type() == FileType.SYMBOLIC_LINK
-        ? new AclRules.Inherited(birth.mode().effective(), List.of())
+    return defaults == 0 || spec.type() == FileType.SYMBOLIC_LINK
+        ? new AclRules.Inherited(spec.mode().effective(), List.of())
         : AclRules.inherited(
-            Acls.entries(state, directory.namespace(), defaults), birth.mode().unmasked());
+            Acls.entries(state, directory.namespace(), defaults), spec.mode().unmasked());
   }
 
-  private InodeExtras extras(Inode directory, Birth birth, List<Acl.Entry> entries) {
+  private InodeExtras extras(Inode directory, Spec spec, List<Acl.Entry> entries) {
     Acls acls = new Acls(state, directory.namespace());
     List<Acl.Entry> defaults =
-        birth.type() == FileType.DIRECTORY
+        spec.type() == FileType.DIRECTORY
             ? Acls.entries(state, directory.namespace(), directory.extras().defaultAcl())
             : List.of();
-    return InodeExtras.of(birth.device(), acls.use(entries), acls.use(defaults));
+    return InodeExtras.of(spec.device(), acls.acquire(entries), acls.acquire(defaults));
   }
 
   /// The caller becomes the owner. In a setgid directory, the group is inherited.
-  private static Inode.Ownership ownership(Caller caller, Inode directory, Birth birth, int bits) {
+  private static Inode.Ownership ownership(Caller caller, Inode directory, Spec spec, int bits) {
     int mode = bits;
     boolean inherits = (directory.ownership().mode() & Permissions.SETGID) != 0;
     int gid = inherits ? directory.ownership().gid() : caller.gid();
-    if (inherits && birth.type() == FileType.DIRECTORY) {
+    if (inherits && spec.type() == FileType.DIRECTORY) {
       mode |= Permissions.SETGID;
     } else if (inherits) {
-      mode = Permissions.inherited(caller, mode, gid);
+      mode = Permissions.modeForInheritedGroup(caller, mode, gid);
     }
     return new Inode.Ownership(caller.uid(), gid, mode);
   }

@@ -8,7 +8,7 @@ import io.skerry.metadata.model.TrashedInode;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.state.Overlay;
 
-/// Preserves deleted files for the namespace's retention period (ADR 0050). A trashed inode is
+/// Preserves deleted files for the namespace's retention period (ADR 0024). A trashed inode is
 /// unlinked but otherwise unchanged, so a tree of any size is trashed or restored in one step.
 public final class Trash {
   private final Overlay state;
@@ -24,13 +24,13 @@ public final class Trash {
   ///
   /// @return the trash sequence number, or 0 if the inode was not trashed
   public long remove(Caller caller, Dentry entry, Inode child) {
-    boolean last = child.directory() || child.links() == 1;
-    if (!last || !kept(child.namespace())) {
-      removeForGood(entry, child);
+    boolean last = child.isDirectory() || child.links() == 1;
+    if (!last || !isEnabled(child.namespace())) {
+      removePermanently(entry, child);
       return 0;
     }
     new Dentries(state, nowNanos).remove(entry, child);
-    state.put(child.withLinks(0).touched(nowNanos));
+    state.put(child.withLinks(0).withCtime(nowNanos));
     long number = state.next(Counter.Kind.TRASH, child.namespace());
     state.put(
         new TrashedInode(
@@ -45,12 +45,12 @@ public final class Trash {
     return number;
   }
 
-  public void removeForGood(Dentry entry, Inode child) {
+  public void removePermanently(Dentry entry, Inode child) {
     new Dentries(state, nowNanos).remove(entry, child);
     new Inodes(state, nowNanos).unlink(child);
   }
 
-  private boolean kept(int namespace) {
+  private boolean isEnabled(int namespace) {
     return state.get(Namespace.key(namespace)).filter(row -> row.trashSeconds() > 0).isPresent();
   }
 
@@ -64,14 +64,14 @@ public final class Trash {
   /// Records the current trash sequence number in a directory whose permissions or parent are
   /// changing. The new permissions alone must not grant access to entries deleted from its subtree
   /// earlier.
-  public static Inode marked(Overlay state, Inode directory) {
+  public static Inode withWatermark(Overlay state, Inode directory) {
     long last =
         state
             .get(Counter.key(Counter.Kind.TRASH, directory.namespace()))
-            .map(Counter::last)
+            .map(Counter::value)
             .orElse(0L);
-    return last == 0 || !directory.directory()
+    return last == 0 || !directory.isDirectory()
         ? directory
-        : directory.withExtras(directory.extras().withTrashMark(last));
+        : directory.withExtras(directory.extras().withTrashWatermark(last));
   }
 }

@@ -22,12 +22,12 @@ import java.util.TreeMap;
 /// administrators have access.
 public final class TrashPermissions {
   /// In characters.
-  private static final int PATH_MAX = 4_096;
+  private static final int MAX_PATH_LENGTH = 4_096;
 
   private final StateReader state;
   private final Caller caller;
   private final int namespace;
-  private final Map<InodeId, Optional<Way>> ways = new TreeMap<>();
+  private final Map<InodeId, Optional<Ancestry>> cache = new TreeMap<>();
 
   public TrashPermissions(StateReader state, Caller caller, int namespace) {
     this.state = state;
@@ -41,16 +41,22 @@ public final class TrashPermissions {
   /// @param traversable whether the caller may search all ancestors
   /// @param inPlace whether the directory is still linked at this path
   /// @param watermark the highest trash watermark of the directory and its ancestors
-  public record Way(
-      Inode directory, Optional<Way> above, boolean passable, boolean inPlace, long mark) {
+  public record Ancestry(
+      Inode directory,
+      Optional<Ancestry> parent,
+      boolean traversable,
+      boolean inPlace,
+      long watermark) {
     /// Returns the path from the namespace root, or empty if it exceeds the maximum length.
     /// Computed on demand because trees may be thousands of levels deep.
     public Optional<String> path() {
       StringBuilder reversed = new StringBuilder();
-      for (Way at = this; at.above().isPresent(); at = at.above().get()) {
-        String name = at.directory().extras().name();
+      for (Ancestry current = this;
+          current.parent().isPresent();
+          current = current.parent().get()) {
+        String name = current.directory().extras().name();
         reversed.append(new StringBuilder(name).reverse()).append('/');
-        if (reversed.length() > PATH_MAX) {
+        if (reversed.length() > MAX_PATH_LENGTH) {
           return Optional.empty();
         }
       }
@@ -60,70 +66,75 @@ public final class TrashPermissions {
 
   /// Returns the ancestry of the entry's original directory, or empty if that was permanently
   /// deleted.
-  public Optional<Way> way(TrashedInode row) {
-    return way(row.parent());
+  public Optional<Ancestry> ancestryOf(TrashedInode row) {
+    return ancestryOf(row.parent());
   }
 
-  private Optional<Way> way(InodeId id) {
+  private Optional<Ancestry> ancestryOf(InodeId id) {
     Deque<Inode> chain = new ArrayDeque<>();
-    Optional<Way> way = Optional.empty();
-    for (InodeId at = id; chain.size() <= PathWalk.MAX_DEPTH; ) {
-      Optional<Way> known = ways.get(at);
-      if (known != null) {
-        way = known;
+    Optional<Ancestry> ancestry = Optional.empty();
+    for (InodeId current = id; chain.size() <= PathWalk.MAX_DEPTH; ) {
+      Optional<Ancestry> cached = cache.get(current);
+      if (cached != null) {
+        ancestry = cached;
         break;
       }
-      Optional<Inode> directory = state.get(Inode.key(namespace, at));
+      Optional<Inode> directory = state.get(Inode.key(namespace, current));
       if (directory.isEmpty()) {
-        ways.put(at, Optional.empty());
+        cache.put(current, Optional.empty());
         break;
       }
       chain.push(directory.get());
-      if (at.equals(InodeId.ROOT) || directory.get().parent() == 0) {
+      if (current.equals(InodeId.ROOT) || directory.get().parent() == 0) {
         break; // reached the root, or a directory that has been purged from the trash
       }
-      at = new InodeId(directory.get().parent());
+      current = new InodeId(directory.get().parent());
     }
     for (Inode directory : chain) {
-      way = next(way, directory);
-      ways.put(directory.id(), way);
+      ancestry = descend(ancestry, directory);
+      cache.put(directory.id(), ancestry);
     }
-    return way;
+    return ancestry;
   }
 
-  private Optional<Way> next(Optional<Way> above, Inode directory) {
-    long mark = directory.extras().trashMark();
+  private Optional<Ancestry> descend(Optional<Ancestry> parent, Inode directory) {
+    long watermark = directory.extras().trashWatermark();
     if (directory.id().equals(InodeId.ROOT)) {
       return Optional.of(
-          new Way(directory, Optional.empty(), /* traversable= */ true, /* inPlace= */ true, mark));
+          new Ancestry(
+              directory,
+              Optional.empty(),
+              /* traversable= */ true,
+              /* inPlace= */ true,
+              watermark));
     }
-    return above.map(
-        way ->
-            new Way(
+    return parent.map(
+        ancestry ->
+            new Ancestry(
                 directory,
-                above,
-                way.passable() && may(way.directory(), Permissions.EXECUTE),
-                way.inPlace() && directory.links() > 0,
-                Math.max(mark, way.mark())));
+                parent,
+                ancestry.traversable() && isAllowed(ancestry.directory(), Permissions.EXECUTE),
+                ancestry.inPlace() && directory.links() > 0,
+                Math.max(watermark, ancestry.watermark())));
   }
 
-  private boolean may(Inode directory, int bits) {
-    return Permissions.allow(state, caller, directory, bits);
+  private boolean isAllowed(Inode directory, int bits) {
+    return Permissions.isAllowed(state, caller, directory, bits);
   }
 
   /// Returns whether the caller may restore or purge the entry.
-  public boolean decides(TrashedInode row, Inode inode) {
+  public boolean canManage(TrashedInode row, Inode inode) {
     if (caller.superuser()) {
       return true;
     }
-    Optional<Way> found = way(row);
+    Optional<Ancestry> found = ancestryOf(row);
     return found.isPresent()
-        && (row.uid() == caller.uid() || row.number() > found.get().mark())
-        && found.get().passable()
-        && removable(found.get().directory(), inode);
+        && (row.uid() == caller.uid() || row.number() > found.get().watermark())
+        && found.get().traversable()
+        && isRemovable(found.get().directory(), inode);
   }
 
-  private boolean removable(Inode directory, Inode inode) {
+  private boolean isRemovable(Inode directory, Inode inode) {
     try {
       Permissions.requireRemovable(state, caller, directory, inode);
       return true;
@@ -133,10 +144,12 @@ public final class TrashPermissions {
   }
 
   /// Returns whether the entry may be included in the caller's listings.
-  public boolean sees(TrashedInode row, Inode inode) {
-    return decides(row, inode)
+  public boolean canList(TrashedInode row, Inode inode) {
+    return canManage(row, inode)
         && (caller.superuser()
             || row.uid() == caller.uid()
-            || way(row).filter(way -> may(way.directory(), Permissions.READ)).isPresent());
+            || ancestryOf(row)
+                .filter(ancestry -> isAllowed(ancestry.directory(), Permissions.READ))
+                .isPresent());
   }
 }

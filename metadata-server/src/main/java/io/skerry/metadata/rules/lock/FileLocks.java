@@ -19,9 +19,9 @@ import java.util.Optional;
 /// Grants and releases the advisory locks on one file.
 public final class FileLocks {
   /// Limited because every request scans all locks on the file.
-  public static final int MAX_FILE = 1_024;
+  public static final int MAX_PER_FILE = 1_024;
 
-  public static final int MAX_SESSION = 10_000;
+  public static final int MAX_PER_SESSION = 10_000;
 
   private final int namespace;
   private final InodeId inode;
@@ -35,23 +35,24 @@ public final class FileLocks {
   }
 
   /// Returns the locks of other owners that block the request.
-  public List<Lock> against(LockRequest wish) {
+  public List<Lock> conflicts(LockRequest request) {
     return all.stream()
-        .filter(lock -> lock.standsAgainst(wish.owner(), wish.range(), wish.exclusive()))
+        .filter(lock -> lock.conflictsWith(request.owner(), request.range(), request.exclusive()))
         .toList();
   }
 
   /// Checks that the caller may take the lock. An exclusive byte-range lock requires write access;
   /// other locks require read or write access, or an open handle.
-  public static void requireRight(
-      StateReader state, Caller caller, FileTarget target, Inode file, LockRequest wish)
+  public static void requirePermission(
+      StateReader state, Caller caller, FileTarget target, Inode file, LockRequest request)
       throws RejectedException {
-    boolean writes = wish.exclusive() && wish.owner().kind() == Lock.Kind.RANGE;
-    boolean open = writes ? target.opened().toWrite() : target.opened() != FileTarget.Opened.NO;
+    boolean writes = request.exclusive() && request.owner().kind() == Lock.Kind.RANGE;
+    boolean open =
+        writes ? target.openProof().isForWrite() : target.openProof() != FileTarget.OpenProof.NONE;
     boolean allowed =
         open
-            || Permissions.allow(state, caller, file, Permissions.WRITE)
-            || (!writes && Permissions.allow(state, caller, file, Permissions.READ));
+            || Permissions.isAllowed(state, caller, file, Permissions.WRITE)
+            || (!writes && Permissions.isAllowed(state, caller, file, Permissions.READ));
     if (!allowed) {
       throw new RejectedException(ErrorCode.PERMISSION_DENIED);
     }
@@ -61,59 +62,60 @@ public final class FileLocks {
   /// merged with adjacent locks of the same type.
   ///
   /// @return the session's fencing token for the file
-  public long grant(Overlay state, LockRequest wish, long fence) throws RejectedException {
-    List<Lock> own = own(wish.owner());
+  public long grant(Overlay state, LockRequest request, long fence) throws RejectedException {
+    List<Lock> owned = ownedBy(request.owner());
     List<Lock> after = new ArrayList<>();
-    Lock.Range grown = wish.range();
-    for (Lock lock : own) {
-      if (lock.exclusive() == wish.exclusive() && lock.range().touches(wish.range())) {
-        grown = grown.span(lock.range());
+    Lock.Range merged = request.range();
+    for (Lock lock : owned) {
+      if (lock.exclusive() == request.exclusive() && lock.range().touches(request.range())) {
+        merged = merged.span(lock.range());
       } else {
-        after.addAll(without(lock, wish.range()));
+        after.addAll(without(lock, request.range()));
       }
     }
-    long holding = holding(wish.owner().session()).orElse(fence);
+    long fencingToken = fencingTokenOf(request.owner().session()).orElse(fence);
     after.add(
         new Lock(
             namespace,
             inode,
-            wish.owner(),
-            grown,
-            wish.exclusive(),
+            request.owner(),
+            merged,
+            request.exclusive(),
             fence,
-            holding,
-            wish.process()));
-    replace(state, new Swap(wish.owner().session(), own, after), holding);
-    return holding;
+            fencingToken,
+            request.process()));
+    replace(state, new Swap(request.owner().session(), owned, after), fencingToken);
+    return fencingToken;
   }
 
   /// Releases the owner's locks within a range.
-  public Left release(Overlay state, Lock.Owner owner, Lock.Range range) throws RejectedException {
-    List<Lock> own = own(owner);
+  public Remaining release(Overlay state, Lock.Owner owner, Lock.Range range)
+      throws RejectedException {
+    List<Lock> owned = ownedBy(owner);
     List<Lock> after = new ArrayList<>();
-    own.forEach(lock -> after.addAll(without(lock, range)));
-    Optional<Long> holding = holding(owner.session());
-    if (holding.isEmpty()) {
-      return new Left(0, 0);
+    owned.forEach(lock -> after.addAll(without(lock, range)));
+    Optional<Long> fencingToken = fencingTokenOf(owner.session());
+    if (fencingToken.isEmpty()) {
+      return new Remaining(0, 0);
     }
-    int left = replace(state, new Swap(owner.session(), own, after), holding.get());
-    return new Left(after.size(), left == 0 ? 0 : holding.get());
+    int remaining = replace(state, new Swap(owner.session(), owned, after), fencingToken.get());
+    return new Remaining(after.size(), remaining == 0 ? 0 : fencingToken.get());
   }
 
   /// The state after a release.
   ///
   /// @param locks number of locks that the owner still holds
   /// @param fencingToken the session's token, or 0 if it has no locks left on the file
-  public record Left(int locks, long holding) {}
+  public record Remaining(int locks, long fencingTokenOf) {}
 
-  private List<Lock> own(Lock.Owner owner) {
+  private List<Lock> ownedBy(Lock.Owner owner) {
     return all.stream().filter(lock -> lock.owner().equals(owner)).toList();
   }
 
-  private Optional<Long> holding(long session) {
+  private Optional<Long> fencingTokenOf(long session) {
     return all.stream()
         .filter(lock -> lock.owner().session() == session)
-        .map(Lock::holding)
+        .map(Lock::fencingToken)
         .findFirst();
   }
 
@@ -126,17 +128,17 @@ public final class FileLocks {
     long start = lock.range().start();
     long end = lock.range().end();
     if (start < range.start()) {
-      pieces.add(lock.on(new Lock.Range(start, range.start() - 1)));
+      pieces.add(lock.withRange(new Lock.Range(start, range.start() - 1)));
     }
     if (end > range.end()) {
-      pieces.add(lock.on(new Lock.Range(range.end() + 1, end)));
+      pieces.add(lock.withRange(new Lock.Range(range.end() + 1, end)));
     }
     return pieces;
   }
 
   /// An owner's locks on the file before and after an operation.
   private record Swap(long session, List<Lock> before, List<Lock> after) {
-    int more() {
+    int delta() {
       return after.size() - before.size();
     }
   }
@@ -144,38 +146,38 @@ public final class FileLocks {
   /// Writes an owner's locks and updates the counts.
   ///
   /// @return the number of locks that the session now holds on the file
-  private int replace(Overlay state, Swap swap, long holding) throws RejectedException {
+  private int replace(Overlay state, Swap swap, long fencingToken) throws RejectedException {
     Session session = state.get(Session.key(swap.session)).orElseThrow();
-    requireRoom(session, swap.more());
+    requireWithinLimits(session, swap.delta());
     swap.before.forEach(lock -> state.delete(lock.key()));
     swap.after.forEach(state::put);
-    if (swap.more() == 0) {
-      return ofSession(swap.session);
+    if (swap.delta() == 0) {
+      return countForSession(swap.session);
     }
-    int left = ofSession(swap.session) + swap.more();
-    if (left == 0) {
-      state.delete(LockFence.key(swap.session, holding));
+    int remaining = countForSession(swap.session) + swap.delta();
+    if (remaining == 0) {
+      state.delete(LockFence.key(swap.session, fencingToken));
     } else {
-      state.put(new LockFence(swap.session, holding, namespace, inode, left));
+      state.put(new LockFence(swap.session, fencingToken, namespace, inode, remaining));
     }
-    state.put(session.withLocks(session.locks() + swap.more()));
-    return left;
+    state.put(session.withLocks(session.locks() + swap.delta()));
+    return remaining;
   }
 
-  private int ofSession(long session) {
+  private int countForSession(long session) {
     return (int) all.stream().filter(lock -> lock.owner().session() == session).count();
   }
 
-  private void requireRoom(Session session, int more) throws RejectedException {
-    if (more > 0 && all.size() + more > MAX_FILE) {
+  private void requireWithinLimits(Session session, int delta) throws RejectedException {
+    if (delta > 0 && all.size() + delta > MAX_PER_FILE) {
       throw new RejectedException(
           ErrorCode.TOO_MANY_LOCKS,
-          "The file has " + all.size() + " locks; the limit is " + MAX_FILE + " per file");
+          "The file has " + all.size() + " locks; the limit is " + MAX_PER_FILE + " per file");
     }
-    if (more > 0 && session.locks() + more > MAX_SESSION) {
+    if (delta > 0 && session.locks() + delta > MAX_PER_SESSION) {
       throw new RejectedException(
           ErrorCode.TOO_MANY_LOCKS,
-          "The client has " + session.locks() + " locks; the limit is " + MAX_SESSION);
+          "The client has " + session.locks() + " locks; the limit is " + MAX_PER_SESSION);
     }
   }
 }

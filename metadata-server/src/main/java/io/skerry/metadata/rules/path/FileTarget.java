@@ -18,47 +18,48 @@ public record FileTarget(
     InodeId base,
     List<Name> names,
     boolean follow,
-    Opened opened,
+    OpenProof openProof,
     Optional<InodeId> expected,
     Optional<InodeId> expectedDirectory) {
   /// The evidence that a caller has a file open.
-  public enum Opened {
+  public enum OpenProof {
     /// No evidence, so path permissions apply.
-    NO,
+    NONE,
     /// The caller opened the file at some point, and the file is still leased.
-    HELD,
+    LEASED,
     /// The caller was authorized less than 30 seconds ago.
-    LATELY,
+    RECENT,
     /// Like {@link #LEASED}, for a file opened for writing.
-    HELD_TO_WRITE,
+    LEASED_FOR_WRITE,
     /// Like {@link #RECENT}, for a file opened for writing.
-    LATELY_TO_WRITE;
+    RECENT_FOR_WRITE;
 
-    public boolean toWrite() {
-      return this == HELD_TO_WRITE || this == LATELY_TO_WRITE;
+    public boolean isForWrite() {
+      return this == LEASED_FOR_WRITE || this == RECENT_FOR_WRITE;
     }
 
     /// Returns whether the open is proven but its authorization is no longer recent.
-    public boolean stale() {
-      return this == HELD || this == HELD_TO_WRITE;
+    public boolean isStale() {
+      return this == LEASED || this == LEASED_FOR_WRITE;
     }
   }
 
   public FileTarget {
     names = List.copyOf(names);
-    if (opened != Opened.NO && !names.isEmpty()) {
+    if (openProof != OpenProof.NONE && !names.isEmpty()) {
       throw new IllegalArgumentException("an open file cannot be the base of a path");
     }
   }
 
   /// Creates a target without expected inodes.
-  public FileTarget(int namespace, InodeId base, List<Name> names, boolean follow, Opened opened) {
-    this(namespace, base, names, follow, opened, Optional.empty(), Optional.empty());
+  public FileTarget(
+      int namespace, InodeId base, List<Name> names, boolean follow, OpenProof openProof) {
+    this(namespace, base, names, follow, openProof, Optional.empty(), Optional.empty());
   }
 
   /// Creates a target without proof of an open file.
   public FileTarget(int namespace, InodeId base, List<Name> names, boolean follow) {
-    this(namespace, base, names, follow, Opened.NO);
+    this(namespace, base, names, follow, OpenProof.NONE);
   }
 
   /// Creates a target that does not follow a trailing symbolic link.
@@ -69,21 +70,21 @@ public record FileTarget(
   /// Returns a copy that resolves only to the given inode and directory, where present. It does not
   /// follow a trailing symbolic link.
   public FileTarget expecting(Optional<InodeId> inode, Optional<InodeId> directory) {
-    return new FileTarget(namespace, base, names, false, opened, inode, directory);
+    return new FileTarget(namespace, base, names, false, openProof, inode, directory);
   }
 
   /// Returns whether an expected inode or directory is set.
-  public boolean pinned() {
+  public boolean isPinned() {
     return expected.isPresent() || expectedDirectory.isPresent();
   }
 
   /// Returns whether both targets have the same base and parent path.
-  public boolean beside(FileTarget other) {
-    int way = names.size() - 1;
-    return way >= 0
-        && way == other.names.size() - 1
+  public boolean isSiblingOf(FileTarget other) {
+    int parentDepth = names.size() - 1;
+    return parentDepth >= 0
+        && parentDepth == other.names.size() - 1
         && namespace == other.namespace
         && base.equals(other.base)
-        && names.subList(0, way).equals(other.names.subList(0, way));
+        && names.subList(0, parentDepth).equals(other.names.subList(0, parentDepth));
   }
 }

@@ -17,12 +17,13 @@ public final class FileTypeChecks {
               ErrorCode.SYMBOLIC_LINK_LOOP, "Is a symbolic link, and following links is disabled");
       case FIFO, SOCKET, CHARACTER_DEVICE, BLOCK_DEVICE ->
           throw new RejectedException(
-              ErrorCode.NO_SUCH_DEVICE, "Is a special file, which can only be opened through a mount");
+              ErrorCode.NO_SUCH_DEVICE,
+              "Is a special file, which can only be opened through a mount");
     };
   }
 
   public static Inode requireDirectory(Inode inode) throws RejectedException {
-    if (!inode.directory()) {
+    if (!inode.isDirectory()) {
       throw new RejectedException(ErrorCode.NOT_A_DIRECTORY);
     }
     return inode;

@@ -26,7 +26,7 @@ final class LinkWalk {
 
   private final StateReader state;
   private final PathWalk walk;
-  private final Deque<String> rest = new ArrayDeque<>();
+  private final Deque<String> remaining = new ArrayDeque<>();
   private int links;
   private int steps;
 
@@ -34,36 +34,39 @@ final class LinkWalk {
   LinkWalk(StateReader state, PathWalk walk, List<Name> after) {
     this.state = state;
     this.walk = walk;
-    after.forEach(name -> rest.addLast(name.value()));
+    after.forEach(name -> remaining.addLast(name.value()));
   }
 
   /// Resolves the link and the remaining components.
   ///
   /// @param followLast whether to follow a link in the last component
-  PathWalk.Landing go(Inode directory, Dentry link, boolean followLast) throws RejectedException {
+  PathWalk.WalkResult resolve(Inode directory, Dentry link, boolean followLast)
+      throws RejectedException {
     Inode current = expand(directory, link);
-    while (!rest.isEmpty()) {
+    while (!remaining.isEmpty()) {
       if (++steps > MAX_STEPS) {
         throw loop();
       }
-      String step = rest.removeFirst();
-      if (step.equals(".") || step.equals("..")) {
+      String component = remaining.removeFirst();
+      if (component.equals(".") || component.equals("..")) {
         walk.requireSearch(current);
-        current = step.equals(".") || isRoot(current) ? current : walk.parent(current);
+        current = component.equals(".") || isRoot(current) ? current : walk.parent(current);
         continue;
       }
-      Name name = name(step);
+      Name name = name(component);
       Optional<Dentry> entry = walk.entry(current, name);
-      boolean last = rest.isEmpty();
+      boolean last = remaining.isEmpty();
       if (PathWalk.isLink(entry) && (followLast || !last)) {
         current = expand(current, entry.get());
       } else if (last) {
-        return new PathWalk.Landing(current, Optional.of(name), entry);
+        return new PathWalk.WalkResult(current, Optional.of(name), entry);
       } else {
-        current = walk.way(entry.orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND)));
+        current =
+            walk.inodeForTraversal(
+                entry.orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND)));
       }
     }
-    return new PathWalk.Landing(current, Optional.empty(), Optional.empty());
+    return new PathWalk.WalkResult(current, Optional.empty(), Optional.empty());
   }
 
   /// Prepends the link's target to the remaining components and returns the directory to continue
@@ -78,24 +81,24 @@ final class LinkWalk {
     Inode start = directory;
     if (target.startsWith("/")) {
       requireSameNamespace(link, parts);
-      start = state.way(Inode.key(link.namespace(), InodeId.ROOT)).orElseThrow();
+      start = state.getForTraversal(Inode.key(link.namespace(), InodeId.ROOT)).orElseThrow();
     }
     if (target.endsWith("/")) {
       parts.addLast(".");
     }
     while (!parts.isEmpty()) {
-      rest.addFirst(parts.removeLast());
+      remaining.addFirst(parts.removeLast());
     }
     return start;
   }
 
   /// Checks and removes the namespace component of an absolute target.
   private void requireSameNamespace(Dentry link, Deque<String> parts) throws RejectedException {
-    String own = state.get(Namespace.key(link.namespace())).orElseThrow().name();
-    if (parts.isEmpty() || !parts.removeFirst().equals(own)) {
+    String namespaceName = state.get(Namespace.key(link.namespace())).orElseThrow().name();
+    if (parts.isEmpty() || !parts.removeFirst().equals(namespaceName)) {
       throw new RejectedException(
           ErrorCode.CROSS_NAMESPACE,
-          "The symbolic link \"" + link.name() + "\" points outside namespace " + own);
+          "The symbolic link \"" + link.name() + "\" points outside namespace " + namespaceName);
     }
   }
 
@@ -103,12 +106,12 @@ final class LinkWalk {
     return inode.id().equals(InodeId.ROOT);
   }
 
-  private static Name name(String step) throws RejectedException {
-    Optional<ErrorCode> problem = Name.problem(step);
+  private static Name name(String component) throws RejectedException {
+    Optional<ErrorCode> problem = Name.validate(component);
     if (problem.isPresent()) {
       throw new RejectedException(problem.get());
     }
-    return new Name(step);
+    return new Name(component);
   }
 
   private static RejectedException loop() {

@@ -20,7 +20,7 @@ public final class PathWalk {
   public static final int MAX_DEPTH = 8_192;
 
   /// Maximum number of additional hard links tried when looking for an accessible path.
-  private static final int MAX_NAMES = 64;
+  private static final int MAX_LINKS_TRIED = 64;
 
   private final StateReader state;
   private final Caller caller;
@@ -37,30 +37,30 @@ public final class PathWalk {
   }
 
   /// A name in a directory, with its entry if it exists.
-  public record Place(Inode directory, Name name, Optional<Dentry> entry) {}
+  public record Slot(Inode directory, Name name, Optional<Dentry> entry) {}
 
   /// The end of a walk: a name in a directory, or the directory itself if a link's target ends in
   /// "." or "..".
-  record Landing(Inode directory, Optional<Name> name, Optional<Dentry> entry) {}
+  record WalkResult(Inode directory, Optional<Name> name, Optional<Dentry> entry) {}
 
   /// Returns the inode that the target refers to.
   public Inode resolve(FileTarget target) throws RejectedException {
     if (target.names().isEmpty()) {
       return start(target, state.get(Inode.key(target.namespace(), target.base())));
     }
-    Landing landing = walk(target, target.follow());
-    return landing.name().isEmpty()
-        ? state.get(landing.directory().key()).orElseThrow()
-        : inode(landing.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND)));
+    WalkResult result = walk(target, target.follow());
+    return result.name().isEmpty()
+        ? state.get(result.directory().key()).orElseThrow()
+        : inode(result.entry().orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND)));
   }
 
   /// Resolves a file for reading. If the open proof is stale and the file is still linked, a
   /// non-owner must reopen it by path, because directory permissions may have changed.
   public Inode resolveToRead(FileTarget target) throws RejectedException {
     Inode file = resolve(target);
-    if (target.opened().stale()
+    if (target.openProof().isStale()
         && file.links() > 0
-        && !Permissions.ownerOrSuperuser(caller, file)) {
+        && !Permissions.isOwnerOrSuperuser(caller, file)) {
       throw new RejectedException(
           ErrorCode.CAPABILITY_REFUSED, "The handle has expired; reopen the file by its path");
     }
@@ -69,25 +69,25 @@ public final class PathWalk {
 
   /// Like {@link #resolveToRead}, but accepts a stale open proof if the caller can still reach the
   /// file.
-  public Inode resolveToReadOn(FileTarget target) throws RejectedException {
+  public Inode resolveToContinueReading(FileTarget target) throws RejectedException {
     Inode file = resolve(target);
-    return !target.opened().stale() || admits(file) ? file : resolveToRead(target);
+    return !target.openProof().isStale() || canStillReach(file) ? file : resolveToRead(target);
   }
 
   /// Returns whether the caller may keep using an open file: the caller owns it or can reach one of
   /// its current links, or it has no reachable link at all.
-  public boolean admits(Inode file) {
-    if (Permissions.ownerOrSuperuser(caller, file)
-        || passable(file, file.parent())
-        || !named(file)) {
+  public boolean canStillReach(Inode file) {
+    if (Permissions.isOwnerOrSuperuser(caller, file)
+        || canTraverse(file, file.parent())
+        || !hasReachableLink(file)) {
       return true;
     }
-    return state.scan(LinkName.of(file.namespace(), file.id()), MAX_NAMES).stream()
-        .anyMatch(name -> steps < MAX_DEPTH && passable(file, name.parent().value()));
+    return state.scan(LinkName.of(file.namespace(), file.id()), MAX_LINKS_TRIED).stream()
+        .anyMatch(name -> steps < MAX_DEPTH && canTraverse(file, name.parent().value()));
   }
 
   /// Returns whether the caller may search the directory and all its ancestors.
-  private boolean passable(Inode file, long directory) {
+  private boolean canTraverse(Inode file, long directory) {
     if (directory == 0) {
       return false;
     }
@@ -103,71 +103,75 @@ public final class PathWalk {
 
   /// Returns the parent directory (traversal fields only) if the target's last component does not
   /// exist.
-  public Optional<Inode> missingIn(FileTarget target) throws RejectedException {
-    Place place = place(target, ErrorCode.NOT_FOUND);
-    return place.entry().isPresent() ? Optional.empty() : Optional.of(place.directory());
+  public Optional<Inode> parentIfMissing(FileTarget target) throws RejectedException {
+    Slot slot = resolveSlot(target, ErrorCode.NOT_FOUND);
+    return slot.entry().isPresent() ? Optional.empty() : Optional.of(slot.directory());
   }
 
   /// Resolves the target's parent directory and last component, which need not exist. Does not
   /// follow a trailing symbolic link.
   ///
   /// @param emptyPathError the error to report if the target has no last component
-  public Place place(FileTarget target, ErrorCode whenStart) throws RejectedException {
-    return place(target, whenStart, /* followLast= */ false);
+  public Slot resolveSlot(FileTarget target, ErrorCode emptyPathError) throws RejectedException {
+    return resolveSlot(target, emptyPathError, /* followLast= */ false);
   }
 
   /// Looks up a name in an already resolved directory.
-  public Place place(Inode directory, Name name) throws RejectedException {
-    return new Place(directory, name, entry(directory, name));
+  public Slot resolveSlot(Inode directory, Name name) throws RejectedException {
+    return new Slot(directory, name, entry(directory, name));
   }
 
   /// Like `resolveSlot`, but follows a trailing symbolic link if the target says so. Used to create
   /// files.
-  public Place placeFollowing(FileTarget target, ErrorCode whenStart) throws RejectedException {
-    return place(target, whenStart, target.follow());
+  public Slot resolveSlotForCreate(FileTarget target, ErrorCode emptyPathError)
+      throws RejectedException {
+    return resolveSlot(target, emptyPathError, target.follow());
   }
 
-  private Place place(FileTarget target, ErrorCode whenStart, boolean followLast)
+  private Slot resolveSlot(FileTarget target, ErrorCode emptyPathError, boolean followLast)
       throws RejectedException {
     if (target.names().isEmpty()) {
-      throw new RejectedException(whenStart);
+      throw new RejectedException(emptyPathError);
     }
-    Landing landing = walk(target, followLast);
-    Name name = landing.name().orElseThrow(() -> new RejectedException(whenStart));
-    return new Place(landing.directory(), name, landing.entry());
+    WalkResult result = walk(target, followLast);
+    Name name = result.name().orElseThrow(() -> new RejectedException(emptyPathError));
+    return new Slot(result.directory(), name, result.entry());
   }
 
-  private Landing walk(FileTarget target, boolean followLast) throws RejectedException {
-    Landing landing = land(target, followLast);
-    if (target.expectedDirectory().filter(id -> !id.equals(landing.directory().id())).isPresent()) {
+  private WalkResult walk(FileTarget target, boolean followLast) throws RejectedException {
+    WalkResult result = walkComponents(target, followLast);
+    if (target.expectedDirectory().filter(id -> !id.equals(result.directory().id())).isPresent()) {
       throw stale("the parent directory was replaced");
     }
     if (target.expected().isPresent()
-        && !target.expected().equals(landing.entry().map(Dentry::child))) {
+        && !target.expected().equals(result.entry().map(Dentry::child))) {
       throw stale("the name no longer refers to this file");
     }
-    return landing;
+    return result;
   }
 
   private static RejectedException stale(String reason) {
     return new RejectedException(ErrorCode.STALE, ErrorCode.STALE.text() + ": " + reason);
   }
 
-  private Landing land(FileTarget target, boolean followLast) throws RejectedException {
+  private WalkResult walkComponents(FileTarget target, boolean followLast)
+      throws RejectedException {
     List<Name> names = target.names();
-    Inode current = start(target, state.way(Inode.key(target.namespace(), target.base())));
+    Inode current =
+        start(target, state.getForTraversal(Inode.key(target.namespace(), target.base())));
     for (int i = 0; ; i++) {
       Name name = names.get(i);
       Optional<Dentry> entry = entry(current, name);
       boolean last = i == names.size() - 1;
       if (isLink(entry) && (followLast || !last)) {
         return new LinkWalk(state, this, names.subList(i + 1, names.size()))
-            .go(current, entry.get(), followLast);
+            .resolve(current, entry.get(), followLast);
       }
       if (last) {
-        return new Landing(current, Optional.of(name), entry);
+        return new WalkResult(current, Optional.of(name), entry);
       }
-      current = way(entry.orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND)));
+      current =
+          inodeForTraversal(entry.orElseThrow(() -> new RejectedException(ErrorCode.NOT_FOUND)));
     }
   }
 
@@ -183,15 +187,15 @@ public final class PathWalk {
   }
 
   /// Like {@link #inode}, for a directory that is only traversed.
-  Inode way(Dentry entry) {
+  Inode inodeForTraversal(Dentry entry) {
     return state
-        .way(Inode.key(entry.namespace(), entry.child()))
+        .getForTraversal(Inode.key(entry.namespace(), entry.child()))
         .orElseThrow(() -> new IllegalStateException("no inode for " + entry));
   }
 
   /// Returns whether a path leads from the root to the inode. Inodes in a deleted tree are linked
   /// but not reachable.
-  public boolean reachable(Inode inode) {
+  public boolean isReachable(Inode inode) {
     Inode current = inode;
     try {
       for (int depth = 0; depth < MAX_DEPTH && current.links() > 0; depth++) {
@@ -207,12 +211,12 @@ public final class PathWalk {
   }
 
   /// Like {@link #isReachable}, but assumes that a file with several links is reachable.
-  public boolean named(Inode file) {
-    return file.links() > 1 || reachable(file);
+  public boolean hasReachableLink(Inode file) {
+    return file.links() > 1 || isReachable(file);
   }
 
   /// Returns whether `candidate` is `other` or one of its ancestors.
-  public boolean isSameOrAbove(Inode candidate, Inode other) throws RejectedException {
+  public boolean isSameOrAncestor(Inode candidate, Inode other) throws RejectedException {
     Inode current = other;
     for (int depth = 0; depth < MAX_DEPTH; depth++) {
       if (current.id().equals(candidate.id())) {
@@ -234,7 +238,7 @@ public final class PathWalk {
   }
 
   void requireSearch(Inode directory) throws RejectedException {
-    if (!directory.directory()) {
+    if (!directory.isDirectory()) {
       throw new RejectedException(ErrorCode.NOT_A_DIRECTORY);
     }
     Permissions.require(state, caller, directory, Permissions.EXECUTE);
@@ -242,8 +246,9 @@ public final class PathWalk {
 
   private Inode start(FileTarget target, Optional<Inode> base) throws RejectedException {
     Inode start =
-        base.filter(Inode::usable).orElseThrow(() -> new RejectedException(ErrorCode.STALE));
-    boolean open = target.opened() != FileTarget.Opened.NO && !start.directory();
+        base.filter(Inode::isAccessibleById)
+            .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
+    boolean open = target.openProof() != FileTarget.OpenProof.NONE && !start.isDirectory();
     if (!open && !start.id().equals(InodeId.ROOT)) {
       requireReachable(start);
     }
@@ -253,8 +258,8 @@ public final class PathWalk {
   /// Knowing an inode ID grants no access: the caller must own the file, or be able to reach the
   /// directory from the root.
   private void requireReachable(Inode start) throws RejectedException {
-    if (!start.directory()) {
-      if (!Permissions.ownerOrSuperuser(caller, start)) {
+    if (!start.isDirectory()) {
+      if (!Permissions.isOwnerOrSuperuser(caller, start)) {
         throw new RejectedException(
             ErrorCode.PERMISSION_DENIED, "Only the owner may access a file by its inode ID");
       }
@@ -275,7 +280,7 @@ public final class PathWalk {
   Inode parent(Inode directory) throws RejectedException {
     steps++;
     return state
-        .way(Inode.key(directory.namespace(), new InodeId(directory.parent())))
+        .getForTraversal(Inode.key(directory.namespace(), new InodeId(directory.parent())))
         .filter(inode -> inode.links() > 0)
         .orElseThrow(() -> new RejectedException(ErrorCode.STALE));
   }

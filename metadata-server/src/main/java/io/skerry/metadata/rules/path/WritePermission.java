@@ -20,10 +20,10 @@ public record WritePermission(Caller caller, FileTarget target, long session) {
   }
 
   private boolean hasOpen(Overlay state, Inode file) {
-    if (!target.opened().toWrite()) {
+    if (!target.openProof().isForWrite()) {
       return false;
     }
     Allocation handle = Allocation.handle(session, file.namespace(), file.id());
-    return Permissions.ownerOrSuperuser(caller, file) || state.get(handle.key()).isPresent();
+    return Permissions.isOwnerOrSuperuser(caller, file) || state.get(handle.key()).isPresent();
   }
 }

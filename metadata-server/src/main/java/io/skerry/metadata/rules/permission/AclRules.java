@@ -29,7 +29,7 @@ public final class AclRules {
 
   /// Validates and sorts an ACL. It needs owner, owning group and other entries, a mask if there
   /// are named entries, and no duplicates.
-  public static List<Entry> checked(List<Entry> entries) throws RejectedException {
+  public static List<Entry> validate(List<Entry> entries) throws RejectedException {
     if (entries.size() > MAX_ENTRIES) {
       throw new RejectedException(
           ErrorCode.NO_SPACE, entries.size() + " ACL entries exceed the limit of " + MAX_ENTRIES);
@@ -40,10 +40,11 @@ public final class AclRules {
       if (!seen.add(entry)) {
         throw invalid("duplicate entry");
       }
-      if (entry.rights() < 0 || entry.rights() > 7 || entry.id() < 0) {
-        throw invalid("permissions must be a combination of r, w and x, and IDs must not be negative");
+      if (entry.permissions() < 0 || entry.permissions() > 7 || entry.id() < 0) {
+        throw invalid(
+            "permissions must be a combination of r, w and x, and IDs must not be negative");
       }
-      named |= entry.tag().named();
+      named |= entry.tag().isNamed();
     }
     for (Tag tag : List.of(Tag.OWNER, Tag.OWNING_GROUP, Tag.OTHER)) {
       if (find(entries, tag).isEmpty()) {
@@ -57,34 +58,34 @@ public final class AclRules {
   }
 
   /// Returns the mode that corresponds to an access ACL. The mask, if any, becomes the group bits.
-  public static int mode(List<Entry> list, int before) {
-    int group = find(list, Tag.MASK).or(() -> find(list, Tag.OWNING_GROUP)).orElse(0);
-    int rights =
-        (find(list, Tag.OWNER).orElse(0) << 6) | (group << 3) | find(list, Tag.OTHER).orElse(0);
-    return (before & ~0777) | rights;
+  public static int mode(List<Entry> acl, int before) {
+    int group = find(acl, Tag.MASK).or(() -> find(acl, Tag.OWNING_GROUP)).orElse(0);
+    int permissions =
+        (find(acl, Tag.OWNER).orElse(0) << 6) | (group << 3) | find(acl, Tag.OTHER).orElse(0);
+    return (before & ~0777) | permissions;
   }
 
   /// Returns the entries of an access ACL that the mode cannot represent; empty if there is no
   /// mask.
-  public static List<Entry> stored(List<Entry> list) {
-    if (find(list, Tag.MASK).isEmpty()) {
+  public static List<Entry> storedEntries(List<Entry> acl) {
+    if (find(acl, Tag.MASK).isEmpty()) {
       return List.of();
     }
-    return list.stream()
-        .filter(entry -> entry.tag().named() || entry.tag() == Tag.OWNING_GROUP)
+    return acl.stream()
+        .filter(entry -> entry.tag().isNamed() || entry.tag() == Tag.OWNING_GROUP)
         .toList();
   }
 
   /// Reconstructs an inode's complete access ACL.
   ///
   /// @param stored the entries stored in addition to the mode
-  public static List<Entry> whole(int mode, List<Entry> stored) {
-    List<Entry> list = new ArrayList<>(stored);
-    list.add(new Entry(Tag.OWNER, 0, mode >> 6 & 7));
-    list.add(new Entry(Tag.OTHER, 0, mode & 7));
-    list.add(new Entry(stored.isEmpty() ? Tag.OWNING_GROUP : Tag.MASK, 0, mode >> 3 & 7));
-    list.sort(ORDER);
-    return List.copyOf(list);
+  public static List<Entry> expand(int mode, List<Entry> stored) {
+    List<Entry> acl = new ArrayList<>(stored);
+    acl.add(new Entry(Tag.OWNER, 0, mode >> 6 & 7));
+    acl.add(new Entry(Tag.OTHER, 0, mode & 7));
+    acl.add(new Entry(stored.isEmpty() ? Tag.OWNING_GROUP : Tag.MASK, 0, mode >> 3 & 7));
+    acl.sort(ORDER);
+    return List.copyOf(acl);
   }
 
   /// Intersects the requested mode with a directory's default ACL. The umask does not apply.
@@ -94,17 +95,18 @@ public final class AclRules {
         (find(defaults, Tag.OWNER).orElse(0) << 6)
             | (group << 3)
             | find(defaults, Tag.OTHER).orElse(0);
-    return new Inherited(bits & (~0777 | allowed), stored(defaults));
+    return new Inherited(bits & (~0777 | allowed), storedEntries(defaults));
   }
 
   /// Returns whether the ACL grants all requested permissions to a caller other than the owner.
   ///
   /// @param stored the entries stored in addition to the mode
-  static boolean allow(Caller caller, List<Entry> stored, Inode.Ownership owned, int wanted) {
-    int mask = owned.mode() >> 3 & 7;
+  static boolean allows(
+      Caller caller, List<Entry> stored, Inode.Ownership ownership, int requested) {
+    int mask = ownership.mode() >> 3 & 7;
     boolean member = false;
     for (Entry entry : stored) {
-      boolean grants = (entry.rights() & mask & wanted) == wanted;
+      boolean grants = (entry.permissions() & mask & requested) == requested;
       switch (entry.tag()) {
         case USER -> {
           if (entry.id() == caller.uid()) {
@@ -112,21 +114,22 @@ public final class AclRules {
           }
         }
         case OWNING_GROUP, GROUP -> {
-          if (caller.in(entry.tag() == Tag.GROUP ? entry.id() : owned.gid())) {
+          if (caller.isInGroup(entry.tag() == Tag.GROUP ? entry.id() : ownership.gid())) {
             member = true;
             if (grants) {
               return true;
             }
           }
         }
-        case OWNER, MASK, OTHER -> throw new IllegalStateException("unexpected stored ACL entry " + entry);
+        case OWNER, MASK, OTHER ->
+            throw new IllegalStateException("unexpected stored ACL entry " + entry);
       }
     }
-    return !member && (owned.mode() & wanted) == wanted;
+    return !member && (ownership.mode() & requested) == requested;
   }
 
-  private static Optional<Integer> find(List<Entry> list, Tag tag) {
-    return list.stream().filter(entry -> entry.tag() == tag).map(Entry::rights).findFirst();
+  private static Optional<Integer> find(List<Entry> acl, Tag tag) {
+    return acl.stream().filter(entry -> entry.tag() == tag).map(Entry::permissions).findFirst();
   }
 
   private static RejectedException invalid(String reason) {

@@ -28,19 +28,19 @@ public final class Acls {
 
   /// Finds or creates an ACL with these entries, adds a reference and returns its ID. Returns 0 for
   /// no entries.
-  public long use(List<Acl.Entry> entries) {
+  public long acquire(List<Acl.Entry> entries) {
     if (entries.isEmpty()) {
       return 0;
     }
-    long id = place(entries);
+    long id = hashOf(entries);
     while (true) {
-      Optional<Acl> present = state.get(Acl.key(namespace, id));
-      if (present.isEmpty()) {
+      Optional<Acl> existing = state.get(Acl.key(namespace, id));
+      if (existing.isEmpty()) {
         state.put(new Acl(namespace, id, 1, entries));
         return id;
       }
-      if (present.get().entries().equals(entries)) {
-        state.put(present.get().withUses(present.get().uses() + 1));
+      if (existing.get().entries().equals(entries)) {
+        state.put(existing.get().withRefCount(existing.get().refCount() + 1));
         return id;
       }
       id = id == Long.MAX_VALUE ? 1 : id + 1;
@@ -53,8 +53,8 @@ public final class Acls {
       return;
     }
     Acl acl = state.get(Acl.key(namespace, id)).orElseThrow();
-    if (acl.uses() > 1) {
-      state.put(acl.withUses(acl.uses() - 1));
+    if (acl.refCount() > 1) {
+      state.put(acl.withRefCount(acl.refCount() - 1));
     } else {
       state.delete(acl.key());
     }
@@ -62,12 +62,12 @@ public final class Acls {
 
   /// Returns the first ID to probe. Collisions use linear probing, which can store an ACL twice;
   /// that is harmless.
-  private static long place(List<Acl.Entry> entries) {
+  private static long hashOf(List<Acl.Entry> entries) {
     long hash = 0xcbf29ce484222325L;
     for (Acl.Entry entry : entries) {
       hash = (hash ^ entry.tag().number()) * 0x100000001b3L;
       hash = (hash ^ entry.id()) * 0x100000001b3L;
-      hash = (hash ^ entry.rights()) * 0x100000001b3L;
+      hash = (hash ^ entry.permissions()) * 0x100000001b3L;
     }
     return Math.max(1, (hash ^ (hash >>> 32)) & Long.MAX_VALUE);
   }

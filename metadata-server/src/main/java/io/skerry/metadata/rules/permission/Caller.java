@@ -40,7 +40,7 @@ public record Caller(
     return session.principal().equals(sessionOwner());
   }
 
-  public boolean in(int group) {
+  public boolean isInGroup(int group) {
     return gid == group || groups.contains(group);
   }
 }

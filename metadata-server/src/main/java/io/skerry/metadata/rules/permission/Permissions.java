@@ -29,27 +29,27 @@ public final class Permissions {
   private Permissions() {}
 
   /// Returns whether the caller has all the permissions in `bits`.
-  public static boolean allow(StateReader state, Caller caller, Inode inode, int bits) {
+  public static boolean isAllowed(StateReader state, Caller caller, Inode inode, int bits) {
     if (caller.superuser()) {
       return true;
     }
-    Inode.Ownership owned = inode.ownership();
-    if (caller.uid() == owned.uid()) {
-      return (owned.mode() >> 6 & bits) == bits;
+    Inode.Ownership ownership = inode.ownership();
+    if (caller.uid() == ownership.uid()) {
+      return (ownership.mode() >> 6 & bits) == bits;
     }
     long acl = inode.extras().acl();
     if (acl != 0) {
       List<Acl.Entry> entries = Acls.entries(state, inode.namespace(), acl);
-      return AclRules.allow(caller, entries, owned, bits);
+      return AclRules.allows(caller, entries, ownership, bits);
     }
-    int granted = caller.in(owned.gid()) ? owned.mode() >> 3 : owned.mode();
+    int granted = caller.isInGroup(ownership.gid()) ? ownership.mode() >> 3 : ownership.mode();
     return (granted & bits) == bits;
   }
 
   /// Fails with PERMISSION_DENIED unless the caller has all the permissions in `bits`.
   public static void require(StateReader state, Caller caller, Inode inode, int bits)
       throws RejectedException {
-    if (!allow(state, caller, inode, bits)) {
+    if (!isAllowed(state, caller, inode, bits)) {
       throw new RejectedException(ErrorCode.PERMISSION_DENIED);
     }
   }
@@ -58,8 +58,8 @@ public final class Permissions {
   /// an execute bit is set.
   public static void requireAccess(StateReader state, Caller caller, Inode inode, int bits)
       throws RejectedException {
-    boolean executes = inode.directory() || (inode.ownership().mode() & ANY_EXECUTE) != 0;
-    if ((bits & EXECUTE) != 0 && !executes) {
+    boolean executable = inode.isDirectory() || (inode.ownership().mode() & ANY_EXECUTE) != 0;
+    if ((bits & EXECUTE) != 0 && !executable) {
       throw new RejectedException(ErrorCode.PERMISSION_DENIED);
     }
     require(state, caller, inode, bits);
@@ -69,12 +69,13 @@ public final class Permissions {
   /// every role, which prevents a lockout.
   public static boolean hasRole(Caller caller, Namespace namespace, NamespaceRole needed) {
     Roles roles = namespace.roles();
-    return roles.everybody().includes(needed)
+    return roles.defaultRole().includes(needed)
         || caller.superuser()
         || caller.uid() == namespace.uid()
         || roles.users().getOrDefault(caller.uid(), NamespaceRole.NONE).includes(needed)
         || roles.groups().entrySet().stream()
-            .anyMatch(group -> group.getValue().includes(needed) && caller.in(group.getKey()));
+            .anyMatch(
+                group -> group.getValue().includes(needed) && caller.isInGroup(group.getKey()));
   }
 
   public static void requireRole(Caller caller, Namespace namespace, NamespaceRole needed)
@@ -87,12 +88,12 @@ public final class Permissions {
     }
   }
 
-  public static boolean ownerOrSuperuser(Caller caller, Inode inode) {
+  public static boolean isOwnerOrSuperuser(Caller caller, Inode inode) {
     return caller.superuser() || caller.uid() == inode.ownership().uid();
   }
 
   public static void requireOwner(Caller caller, Inode inode) throws RejectedException {
-    if (!ownerOrSuperuser(caller, inode)) {
+    if (!isOwnerOrSuperuser(caller, inode)) {
       throw new RejectedException(ErrorCode.NOT_PERMITTED);
     }
   }
@@ -109,38 +110,40 @@ public final class Permissions {
       StateReader state, Caller caller, Inode directory, Inode child) throws RejectedException {
     require(state, caller, directory, WRITE | EXECUTE);
     boolean sticky = (directory.ownership().mode() & STICKY) != 0;
-    if (sticky && !ownerOrSuperuser(caller, child) && caller.uid() != directory.ownership().uid()) {
+    if (sticky
+        && !isOwnerOrSuperuser(caller, child)
+        && caller.uid() != directory.ownership().uid()) {
       throw new RejectedException(
           ErrorCode.NOT_PERMITTED, "The directory is sticky and the entry belongs to another user");
     }
   }
 
   /// Clears the setuid and setgid bits after a write, unless the caller is a superuser.
-  public static Inode.Ownership afterWrite(Caller caller, Inode.Ownership owned) {
-    int mode = caller.superuser() ? owned.mode() : withoutSetId(caller, owned);
-    return new Inode.Ownership(owned.uid(), owned.gid(), mode);
+  public static Inode.Ownership afterWrite(Caller caller, Inode.Ownership ownership) {
+    int mode = caller.superuser() ? ownership.mode() : withoutSetId(caller, ownership);
+    return new Inode.Ownership(ownership.uid(), ownership.gid(), mode);
   }
 
   /// Clears setuid. Also clears setgid if the file is group-executable or the caller is not in its
   /// group.
-  public static int withoutSetId(Caller caller, Inode.Ownership owned) {
-    int kept = owned.mode() & ~SETUID;
-    boolean executes = (kept & GROUP_EXECUTE) != 0;
-    boolean member = caller.superuser() || caller.in(owned.gid());
-    return executes || !member ? kept & ~SETGID : kept;
+  public static int withoutSetId(Caller caller, Inode.Ownership ownership) {
+    int cleared = ownership.mode() & ~SETUID;
+    boolean executable = (cleared & GROUP_EXECUTE) != 0;
+    boolean member = caller.superuser() || caller.isInGroup(ownership.gid());
+    return executable || !member ? cleared & ~SETGID : cleared;
   }
 
   /// Returns the mode of a new file that inherits its directory's group. A caller outside that
   /// group cannot create a setgid executable.
-  public static int inherited(Caller caller, int mode, int gid) {
-    int program = SETGID | GROUP_EXECUTE;
-    boolean member = caller.superuser() || caller.in(gid);
-    return member || (mode & program) != program ? mode : mode & ~SETGID;
+  public static int modeForInheritedGroup(Caller caller, int mode, int gid) {
+    int setgidExecutable = SETGID | GROUP_EXECUTE;
+    boolean member = caller.superuser() || caller.isInGroup(gid);
+    return member || (mode & setgidExecutable) != setgidExecutable ? mode : mode & ~SETGID;
   }
 
   /// Returns the mode that chmod sets: setgid is cleared unless the caller is in the group.
-  public static int granted(Caller caller, int mode, int gid) {
+  public static int modeForChmod(Caller caller, int mode, int gid) {
     int bits = mode & MAX_MODE;
-    return caller.superuser() || caller.in(gid) ? bits : bits & ~SETGID;
+    return caller.superuser() || caller.isInGroup(gid) ? bits : bits & ~SETGID;
   }
 }

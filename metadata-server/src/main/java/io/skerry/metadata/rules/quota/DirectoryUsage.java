@@ -25,32 +25,32 @@ import java.util.TreeSet;
 /// Updates and enforces directory quotas from the rows that a command changed. `NamespaceUsage`
 /// does the same for namespace quotas.
 public final class DirectoryUsage {
-  private final Overlay own;
+  private final Overlay overlay;
   private final StateReader before;
-  private final Map<RowKey<DirectoryQuota>, Sum> sums = new TreeMap<>();
+  private final Map<RowKey<DirectoryQuota>, Delta> deltas = new TreeMap<>();
 
   /// Inodes that are now charged to a different quota.
   private final Set<InodeId> moved = new TreeSet<>();
 
   /// Whether an inode crossed the boundary of a quota that is still being scanned. It may have been
   /// inside all along, so limits are not enforced.
-  private boolean overBorder;
+  private boolean crossedScanBoundary;
 
   /// The usage change of one quota, excluding nested quotas.
-  private static final class Sum {
+  private static final class Delta {
     private final int namespace;
     private final long quota;
     private long bytes;
     private long inodes;
 
-    private Sum(int namespace, long quota) {
+    private Delta(int namespace, long quota) {
       this.namespace = namespace;
       this.quota = quota;
     }
   }
 
-  private DirectoryUsage(Overlay own, StateReader before) {
-    this.own = own;
+  private DirectoryUsage(Overlay overlay, StateReader before) {
+    this.overlay = overlay;
     this.before = before;
   }
 
@@ -60,66 +60,69 @@ public final class DirectoryUsage {
   /// @param before the state before the command
   /// @param enforce whether to enforce the limits
   /// @throws RejectedException if usage grows beyond a limit, or too many rows would change quota
-  public static void settle(Overlay own, StateReader before, boolean limited)
+  public static void apply(Overlay overlay, StateReader before, boolean enforce)
       throws RejectedException {
-    if (own.get(Counter.key(Counter.Kind.DIRECTORY_QUOTAS, 0))
-        .filter(n -> n.last() > 0)
+    if (overlay
+        .get(Counter.key(Counter.Kind.DIRECTORY_QUOTAS, 0))
+        .filter(n -> n.value() > 0)
         .isEmpty()) {
       return;
     }
-    DirectoryUsage usage = new DirectoryUsage(own, before);
-    usage.places();
-    usage.inodes();
-    usage.extents();
-    usage.write(limited);
+    DirectoryUsage usage = new DirectoryUsage(overlay, before);
+    usage.assignQuotas();
+    usage.chargeInodes();
+    usage.chargeExtents();
+    usage.write(enforce);
   }
 
   /// Assigns each newly linked inode to its directory's quota.
-  private void places() throws RejectedException {
-    QuotaTrees trees = new QuotaTrees(own);
-    DentryChanges entries = DentryChanges.of(own.changed(Table.DENTRY), before);
-    for (Dentry entry : entries.come()) {
-      long quota = quotaAround(entry);
-      Inode child = own.get(Inode.key(entry.namespace(), entry.child())).orElseThrow();
+  private void assignQuotas() throws RejectedException {
+    QuotaTrees trees = new QuotaTrees(overlay);
+    DentryChanges entries = DentryChanges.of(overlay.changed(Table.DENTRY), before);
+    for (Dentry entry : entries.added()) {
+      long quota = quotaOfParent(entry);
+      Inode child = overlay.get(Inode.key(entry.namespace(), entry.child())).orElseThrow();
       // A file that already had links on both sides of a new quota boundary may be renamed within
       // either side.
       boolean stays =
-          !child.directory()
+          !child.isDirectory()
               && child.links() > 1
-              && (quota == 0 || quota != QuotaScanWalk.scannedDirectory(own, entry.namespace()))
-              && entries.gone().stream()
-                  .anyMatch(old -> old.child().equals(entry.child()) && quotaAround(old) == quota);
+              && (quota == 0 || quota != QuotaScanWalk.scannedDirectory(overlay, entry.namespace()))
+              && entries.removed().stream()
+                  .anyMatch(
+                      old -> old.child().equals(entry.child()) && quotaOfParent(old) == quota);
       if (stays || child.extras().quota() == quota) {
         continue;
       }
-      if (before.get(child.key()).isPresent() && trees.countLater(child, quota)) {
-        overBorder = true;
+      if (before.get(child.key()).isPresent() && trees.tryAssignLater(child, quota)) {
+        crossedScanBoundary = true;
       } else {
-        trees.count(child, quota);
+        trees.assign(child, quota);
       }
     }
   }
 
-  private long quotaAround(Dentry entry) {
-    return quota(own.get(Inode.key(entry.namespace(), entry.parent())));
+  private long quotaOfParent(Dentry entry) {
+    return quota(overlay.get(Inode.key(entry.namespace(), entry.parent())));
   }
 
   @SuppressWarnings("unchecked") // keys of the inode table are RowKey<Inode>
-  private void inodes() {
-    own.changed(Table.INODE)
+  private void chargeInodes() {
+    overlay
+        .changed(Table.INODE)
         .forEach(
             (key, row) -> {
-              Optional<Inode> was = before.get((RowKey<Inode>) key);
-              Optional<Inode> now = row.map(Inode.class::cast);
-              if (quota(was) == quota(now)) {
+              Optional<Inode> previous = before.get((RowKey<Inode>) key);
+              Optional<Inode> current = row.map(Inode.class::cast);
+              if (quota(previous) == quota(current)) {
                 return;
               }
-              was.ifPresent(inode -> add(inode, 0, -1));
-              now.ifPresent(inode -> add(inode, 0, 1));
-              if (was.isPresent() && now.isPresent()) {
-                moved.add(now.get().id());
-                add(was.get(), -bytes(before, was.get()), 0);
-                add(now.get(), bytes(own, now.get()), 0);
+              previous.ifPresent(inode -> add(inode, 0, -1));
+              current.ifPresent(inode -> add(inode, 0, 1));
+              if (previous.isPresent() && current.isPresent()) {
+                moved.add(current.get().id());
+                add(previous.get(), -bytes(before, previous.get()), 0);
+                add(current.get(), bytes(overlay, current.get()), 0);
               }
             });
   }
@@ -136,8 +139,9 @@ public final class DirectoryUsage {
   }
 
   @SuppressWarnings("unchecked") // keys of the extent table are RowKey<Extent>
-  private void extents() {
-    own.changed(Table.EXTENT)
+  private void chargeExtents() {
+    overlay
+        .changed(Table.EXTENT)
         .forEach(
             (key, row) -> {
               row.map(Extent.class::cast).ifPresent(extent -> add(extent, 1));
@@ -148,7 +152,7 @@ public final class DirectoryUsage {
   private void add(Extent extent, int sign) {
     if (!moved.contains(extent.inode())) {
       RowKey<Inode> file = Inode.key(extent.namespace(), extent.inode());
-      Inode inode = own.get(file).or(() -> before.get(file)).orElseThrow();
+      Inode inode = overlay.get(file).or(() -> before.get(file)).orElseThrow();
       add(inode, (long) sign * extent.length(), 0);
     }
   }
@@ -157,27 +161,28 @@ public final class DirectoryUsage {
     long quota = inode.extras().quota();
     if (quota != 0) {
       int namespace = inode.namespace();
-      Sum sum =
-          sums.computeIfAbsent(
-              DirectoryQuota.key(namespace, new InodeId(quota)), key -> new Sum(namespace, quota));
-      sum.bytes += bytes;
-      sum.inodes += inodes;
+      Delta delta =
+          deltas.computeIfAbsent(
+              DirectoryQuota.key(namespace, new InodeId(quota)),
+              key -> new Delta(namespace, quota));
+      delta.bytes += bytes;
+      delta.inodes += inodes;
     }
   }
 
-  private void write(boolean limited) throws RejectedException {
-    QuotaTrees trees = new QuotaTrees(own);
-    for (Sum sum : sums.values()) {
-      if (sum.bytes != 0 || sum.inodes != 0) {
-        trees.add(sum.namespace, sum.quota, sum.bytes, sum.inodes);
+  private void write(boolean enforce) throws RejectedException {
+    QuotaTrees trees = new QuotaTrees(overlay);
+    for (Delta delta : deltas.values()) {
+      if (delta.bytes != 0 || delta.inodes != 0) {
+        trees.add(delta.namespace, delta.quota, delta.bytes, delta.inodes);
       }
     }
-    for (DirectoryQuota row : changed(own)) {
+    for (DirectoryQuota row : changed(overlay)) {
       if (row.inodes() == 0) {
-        own.delete(row.key());
-        own.add(Counter.Kind.DIRECTORY_QUOTAS, 0, -1);
-      } else if (limited && !overBorder && exceeded(row, before)) {
-        throw new RejectedException(ErrorCode.QUOTA_EXCEEDED, words(row));
+        overlay.delete(row.key());
+        overlay.add(Counter.Kind.DIRECTORY_QUOTAS, 0, -1);
+      } else if (enforce && !crossedScanBoundary && isExceeded(row, before)) {
+        throw new RejectedException(ErrorCode.QUOTA_EXCEEDED, exceededMessage(row));
       }
     }
   }
@@ -190,30 +195,33 @@ public final class DirectoryUsage {
   }
 
   /// Returns whether a command increased any directory's usage beyond its limit.
-  public static boolean anyExceeded(Overlay own, StateReader before) {
-    return changed(own).stream().anyMatch(row -> exceeded(row, before));
+  public static boolean anyExceeded(Overlay overlay, StateReader before) {
+    return changed(overlay).stream().anyMatch(row -> isExceeded(row, before));
   }
 
-  private static boolean exceeded(DirectoryQuota row, StateReader before) {
-    Optional<DirectoryQuota> was = before.get(row.key());
+  private static boolean isExceeded(DirectoryQuota row, StateReader before) {
+    Optional<DirectoryQuota> previous = before.get(row.key());
     Namespace.Quota limits = row.limits();
-    return was.isPresent()
-        && ((limits.bytes() != 0 && row.bytes() > limits.bytes() && row.bytes() > was.get().bytes())
+    return previous.isPresent()
+        && ((limits.bytes() != 0
+                && row.bytes() > limits.bytes()
+                && row.bytes() > previous.get().bytes())
             || (limits.inodes() != 0
                 && row.inodes() > limits.inodes()
-                && row.inodes() > was.get().inodes()));
+                && row.inodes() > previous.get().inodes()));
   }
 
-  private String words(DirectoryQuota row) {
+  private String exceededMessage(DirectoryQuota row) {
     String name =
-        own.get(Inode.key(row.namespace(), row.directory()))
+        overlay
+            .get(Inode.key(row.namespace(), row.directory()))
             .map(inode -> "\"" + inode.extras().name() + '"')
             .orElse("(deleted)");
-    boolean ofBytes = row.limits().bytes() != 0 && row.bytes() > row.limits().bytes();
+    boolean bytesExceeded = row.limits().bytes() != 0 && row.bytes() > row.limits().bytes();
     return "The directory "
         + name
         + " is limited to "
-        + (ofBytes
+        + (bytesExceeded
             ? row.limits().bytes() + " bytes"
             : row.limits().inodes() + " files and directories")
         + ", including the trash; see skerry trash empty";

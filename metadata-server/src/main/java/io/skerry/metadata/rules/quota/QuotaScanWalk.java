@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /// A bounded depth-first traversal that assigns entries to their directory's quota. Unfinished
-/// directories are saved as {@link QuotaScan} rows for `QuotaScanStep` (ADR 0079).
+/// directories are saved as {@link QuotaScan} rows for `QuotaScanStep` (ADR 0024).
 public final class QuotaScanWalk {
   /// Small because the page is reread after each subdirectory.
   private static final int PAGE = 32;
@@ -27,7 +27,7 @@ public final class QuotaScanWalk {
   private final Deque<QuotaScan> path = new ArrayDeque<>();
 
   /// For each hard-linked file, the number of links not yet visited.
-  private final Map<InodeId, Integer> namesLeft = new TreeMap<>();
+  private final Map<InodeId, Integer> unvisitedLinks = new TreeMap<>();
 
   private int rowsLeft;
 
@@ -43,8 +43,8 @@ public final class QuotaScanWalk {
   /// Assigns an inode and its subtree to a quota.
   ///
   /// @return whether the traversal finished
-  public boolean count(Inode top, long by) throws RejectedException {
-    return !take(top, by) || resume(begun(top));
+  public boolean assign(Inode top, long targetQuota) throws RejectedException {
+    return !assignInode(top, targetQuota) || resume(startScan(top));
   }
 
   /// Resumes a saved traversal.
@@ -53,10 +53,10 @@ public final class QuotaScanWalk {
   public boolean resume(QuotaScan from) throws RejectedException {
     path.push(from);
     while (!path.isEmpty() && rowsLeft > 0) {
-      QuotaScan at = path.pop();
-      Optional<Inode> directory = state.get(Inode.key(at.namespace(), at.directory()));
+      QuotaScan scan = path.pop();
+      Optional<Inode> directory = state.get(Inode.key(scan.namespace(), scan.directory()));
       if (directory.isPresent()) {
-        page(at, directory.get().extras().quota());
+        scanPage(scan, directory.get().extras().quota());
       }
     }
     path.forEach(state::put);
@@ -64,19 +64,19 @@ public final class QuotaScanWalk {
   }
 
   /// Returns whether a visited file has links that this traversal has not reached.
-  public boolean namesElsewhere() {
-    return namesLeft.values().stream().anyMatch(left -> left > 0);
+  public boolean hasUnvisitedLinks() {
+    return unvisitedLinks.values().stream().anyMatch(left -> left > 0);
   }
 
-  private void page(QuotaScan at, long by) throws RejectedException {
+  private void scanPage(QuotaScan scan, long targetQuota) throws RejectedException {
     int seen = 0;
-    for (Dentry entry : state.scan(at.rest(), PAGE)) {
+    for (Dentry entry : state.scan(scan.remainingEntries(), PAGE)) {
       Inode child = state.get(Inode.key(entry.namespace(), entry.child())).orElseThrow();
-      boolean enter = take(child, by);
+      boolean enter = assignInode(child, targetQuota);
       if (enter || ++seen == PAGE || rowsLeft <= 0) {
-        path.push(new QuotaScan(at.namespace(), at.directory(), Optional.of(entry.name())));
+        path.push(new QuotaScan(scan.namespace(), scan.directory(), Optional.of(entry.name())));
         if (enter) {
-          path.push(begun(child));
+          path.push(startScan(child));
         }
         return;
       }
@@ -84,44 +84,47 @@ public final class QuotaScanWalk {
   }
 
   /// @return whether the inode is a directory whose entries must now be reassigned
-  private boolean take(Inode inode, long by) throws RejectedException {
+  private boolean assignInode(Inode inode, long targetQuota) throws RejectedException {
     rowsLeft--;
-    boolean linked = !inode.directory() && inode.links() > 1;
+    boolean linked = !inode.isDirectory() && inode.links() > 1;
     if (linked) {
-      namesLeft.put(inode.id(), namesLeft.getOrDefault(inode.id(), inode.links()) - 1);
+      unvisitedLinks.put(inode.id(), unvisitedLinks.getOrDefault(inode.id(), inode.links()) - 1);
     }
 
-    if (inode.extras().quota() == by || (linked && !comesIn(inode, by))) {
+    if (inode.extras().quota() == targetQuota || (linked && !mayReassign(inode, targetQuota))) {
       return false;
     }
     if (inode.extras().quota() == inode.id().value()) {
-      trees.moveUnder(inode, by);
+      trees.moveUnder(inode, targetQuota);
       return false;
     }
-    state.put(inode.withExtras(inode.extras().withQuota(by)));
-    rowsLeft -= trees.extents(inode);
-    return inode.directory() && inode.children() > 0;
+    state.put(inode.withExtras(inode.extras().withQuota(targetQuota)));
+    rowsLeft -= trees.countExtents(inode);
+    return inode.isDirectory() && inode.children() > 0;
   }
 
   /// Returns whether a hard-linked file may move into the new quota. One link never moves a file
   /// out of a quota in which it may have another.
-  private boolean comesIn(Inode file, long by) {
+  private boolean mayReassign(Inode file, long targetQuota) {
     long from = file.extras().quota();
-    long counting = scannedDirectory(state, file.namespace());
-    return by == quota
-        && ((counting != 0 && counting != quota)
+    long scanning = scannedDirectory(state, file.namespace());
+    return targetQuota == quota
+        && ((scanning != 0 && scanning != quota)
             || state
                 .get(DirectoryQuota.key(file.namespace(), new InodeId(quota)))
                 .filter(row -> row.outer() == from)
                 .isPresent());
   }
 
-  private static QuotaScan begun(Inode directory) {
+  private static QuotaScan startScan(Inode directory) {
     return new QuotaScan(directory.namespace(), directory.id(), Optional.empty());
   }
 
   /// Returns the inode ID of the directory being scanned in a namespace, or 0 if there is none.
   public static long scannedDirectory(StateReader state, int namespace) {
-    return state.get(Counter.key(Counter.Kind.RECOUNTED, namespace)).map(Counter::last).orElse(0L);
+    return state
+        .get(Counter.key(Counter.Kind.QUOTA_SCAN_DIRECTORY, namespace))
+        .map(Counter::value)
+        .orElse(0L);
   }
 }

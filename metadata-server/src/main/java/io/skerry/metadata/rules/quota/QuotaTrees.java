@@ -17,10 +17,10 @@ import java.util.List;
 /// regardless of size, because only its totals are transferred.
 public final class QuotaTrees {
   /// Maximum number of inodes and extents that one command may reassign.
-  public static final int MAX_COUNTED = 4_000;
+  public static final int MAX_REASSIGNED = 4_000;
 
   private final Overlay state;
-  private int counted;
+  private int reassigned;
 
   QuotaTrees(Overlay state) {
     this.state = state;
@@ -29,27 +29,27 @@ public final class QuotaTrees {
   /// Assigns an inode and its subtree to a quota, unless it already belongs to it.
   ///
   /// @param quota the quota directory; 0 for none
-  void count(Inode top, long quota) throws RejectedException {
+  void assign(Inode top, long quota) throws RejectedException {
     if (top.extras().quota() == quota) {
       return;
     }
 
-    Deque<Inode> rest = new ArrayDeque<>(List.of(top));
-    while (!rest.isEmpty()) {
-      Inode inode = rest.pop();
+    Deque<Inode> pending = new ArrayDeque<>(List.of(top));
+    while (!pending.isEmpty()) {
+      Inode inode = pending.pop();
       if (inode.extras().quota() == inode.id().value()) {
         moveUnder(inode, quota);
         continue;
       }
-      if (!inode.directory() && inode.links() > 1) {
+      if (!inode.isDirectory() && inode.links() > 1) {
         throw new RejectedException(
             ErrorCode.CROSS_NAMESPACE,
             "Hard links cannot span directory quotas; copy the file instead");
       }
       state.put(inode.withExtras(inode.extras().withQuota(quota)));
-      spend(1 + extents(inode));
-      if (inode.directory() && inode.children() > 0) {
-        children(inode, rest);
+      spend(1 + countExtents(inode));
+      if (inode.isDirectory() && inode.children() > 0) {
+        pushChildren(inode, pending);
       }
     }
   }
@@ -57,57 +57,57 @@ public final class QuotaTrees {
   /// Leaves the reassignment to the running quota scan, if possible.
   ///
   /// @return whether it was deferred
-  boolean countLater(Inode top, long quota) throws RejectedException {
-    long counting = QuotaScanWalk.scannedDirectory(state, top.namespace());
-    boolean later = counting != 0 && overBorder(top, quota, counting);
+  boolean tryAssignLater(Inode top, long quota) throws RejectedException {
+    long scanning = QuotaScanWalk.scannedDirectory(state, top.namespace());
+    boolean later = scanning != 0 && crossesScanBoundary(top, quota, scanning);
     if (later) {
-      new QuotaScanWalk(state, counting, /* maxRows= */ 0).count(top, quota);
+      new QuotaScanWalk(state, scanning, /* maxRows= */ 0).assign(top, quota);
     }
     return later;
   }
 
   /// Returns whether an inode moves between the quota being scanned and its enclosing quota. That
   /// boundary is not final yet, and crossing it changes no other total.
-  private boolean overBorder(Inode inode, long to, long counting) {
+  private boolean crossesScanBoundary(Inode inode, long to, long scanning) {
     long from = inode.extras().quota();
     return state
-        .get(DirectoryQuota.key(inode.namespace(), new InodeId(counting)))
+        .get(DirectoryQuota.key(inode.namespace(), new InodeId(scanning)))
         .filter(
             row ->
-                (from == counting && to == row.outer()) || (from == row.outer() && to == counting))
+                (from == scanning && to == row.outer()) || (from == row.outer() && to == scanning))
         .isPresent();
   }
 
-  int extents(Inode inode) {
-    return inode.directory() || inode.size() == 0
+  int countExtents(Inode inode) {
+    return inode.isDirectory() || inode.size() == 0
         ? 0
-        : state.scan(Extent.of(inode.namespace(), inode.id()), MAX_COUNTED).size();
+        : state.scan(Extent.of(inode.namespace(), inode.id()), MAX_REASSIGNED).size();
   }
 
-  private void children(Inode directory, Deque<Inode> rest) throws RejectedException {
-    int left = MAX_COUNTED - counted;
+  private void pushChildren(Inode directory, Deque<Inode> pending) throws RejectedException {
+    int left = MAX_REASSIGNED - reassigned;
     List<Dentry> entries =
         state.scan(Dentry.of(directory.namespace(), directory.id()), Math.max(1, left + 1));
     if (entries.size() > left) {
-      throw tooMuch();
+      throw limitExceeded();
     }
     for (Dentry entry : entries) {
-      rest.push(state.get(Inode.key(entry.namespace(), entry.child())).orElseThrow());
+      pending.push(state.get(Inode.key(entry.namespace(), entry.child())).orElseThrow());
     }
   }
 
   private void spend(int rows) throws RejectedException {
-    counted += rows;
-    if (counted > MAX_COUNTED) {
-      throw tooMuch();
+    reassigned += rows;
+    if (reassigned > MAX_REASSIGNED) {
+      throw limitExceeded();
     }
   }
 
-  private static RejectedException tooMuch() {
+  private static RejectedException limitExceeded() {
     return new RejectedException(
         ErrorCode.CROSS_NAMESPACE,
         "Cannot move more than "
-            + MAX_COUNTED
+            + MAX_REASSIGNED
             + " files between directory quotas at once; move them in smaller batches or copy them");
   }
 

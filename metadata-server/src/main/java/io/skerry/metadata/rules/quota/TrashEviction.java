@@ -9,7 +9,7 @@ import io.skerry.metadata.state.StateReader;
 /// change or is nearly exhausted.
 public final class TrashEviction {
   /// A quota is nearly exhausted when less than 1/16 of it is free.
-  private static final int SPARE = 16;
+  private static final int HEADROOM_DIVISOR = 16;
 
   private TrashEviction() {}
 
@@ -17,50 +17,51 @@ public final class TrashEviction {
   ///
   /// @param exceeded the usage counter that exceeded its limit
   /// @param requested the amount that the change would have added
-  public static void want(Overlay state, Counter full, long missing) {
-    int namespace = full.scope();
+  public static void recordShortfall(Overlay state, Counter exceeded, long requested) {
+    int namespace = exceeded.scope();
     Namespace.Quota quota = state.get(Namespace.key(namespace)).orElseThrow().quota();
-    boolean bytes = full.kind() == Counter.Kind.BYTES_LIVE;
-    if (isTrashEmpty(state, namespace) || missing > (bytes ? quota.bytes() : quota.inodes())) {
+    boolean bytes = exceeded.kind() == Counter.Kind.BYTES_LIVE;
+    if (isTrashEmpty(state, namespace) || requested > (bytes ? quota.bytes() : quota.inodes())) {
       return;
     }
-    Counter.Kind kind = bytes ? Counter.Kind.ROOM_WANTED : Counter.Kind.INODES_WANTED;
-    state.put(new Counter(kind, namespace, Math.max(missing, last(state, kind, namespace))));
+    Counter.Kind kind = bytes ? Counter.Kind.BYTES_SHORTFALL : Counter.Kind.INODES_SHORTFALL;
+    state.put(
+        new Counter(kind, namespace, Math.max(requested, counterValue(state, kind, namespace))));
   }
 
-  public static boolean lacking(StateReader state, Namespace namespace) {
+  public static boolean needsEviction(StateReader state, Namespace namespace) {
     int id = namespace.id();
-    return lacking(
-            last(state, Counter.Kind.BYTES_LIVE, id),
-            last(state, Counter.Kind.ROOM_WANTED, id),
+    return needsEviction(
+            counterValue(state, Counter.Kind.BYTES_LIVE, id),
+            counterValue(state, Counter.Kind.BYTES_SHORTFALL, id),
             namespace.quota().bytes())
-        || lacking(
-            last(state, Counter.Kind.INODES_LIVE, id),
-            last(state, Counter.Kind.INODES_WANTED, id),
+        || needsEviction(
+            counterValue(state, Counter.Kind.INODES_LIVE, id),
+            counterValue(state, Counter.Kind.INODES_SHORTFALL, id),
             namespace.quota().inodes());
   }
 
-  private static boolean lacking(long holds, long wanted, long limit) {
-    return limit != 0 && holds + Math.max(wanted, limit / SPARE) > limit;
+  private static boolean needsEviction(long usage, long shortfall, long limit) {
+    return limit != 0 && usage + Math.max(shortfall, limit / HEADROOM_DIVISOR) > limit;
   }
 
-  public static boolean noted(StateReader state, int namespace) {
-    return last(state, Counter.Kind.ROOM_WANTED, namespace) > 0
-        || last(state, Counter.Kind.INODES_WANTED, namespace) > 0;
+  public static boolean hasShortfall(StateReader state, int namespace) {
+    return counterValue(state, Counter.Kind.BYTES_SHORTFALL, namespace) > 0
+        || counterValue(state, Counter.Kind.INODES_SHORTFALL, namespace) > 0;
   }
 
-  public static void forget(Overlay state, int namespace) {
-    state.delete(Counter.key(Counter.Kind.ROOM_WANTED, namespace));
-    state.delete(Counter.key(Counter.Kind.INODES_WANTED, namespace));
+  public static void clearShortfall(Overlay state, int namespace) {
+    state.delete(Counter.key(Counter.Kind.BYTES_SHORTFALL, namespace));
+    state.delete(Counter.key(Counter.Kind.INODES_SHORTFALL, namespace));
   }
 
-  private static long last(StateReader state, Counter.Kind kind, int namespace) {
-    return state.get(Counter.key(kind, namespace)).map(Counter::last).orElse(0L);
+  private static long counterValue(StateReader state, Counter.Kind kind, int namespace) {
+    return state.get(Counter.key(kind, namespace)).map(Counter::value).orElse(0L);
   }
 
   /// Returns whether the namespace's trash is known to be empty.
   public static boolean isTrashEmpty(StateReader state, int namespace) {
-    return last(state, Counter.Kind.TRASH_GONE, namespace)
-        == last(state, Counter.Kind.TRASH, namespace);
+    return counterValue(state, Counter.Kind.TRASH_TRIMMED, namespace)
+        == counterValue(state, Counter.Kind.TRASH, namespace);
   }
 }

@@ -55,14 +55,14 @@ class InlineFilesTest {
   }
 
   private OpenForRead.Content open(String path, long from) throws RejectedException {
-    return new OpenForRead(ALICE, at(path), from, 4_096, 0).answer(fixture.store());
+    return new OpenForRead(ALICE, at(path), from, 4_096, 0).execute(fixture.store());
   }
 
   private long counted() {
     return fixture
         .store()
         .get(Counter.key(Counter.Kind.INLINE_BYTES, 0))
-        .map(Counter::last)
+        .map(Counter::value)
         .orElse(0L);
   }
 
@@ -103,7 +103,7 @@ class InlineFilesTest {
 
     fixture.rejected(ErrorCode.NOT_INLINE, fixture.commit(ALICE, session, file, small(4_000, 97)));
     CommitFile appended = fixture.commit(ALICE, session, file, small(0, 97));
-    fixture.rejected(ErrorCode.NOT_INLINE, Scene.going(appended, CommitFile.Where.APPENDED));
+    fixture.rejected(ErrorCode.NOT_INLINE, Scene.going(appended, CommitFile.WriteMode.APPEND));
     ChunkId id = fixture.chunks(ALICE, session, 1).getFirst();
     fixture.done(fixture.commit(ALICE, session, file, fixture.written(session, id, 4_000, 97, 2)));
     fixture.done(Scene.replacing(fixture.commit(ALICE, session, file, small(0, 4_096))));
@@ -139,7 +139,7 @@ class InlineFilesTest {
             0,
             good.chunk(),
             100,
-            new NewChunk.Inline(inline.encrypted(), inline.checksum() + 1, inline.room()));
+            new NewChunk.Inline(inline.encrypted(), inline.checksum() + 1, inline.capacity()));
 
     fixture.rejected(ErrorCode.INVALID_ARGUMENT, fixture.commit(ALICE, session, file, shorter));
     fixture.rejected(ErrorCode.CHECKSUM_MISMATCH, fixture.commit(ALICE, session, file, damaged));
@@ -208,12 +208,12 @@ class InlineFilesTest {
     AllocationRequest large = new AllocationRequest(session, 1, 1, List.of(), 0);
     AllocationRequest any =
         new AllocationRequest(session, 2, 1, List.of(), 0, /* maybeSmall= */ true);
-    fixture.rejected(ErrorCode.NOT_ENOUGH_COPIES, fixture.create(ALICE, "f", 0644, large));
+    fixture.rejected(ErrorCode.NOT_ENOUGH_REPLICAS, fixture.create(ALICE, "f", 0644, large));
 
     List<ChunkId> given = fixture.done(fixture.create(ALICE, "f", 0644, any)).chunks();
     Inode file = fixture.stat("f");
     fixture.rejected(
-        ErrorCode.NOT_ENOUGH_COPIES,
+        ErrorCode.NOT_ENOUGH_REPLICAS,
         fixture.commit(ALICE, session, file, new NewChunk(0, given.get(0), 5, List.of())));
     fixture.done(fixture.commit(ALICE, session, file, Scene.inline(given.get(0), 0, 5)));
     fixture.done(new EndSession(ALICE, session, fixture.nowMillis()));

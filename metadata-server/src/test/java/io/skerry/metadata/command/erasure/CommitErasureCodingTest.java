@@ -84,8 +84,8 @@ class CommitErasureCodingTest {
   @Test
   void copiesGoOnceEveryFragmentIsOnANodeThatIsUp() {
     List<ChunkId> shards = code();
-    assertEquals(shards, row(chunk.id()).orElseThrow().coded().orElseThrow().shards());
-    assertTrue(row(chunk.id()).orElseThrow().placeless());
+    assertEquals(shards, row(chunk.id()).orElseThrow().shardSet().orElseThrow().shards());
+    assertTrue(row(chunk.id()).orElseThrow().hasNoReplicas());
     assertEquals(List.of(chunk.id()), deletes(2).stream().map(Garbage::chunk).toList());
 
     Node four = fixture.store().get(Node.key(4)).orElseThrow();
@@ -119,7 +119,7 @@ class CommitErasureCodingTest {
         shards.subList(0, 2),
         fetch.rebuild().orElseThrow().shards().stream().map(it -> it.chunk().id()).toList());
     assertTrue(
-        ErasureCodedChunks.recoverable(fixture.store(), row(shards.get(2)).orElseThrow(), 4));
+        ErasureCodedChunks.isRecoverable(fixture.store(), row(shards.get(2)).orElseThrow(), 4));
 
     Node one = fixture.store().get(Node.key(1)).orElseThrow();
     change(new Change.Put(one.withState(false, one.address(), one.space())));
@@ -131,7 +131,7 @@ class CommitErasureCodingTest {
   void fragmentsGoWithTheFile() {
     List<ChunkId> shards = code();
     PlacementGroup last = fixture.store().get(PlacementGroup.key(13)).orElseThrow();
-    change(new Change.Put(last.changed(List.of()))); // its node was lost
+    change(new Change.Put(last.withMembers(List.of()))); // its node was lost
     fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
     for (int i = 0; i < 10; i++) {
       fixture.run(new PurgeStep(fixture.tick(), 100, PurgeStep.Start.BEGINNING));
@@ -153,7 +153,7 @@ class CommitErasureCodingTest {
 
     backups(new Backup(4, 6, 1 << 30, "admin", true)); // this one knows the fragments
     assertEquals(1, dropped());
-    assertTrue(row(chunk.id()).orElseThrow().placeless());
+    assertTrue(row(chunk.id()).orElseThrow().hasNoReplicas());
     assertEquals(List.of(), fixture.store().all(RetainedChunk.class));
   }
 
@@ -161,7 +161,7 @@ class CommitErasureCodingTest {
   void copiesThatWereKeptStayAndAreReadWhileFragmentsAreMissing() throws Exception {
     backups(new Backup(3, 5, 1 << 30, "admin", true));
     List<ChunkId> shards = code();
-    assertTrue(opened().chunks().getFirst().placeless(), "the copies may go unannounced");
+    assertTrue(opened().chunks().getFirst().hasNoReplicas(), "the copies may go unannounced");
     change(new Change.Put(new MissingReplica(4, 13, shards.get(2), true)));
     change(new Change.Put(new MissingReplica(2, 12, shards.get(1), true)));
     backups();
@@ -177,7 +177,7 @@ class CommitErasureCodingTest {
   }
 
   private OpenForRead.Content opened() throws RejectedException {
-    return new OpenForRead(ALICE, at("f"), 0, 10, 0).answer(fixture.store());
+    return new OpenForRead(ALICE, at("f"), 0, 10, 0).execute(fixture.store());
   }
 
   @Test
@@ -185,22 +185,22 @@ class CommitErasureCodingTest {
     backups(new Backup(3, 5, 1 << 30, "admin", true));
     code();
     Chunk both = row(chunk.id()).orElseThrow();
-    change(new Change.Put(both.withShards(both.coded().orElseThrow(), /* copies= */ false)));
-    ClusterIdentity was = fixture.store().get(ClusterIdentity.only()).orElseThrow();
+    change(new Change.Put(both.withShards(both.shardSet().orElseThrow(), /* copies= */ false)));
+    ClusterIdentity was = fixture.store().get(ClusterIdentity.singletonKey()).orElseThrow();
     ClusterIdentity restored =
         new ClusterIdentity(was.cluster(), was.incarnation() + 1, was.formatLevel(), 1);
     ReconcileReplicas found =
         new ReconcileReplicas(fixture.nowMillis(), 2, chunk.pg(), List.of(), List.of(chunk.id()));
-    change(new Change.Put(restored.with(ClusterIdentity.Older.KEPT)));
+    change(new Change.Put(restored.withOrphanPolicy(ClusterIdentity.OrphanPolicy.RETAIN)));
     assertEquals(List.of(0L, 0L), fixture.done(found).ids());
-    change(new Change.Put(restored.with(ClusterIdentity.Older.MAY_GO)));
+    change(new Change.Put(restored.withOrphanPolicy(ClusterIdentity.OrphanPolicy.DELETE)));
     assertEquals(List.of(0L, 1L), fixture.done(found).ids());
   }
 
   @Test
   void aDrainNeedsAsManyOtherNodesAsFragments() {
     fixture.done(fixture.stripe(21, List.of(1, 2, 3, 4)));
-    fixture.rejected(ErrorCode.NOT_PERMITTED, new SetNodeAdminState(1, Node.Duty.DRAINING));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new SetNodeAdminState(1, Node.AdminState.DRAINING));
   }
 
   private long dropped() {
@@ -208,7 +208,7 @@ class CommitErasureCodingTest {
   }
 
   private void backups(Backup... backups) {
-    long version = fixture.store().get(MapVersion.only()).orElseThrow().version();
+    long version = fixture.store().get(MapVersion.singletonKey()).orElseThrow().version();
     fixture.done(new ImportBackups(1, version, List.of(backups)));
   }
 
@@ -217,8 +217,9 @@ class CommitErasureCodingTest {
     List<ChunkId> shards = places();
     CommitErasureCoding right = fixture.coded(WORKER, worker, chunk, CODING, shards);
     fixture.rejected(
-        ErrorCode.NOT_ENOUGH_COPIES, with(right, worker, right.receipts().subList(0, 2)));
-    fixture.rejected(ErrorCode.NOT_ENOUGH_COPIES, with(right, worker, right.receipts().reversed()));
+        ErrorCode.NOT_ENOUGH_REPLICAS, with(right, worker, right.receipts().subList(0, 2)));
+    fixture.rejected(
+        ErrorCode.NOT_ENOUGH_REPLICAS, with(right, worker, right.receipts().reversed()));
     fixture.rejected(
         ErrorCode.NOT_ALLOCATED, with(right, fixture.session(WORKER), right.receipts()));
     fixture.done(right);
@@ -231,7 +232,7 @@ class CommitErasureCodingTest {
         command.caller(),
         session,
         command.chunk(),
-        command.coding(),
+        command.scheme(),
         receipts,
         command.replicasUntilMillis());
   }

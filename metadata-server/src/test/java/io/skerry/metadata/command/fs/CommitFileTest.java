@@ -88,7 +88,7 @@ class CommitFileTest {
   @Test
   void p1TooFewReceiptsAreRefusedAndMissingCopiesAreDebts() {
     NewChunk one = chunk(0, 10, 1);
-    fixture.rejected(ErrorCode.NOT_ENOUGH_COPIES, fixture.commit(ALICE, session, file, one));
+    fixture.rejected(ErrorCode.NOT_ENOUGH_REPLICAS, fixture.commit(ALICE, session, file, one));
     NewChunk two = fixture.written(session, one.chunk(), 0, 10, 2);
     fixture.done(fixture.commit(ALICE, session, file, two));
 
@@ -108,7 +108,7 @@ class CommitFileTest {
     for (List<ChunkReceipt> bad :
         List.of(List.of(first, first), List.of(first, other), List.of(first, foreign))) {
       fixture.rejected(
-          ErrorCode.NOT_ENOUGH_COPIES,
+          ErrorCode.NOT_ENOUGH_REPLICAS,
           fixture.commit(ALICE, session, file, new NewChunk(0, good.chunk(), 10, bad)));
     }
   }
@@ -142,7 +142,7 @@ class CommitFileTest {
   @Test
   void receiptsOfMembersOutliveAChangeOfTheirGroup() {
     NewChunk old = chunk(0, 10, 3);
-    moved(PlacementGroup.State.LEAVING, PlacementGroup.State.FILLING);
+    moved(PlacementGroup.State.LEAVING, PlacementGroup.State.BACKFILLING);
 
     fixture.done(fixture.commit(ALICE, session, file, old));
 
@@ -152,7 +152,7 @@ class CommitFileTest {
   @Test
   void theOwnersTimesComeWithTheCommit() {
     CommitFile plain = fixture.commit(ALICE, session, file, chunk(0, 10, 3));
-    fixture.done(Scene.at(plain, new CommitFile.Given(OptionalInt.of(0751), 7, 8)));
+    fixture.done(Scene.at(plain, new CommitFile.Attributes(OptionalInt.of(0751), 7, 8)));
 
     assertEquals(0751, fixture.stat("f").ownership().mode());
     assertEquals(7, fixture.stat("f").times().atimeNanos());
@@ -217,8 +217,8 @@ class CommitFileTest {
             file.id(),
             file.fileKey(),
             List.of(),
-            CommitFile.Where.INSTEAD,
-            CommitFile.Given.NONE,
+            CommitFile.WriteMode.REPLACE,
+            CommitFile.Attributes.NONE,
             1);
     fixture.done(commit);
 
@@ -389,8 +389,9 @@ class CommitFileTest {
       fixture.done(fixture.commit(ALICE, writer, file, fixture.written(writer, id, offset, 10, 3)));
       Inode now = fixture.stat("log");
       assertEquals(
-          offset == 39 ? 0 : versions.size(), versions.stream().filter(now::keeps).count());
-      assertFalse(now.keeps(now.version() + 1));
+          offset == 39 ? 0 : versions.size(),
+          versions.stream().filter(now::extendsVersion).count());
+      assertFalse(now.extendsVersion(now.version() + 1));
       versions.add(now.version());
     }
   }

@@ -86,7 +86,7 @@ class CreateWithContentTest {
 
   @Test
   void p1WithoutEnoughCopiesThereIsNoFile() {
-    fixture.rejected(ErrorCode.NOT_ENOUGH_COPIES, create(ALICE, session, "f", List.of(chunk(1))));
+    fixture.rejected(ErrorCode.NOT_ENOUGH_REPLICAS, create(ALICE, session, "f", List.of(chunk(1))));
     // Nothing of the attempt is left: the same key still makes the file.
     fixture.done(create(ALICE, session, "f", List.of(chunk(2))));
   }

@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.metadata.command.Scene;
-import io.skerry.metadata.command.fs.SetExtendedAttribute.When;
+import io.skerry.metadata.command.fs.SetExtendedAttribute.Precondition;
 import io.skerry.metadata.model.ExtendedAttribute;
 import io.skerry.metadata.query.ReadExtendedAttributes;
 import io.skerry.metadata.rules.inode.ExtendedAttributes;
@@ -28,22 +28,23 @@ class ExtendedAttributeTest {
     fixture.file(ALICE, "f", 0644);
   }
 
-  private SetExtendedAttribute set(Caller caller, String path, String name, int bytes, When when) {
+  private SetExtendedAttribute set(
+      Caller caller, String path, String name, int bytes, Precondition when) {
     return new SetExtendedAttribute(fixture.tick(), caller, at(path), name, new byte[bytes], when);
   }
 
   private List<ExtendedAttribute> read(Caller caller, Optional<String> name)
       throws RejectedException {
-    return new ReadExtendedAttributes(caller, at("f"), name).answer(fixture.store());
+    return new ReadExtendedAttributes(caller, at("f"), name).execute(fixture.store());
   }
 
   @Test
   void valuesAreSetReplacedListedAndRemoved() throws RejectedException {
-    fixture.done(set(ALICE, "f", "user.b", 3, When.ALWAYS));
-    fixture.done(set(ALICE, "f", "user.a", 0, When.ABSENT));
-    fixture.rejected(ErrorCode.ALREADY_EXISTS, set(ALICE, "f", "user.a", 1, When.ABSENT));
-    fixture.rejected(ErrorCode.NO_DATA, set(ALICE, "f", "user.c", 1, When.PRESENT));
-    fixture.done(set(ALICE, "f", "user.b", 5, When.PRESENT));
+    fixture.done(set(ALICE, "f", "user.b", 3, Precondition.ALWAYS));
+    fixture.done(set(ALICE, "f", "user.a", 0, Precondition.ABSENT));
+    fixture.rejected(ErrorCode.ALREADY_EXISTS, set(ALICE, "f", "user.a", 1, Precondition.ABSENT));
+    fixture.rejected(ErrorCode.NO_DATA, set(ALICE, "f", "user.c", 1, Precondition.PRESENT));
+    fixture.done(set(ALICE, "f", "user.b", 5, Precondition.PRESENT));
 
     assertEquals(
         List.of("user.a", "user.b"),
@@ -59,18 +60,21 @@ class ExtendedAttributeTest {
   void limitsAreKept() {
     String longest = "user." + "n".repeat(250);
     int largest = ExtendedAttributes.MAX_VALUE_BYTES;
-    fixture.done(set(ALICE, "f", longest, largest, When.ALWAYS));
-    fixture.rejected(ErrorCode.OUT_OF_RANGE, set(ALICE, "f", longest + "n", 1, When.ALWAYS));
-    fixture.rejected(ErrorCode.TOO_BIG, set(ALICE, "f", "user.a", largest + 1, When.ALWAYS));
-    fixture.rejected(ErrorCode.NO_SPACE, set(ALICE, "f", "user.a", largest, When.ALWAYS));
-    fixture.rejected(ErrorCode.NOT_SUPPORTED, set(ALICE, "f", "security.a", 1, When.ALWAYS));
-    fixture.rejected(ErrorCode.INVALID_ARGUMENT, set(ALICE, "f", "user.", 1, When.ALWAYS));
+    fixture.done(set(ALICE, "f", longest, largest, Precondition.ALWAYS));
+    fixture.rejected(
+        ErrorCode.OUT_OF_RANGE, set(ALICE, "f", longest + "n", 1, Precondition.ALWAYS));
+    fixture.rejected(
+        ErrorCode.TOO_BIG, set(ALICE, "f", "user.a", largest + 1, Precondition.ALWAYS));
+    fixture.rejected(ErrorCode.NO_SPACE, set(ALICE, "f", "user.a", largest, Precondition.ALWAYS));
+    fixture.rejected(
+        ErrorCode.NOT_SUPPORTED, set(ALICE, "f", "security.a", 1, Precondition.ALWAYS));
+    fixture.rejected(ErrorCode.INVALID_ARGUMENT, set(ALICE, "f", "user.", 1, Precondition.ALWAYS));
   }
 
   @Test
   void theyGoWithTheirInode() {
     for (int i = 0; i < 100; i++) {
-      fixture.done(set(ALICE, "f", "user." + i, 10, When.ALWAYS));
+      fixture.done(set(ALICE, "f", "user." + i, 10, Precondition.ALWAYS));
     }
     fixture.done(new Unlink(fixture.tick(), ALICE, at("f")));
 
@@ -83,16 +87,16 @@ class ExtendedAttributeTest {
     fixture.done(new MakeSymbolicLink(fixture.tick(), ALICE, at("l"), "f"));
     fixture.file(ALICE, "closed", 0600);
 
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, set(BOB, "f", "user.a", 1, When.ALWAYS));
-    fixture.rejected(ErrorCode.NOT_PERMITTED, set(BOB, "sticky", "user.a", 1, When.ALWAYS));
-    fixture.rejected(ErrorCode.NOT_PERMITTED, set(ALICE, "l", "user.a", 1, When.ALWAYS));
-    fixture.done(set(ALICE, "closed", "user.a", 1, When.ALWAYS));
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, set(BOB, "f", "user.a", 1, Precondition.ALWAYS));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, set(BOB, "sticky", "user.a", 1, Precondition.ALWAYS));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, set(ALICE, "l", "user.a", 1, Precondition.ALWAYS));
+    fixture.done(set(ALICE, "closed", "user.a", 1, Precondition.ALWAYS));
     RejectedException refused =
         assertThrows(
             RejectedException.class,
             () ->
                 new ReadExtendedAttributes(BOB, at("closed"), Optional.of("user.a"))
-                    .answer(fixture.store()));
+                    .execute(fixture.store()));
     assertEquals(ErrorCode.PERMISSION_DENIED, refused.code());
   }
 }

@@ -21,8 +21,8 @@ import io.skerry.metadata.model.FeedBatch;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.query.FeedRetention;
 import io.skerry.metadata.query.FollowFeed;
-import io.skerry.metadata.query.FollowFeed.Seen;
-import io.skerry.metadata.query.FollowFeed.Way;
+import io.skerry.metadata.query.FollowFeed.EntryPath;
+import io.skerry.metadata.query.FollowFeed.VisibleEvent;
 import io.skerry.metadata.rules.inode.AttributeChange;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.metadata.rules.permission.Mode;
@@ -42,11 +42,11 @@ final class FeedTest {
   private final Scene fixture = new Scene();
 
   private long place() {
-    return FeedRetention.Extent.of(fixture.store(), NAMESPACE).last();
+    return FeedRetention.Bounds.of(fixture.store(), NAMESPACE).last();
   }
 
   private FollowFeed.Page page(Caller caller, InodeId root, long after) throws RejectedException {
-    return new FollowFeed(caller, NAMESPACE, root, after, 1_000).answer(fixture.store());
+    return new FollowFeed(caller, NAMESPACE, root, after, 1_000).execute(fixture.store());
   }
 
   private List<String> seen(Caller caller, InodeId root, long after) {
@@ -57,12 +57,12 @@ final class FeedTest {
     }
   }
 
-  private static String text(Seen seen) {
-    String from = seen.from().map(Way::path).map(path -> path + " > ").orElse("");
+  private static String text(VisibleEvent seen) {
+    String from = seen.from().map(EntryPath::path).map(path -> path + " > ").orElse("");
     return seen.kind().name().toLowerCase(Locale.ROOT) + " " + from + seen.path().path();
   }
 
-  private void rename(String from, String to, Rename.Over over) {
+  private void rename(String from, String to, Rename.RenameMode over) {
     fixture.done(new Rename(fixture.tick(), ALICE, at(from), at(to), over));
   }
 
@@ -89,7 +89,7 @@ final class FeedTest {
     fixture.file(ALICE, "b", 0644);
     long place = place();
 
-    rename("d/a", "b", Rename.Over.REPLACE);
+    rename("d/a", "b", Rename.RenameMode.REPLACE);
 
     assertEquals(List.of("removed b", "moved d/a > b"), seen(ADMIN, InodeId.ROOT, place));
   }
@@ -100,7 +100,7 @@ final class FeedTest {
     fixture.file(ALICE, "a", 0644);
     long place = place();
 
-    rename("d", "a", Rename.Over.EXCHANGE);
+    rename("d", "a", Rename.RenameMode.EXCHANGE);
 
     assertEquals(List.of("exchanged d > a", "exchanged a > d"), seen(ADMIN, InodeId.ROOT, place));
   }
@@ -130,10 +130,10 @@ final class FeedTest {
     fixture.file(ALICE, "d/f", 0644);
     long place = place();
 
-    rename("d", "watched/d", Rename.Over.REPLACE);
-    rename("watched", "elsewhere", Rename.Over.REPLACE);
+    rename("d", "watched/d", Rename.RenameMode.REPLACE);
+    rename("watched", "elsewhere", Rename.RenameMode.REPLACE);
     fixture.file(ALICE, "elsewhere/d/g", 0644);
-    rename("elsewhere/d", "d", Rename.Over.REPLACE);
+    rename("elsewhere/d", "d", Rename.RenameMode.REPLACE);
 
     assertEquals(
         List.of("created d", "moved  > ", "created d/g", "removed d"),
@@ -148,7 +148,7 @@ final class FeedTest {
     for (Command command :
         List.of(
             new MakeDirectory(fixture.tick(), ALICE, at("d/one"), Mode.of(0755)),
-            new Rename(fixture.tick(), ALICE, at("d"), at("e"), Rename.Over.REPLACE),
+            new Rename(fixture.tick(), ALICE, at("d"), at("e"), Rename.RenameMode.REPLACE),
             new MakeDirectory(fixture.tick(), ALICE, at("e/two"), Mode.of(0755)))) {
       batch.execute(new Submission(ALICE, Optional.empty(), command));
     }
@@ -182,8 +182,8 @@ final class FeedTest {
     long place = place();
     fixture.file(ALICE, "private/secret", 0644);
     fixture.file(ALICE, "open/f", 0644);
-    rename("private/secret", "open/told", Rename.Over.REPLACE);
-    rename("open/f", "private/f", Rename.Over.REPLACE);
+    rename("private/secret", "open/told", Rename.RenameMode.REPLACE);
+    rename("open/f", "private/f", Rename.RenameMode.REPLACE);
 
     List<String> bobs = List.of("created open/f", "created open/told", "removed open/f");
     assertEquals(bobs, seen(BOB, InodeId.ROOT, place));
@@ -209,16 +209,16 @@ final class FeedTest {
       fixture.file(ALICE, "f" + i, 0644);
     }
     FeedRetention six = new FeedRetention(Long.MAX_VALUE / 2, 6);
-    assertEquals(place + 4, six.through(fixture.store(), NAMESPACE, fixture.tick()));
+    assertEquals(place + 4, six.trimPosition(fixture.store(), NAMESPACE, fixture.tick()));
     fixture.done(new TrimFeed(NAMESPACE, place + 4));
 
     RejectedException lost =
         assertThrows(RejectedException.class, () -> page(ADMIN, InodeId.ROOT, place + 3));
-    assertEquals(ErrorCode.PLACE_LOST, lost.code());
+    assertEquals(ErrorCode.CURSOR_EXPIRED, lost.code());
     assertEquals(6, page(ADMIN, InodeId.ROOT, place + 4).events().size());
     assertEquals(6, fixture.store().all(FeedBatch.class).size());
     assertEquals(
-        ErrorCode.PLACE_LOST,
+        ErrorCode.CURSOR_EXPIRED,
         assertThrows(RejectedException.class, () -> page(ADMIN, InodeId.ROOT, place + 11)).code());
   }
 
@@ -235,9 +235,10 @@ final class FeedTest {
     long now = fixture.tick();
 
     assertEquals(
-        middle, new FeedRetention(now - then, 1_000).through(fixture.store(), NAMESPACE, now));
-    assertEquals(0, new FeedRetention(now, 1_000).through(fixture.store(), NAMESPACE, now));
-    assertEquals(place(), new FeedRetention(-1, 1_000).through(fixture.store(), NAMESPACE, now));
+        middle, new FeedRetention(now - then, 1_000).trimPosition(fixture.store(), NAMESPACE, now));
+    assertEquals(0, new FeedRetention(now, 1_000).trimPosition(fixture.store(), NAMESPACE, now));
+    assertEquals(
+        place(), new FeedRetention(-1, 1_000).trimPosition(fixture.store(), NAMESPACE, now));
   }
 
   @Test
@@ -292,7 +293,7 @@ final class FeedTest {
 
     RejectedException lost =
         assertThrows(RejectedException.class, () -> page(BOB, InodeId.ROOT, place));
-    assertEquals(ErrorCode.PLACE_LOST, lost.code());
+    assertEquals(ErrorCode.CURSOR_EXPIRED, lost.code());
     assertEquals(List.of(), seen(BOB, other.id(), place));
     mode("d", 0700);
     assertEquals(List.of("attributes d", "attributes d"), seen(BOB, InodeId.ROOT, place));
@@ -313,7 +314,7 @@ final class FeedTest {
 
     FollowFeed.Page first = page(ADMIN, InodeId.ROOT, place);
 
-    assertTrue(first.behind() > 0);
+    assertTrue(first.lag() > 0);
     assertEquals(
         400, first.events().size() + page(ADMIN, InodeId.ROOT, first.last()).events().size());
   }

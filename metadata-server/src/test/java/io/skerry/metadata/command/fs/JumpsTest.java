@@ -9,7 +9,7 @@ import io.skerry.metadata.model.Extent;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inode;
 import io.skerry.metadata.rules.chunk.NewChunk;
-import io.skerry.metadata.rules.chunk.NewChunk.Jump;
+import io.skerry.metadata.rules.chunk.NewChunk.ExtentMapping;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
@@ -36,7 +36,9 @@ class JumpsTest {
   @Test
   void aChunkThatJumpsLivesUntilAllItsPlacesAreWrittenAgain() {
     fixture.done(fixture.commit(ALICE, session, file, chunk(0, 100, 3)));
-    NewChunk jumping = chunk(50, 30, 3).withJumps(List.of(new Jump(10, 200), new Jump(25, 0)));
+    NewChunk jumping =
+        chunk(50, 30, 3)
+            .withMappings(List.of(new ExtentMapping(10, 200), new ExtentMapping(25, 0)));
     fixture.done(fixture.commit(ALICE, session, file, jumping, chunk(60, 40, 3)));
 
     assertEquals(
@@ -51,25 +53,28 @@ class JumpsTest {
   @Test
   void jumpsThatMakeNoSenseAreRefused() {
     NewChunk chunk = chunk(0, 3_000, 3);
-    List<Jump> many =
-        IntStream.rangeClosed(1, CommitFile.MAX_CHUNKS).mapToObj(i -> new Jump(i, 2L * i)).toList();
-    for (List<Jump> bad :
+    List<ExtentMapping> many =
+        IntStream.rangeClosed(1, CommitFile.MAX_CHUNKS)
+            .mapToObj(i -> new ExtentMapping(i, 2L * i))
+            .toList();
+    for (List<ExtentMapping> bad :
         List.of(
-            List.of(new Jump(0, 5_000)),
-            List.of(new Jump(-1, 5_000)),
-            List.of(new Jump(Integer.MIN_VALUE, 5_000)),
-            List.of(new Jump(3_000, 5_000)),
-            List.of(new Jump(3_001, 5_000)),
-            List.of(new Jump(20, 5_000), new Jump(10, 9_000)),
-            List.of(new Jump(20, 5_000), new Jump(20, 9_000)),
-            List.of(new Jump(20, 19)),
+            List.of(new ExtentMapping(0, 5_000)),
+            List.of(new ExtentMapping(-1, 5_000)),
+            List.of(new ExtentMapping(Integer.MIN_VALUE, 5_000)),
+            List.of(new ExtentMapping(3_000, 5_000)),
+            List.of(new ExtentMapping(3_001, 5_000)),
+            List.of(new ExtentMapping(20, 5_000), new ExtentMapping(10, 9_000)),
+            List.of(new ExtentMapping(20, 5_000), new ExtentMapping(20, 9_000)),
+            List.of(new ExtentMapping(20, 19)),
             many)) {
       fixture.rejected(
-          ErrorCode.INVALID_ARGUMENT, fixture.commit(ALICE, session, file, chunk.withJumps(bad)));
+          ErrorCode.INVALID_ARGUMENT,
+          fixture.commit(ALICE, session, file, chunk.withMappings(bad)));
     }
-    NewChunk far = chunk.withJumps(List.of(new Jump(1, Long.MAX_VALUE)));
+    NewChunk far = chunk.withMappings(List.of(new ExtentMapping(1, Long.MAX_VALUE)));
     fixture.rejected(ErrorCode.FILE_TOO_LARGE, fixture.commit(ALICE, session, file, far));
     fixture.done(
-        fixture.commit(ALICE, session, file, chunk.withJumps(many.subList(1, many.size()))));
+        fixture.commit(ALICE, session, file, chunk.withMappings(many.subList(1, many.size()))));
   }
 }

@@ -70,7 +70,7 @@ class KnownKeyTest {
   void aModeThatComesWithACommitCounts() {
     long session = fixture.session(ALICE);
     Inode file = fixture.file(ALICE, "f", 0644);
-    CommitFile.Given mode = new CommitFile.Given(OptionalInt.of(0600), 0, 0);
+    CommitFile.Attributes mode = new CommitFile.Attributes(OptionalInt.of(0600), 0, 0);
     fixture.done(
         new CommitFile(
             fixture.tick(),
@@ -80,7 +80,7 @@ class KnownKeyTest {
             file.id(),
             file.fileKey(),
             List.of(),
-            CommitFile.Where.OVER,
+            CommitFile.WriteMode.OVERWRITE,
             mode,
             0));
 
@@ -140,17 +140,17 @@ class KnownKeyTest {
     }
 
     @Override
-    public long lifeMillis() {
+    public long ttlMillis() {
       return 60_000;
     }
 
     @Override
-    public boolean held(int namespace, InodeId inode) {
+    public boolean isLeased(int namespace, InodeId inode) {
       return held;
     }
 
     @Override
-    public void opened(int namespace, InodeId inode, long session) {
+    public void recordOpen(int namespace, InodeId inode, long session) {
       held |= remembers;
     }
   }

@@ -51,17 +51,17 @@ class OpenUnlinkedTest {
     fixture.holds(
         new OpenFileLeases() {
           @Override
-          public long lifeMillis() {
+          public long ttlMillis() {
             return 7_000;
           }
 
           @Override
-          public boolean held(int namespace, InodeId inode) {
+          public boolean isLeased(int namespace, InodeId inode) {
             return namespace == NAMESPACE && open.contains(inode);
           }
 
           @Override
-          public void opened(int namespace, InodeId inode, long holder) {
+          public void recordOpen(int namespace, InodeId inode, long holder) {
             opened.put(inode, holder);
           }
         });
@@ -107,7 +107,7 @@ class OpenUnlinkedTest {
     assertEquals(List.of(), fixture.store().all(DetachedInode.class));
     Counter live =
         fixture.store().get(Counter.key(Counter.Kind.INODES_LIVE, NAMESPACE)).orElseThrow();
-    assertEquals(1, live.last());
+    assertEquals(1, live.value());
   }
 
   @Test
@@ -122,7 +122,7 @@ class OpenUnlinkedTest {
     assertEquals(20, row(file).size());
     fixture.done(new Truncate(fixture.tick(), ALICE, number(file), 15));
     OpenForRead read = new OpenForRead(ALICE, number(file), 0, 10, 0);
-    OpenForRead.Content content = read.answer(fixture.store());
+    OpenForRead.Content content = read.execute(fixture.store());
     assertEquals(15, content.inode().size());
     assertEquals(2, content.extents().size());
     assertEquals(0, row(file).links());
@@ -138,11 +138,11 @@ class OpenUnlinkedTest {
         ErrorCode.NOT_FOUND, new MakeLink(fixture.tick(), ALICE, number(file), at("again")));
     OpenForRead bobs = new OpenForRead(BOB, number(file), 0, 10, 0);
     RejectedException refused =
-        assertThrows(RejectedException.class, () -> bobs.answer(fixture.store()));
+        assertThrows(RejectedException.class, () -> bobs.execute(fixture.store()));
     assertEquals(ErrorCode.PERMISSION_DENIED, refused.code());
   }
 
-  private static FileTarget opened(Inode file, FileTarget.Opened opened) {
+  private static FileTarget opened(Inode file, FileTarget.OpenProof opened) {
     return new FileTarget(NAMESPACE, file.id(), List.of(), false, opened);
   }
 
@@ -152,9 +152,9 @@ class OpenUnlinkedTest {
     open.add(file.id());
     unlink("f");
 
-    FileTarget held = opened(file, FileTarget.Opened.HELD);
-    assertEquals(0, new Lookup(BOB, held).answer(fixture.store()).links());
-    assertEquals(10, new OpenForRead(BOB, held, 0, 10, 0).answer(fixture.store()).inode().size());
+    FileTarget held = opened(file, FileTarget.OpenProof.LEASED);
+    assertEquals(0, new Lookup(BOB, held).execute(fixture.store()).links());
+    assertEquals(10, new OpenForRead(BOB, held, 0, 10, 0).execute(fixture.store()).inode().size());
     rejectedQuery(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, number(file), 0, 10, 0));
     fixture.rejected(
         ErrorCode.NOT_PERMITTED, new SetAttributes(fixture.tick(), BOB, held, mode(0777)));
@@ -166,18 +166,18 @@ class OpenUnlinkedTest {
   void contentBehindAClosedDoorIsReadUntilTheHandleExpires() throws RejectedException {
     fixture.directory(ALICE, "closed", 0700);
     Inode file = file("closed/f");
-    OpenForRead held = new OpenForRead(BOB, opened(file, FileTarget.Opened.HELD), 0, 10, 0);
+    OpenForRead held = new OpenForRead(BOB, opened(file, FileTarget.OpenProof.LEASED), 0, 10, 0);
     rejectedQuery(ErrorCode.CAPABILITY_REFUSED, held);
-    OpenForRead lately = new OpenForRead(BOB, opened(file, FileTarget.Opened.LATELY), 0, 10, 0);
-    assertEquals(10, lately.answer(fixture.store()).inode().size());
+    OpenForRead lately = new OpenForRead(BOB, opened(file, FileTarget.OpenProof.RECENT), 0, 10, 0);
+    assertEquals(10, lately.execute(fixture.store()).inode().size());
   }
 
   @Test
   void whoHasItOpenForWritingCutsItWhateverItsModeIsNow() {
     Inode file = fixture.file(ALICE, "f", 0666);
     long bobs = fixture.session(BOB);
-    FileTarget held = opened(file, FileTarget.Opened.HELD_TO_WRITE);
-    FileTarget read = opened(file, FileTarget.Opened.LATELY);
+    FileTarget held = opened(file, FileTarget.OpenProof.LEASED_FOR_WRITE);
+    FileTarget read = opened(file, FileTarget.OpenProof.RECENT);
     AllocationRequest none = new AllocationRequest(bobs, 0, 1, List.of(), 0);
     fixture.done(new OpenForWrite(fixture.tick(), BOB, at("f"), Scene.KEY, none));
     fixture.done(new SetAttributes(fixture.tick(), ALICE, at("f"), mode(0400)));
@@ -204,7 +204,7 @@ class OpenUnlinkedTest {
 
   private void rejectedQuery(ErrorCode expected, OpenForRead query) {
     RejectedException refused =
-        assertThrows(RejectedException.class, () -> query.answer(fixture.store()));
+        assertThrows(RejectedException.class, () -> query.execute(fixture.store()));
     assertEquals(expected, refused.code());
   }
 
@@ -236,7 +236,8 @@ class OpenUnlinkedTest {
     Inode file = file("f");
     Inode fresh = file("fresh");
     open.add(file.id());
-    fixture.done(new Rename(fixture.tick(), ALICE, at("fresh"), at("f"), Rename.Over.REPLACE));
+    fixture.done(
+        new Rename(fixture.tick(), ALICE, at("fresh"), at("f"), Rename.RenameMode.REPLACE));
 
     assertEquals(fresh.id(), fixture.stat("f").id());
     write(file, 10);

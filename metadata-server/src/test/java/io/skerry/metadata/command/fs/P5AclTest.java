@@ -49,7 +49,7 @@ class P5AclTest {
   }
 
   private boolean may(Caller caller, String path, int bits) {
-    return Permissions.allow(fixture.store(), caller, fixture.stat(path), bits);
+    return Permissions.isAllowed(fixture.store(), caller, fixture.stat(path), bits);
   }
 
   private void chmod(String path, int mode) {
@@ -81,7 +81,7 @@ class P5AclTest {
             new Entry(Tag.OWNING_GROUP, 0, 0),
             new Entry(Tag.MASK, 0, 4),
             new Entry(Tag.OTHER, 0, 0)),
-        new ReadAcl(BOB, at("f")).answer(fixture.store()).access());
+        new ReadAcl(BOB, at("f")).execute(fixture.store()).access());
   }
 
   @Test
@@ -135,7 +135,7 @@ class P5AclTest {
       set(name, list(6, 4, 0, new Entry(Tag.USER, 1001, 4), new Entry(Tag.MASK, 0, 4)));
     }
     assertEquals(1, fixture.store().all(Acl.class).size());
-    assertEquals(3, fixture.store().all(Acl.class).getFirst().uses());
+    assertEquals(3, fixture.store().all(Acl.class).getFirst().refCount());
     set("a", List.of());
     set("b", list(6, 4, 0));
     fixture.done(new Unlink(fixture.tick(), ALICE, at("c")));

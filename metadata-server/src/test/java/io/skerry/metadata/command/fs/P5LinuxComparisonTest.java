@@ -195,12 +195,12 @@ class P5LinuxComparisonTest {
     FileTarget f = at(c.directory() + "/d/f");
     try {
       switch (c.operation()) {
-        case "read" -> new OpenForRead(who, f, 0, 1, 0).answer(fixture.store());
-        case "stat" -> new Lookup(who, f).answer(fixture.store());
-        case "below" -> new Lookup(who, at(c.directory() + "/d/f/x")).answer(fixture.store());
+        case "read" -> new OpenForRead(who, f, 0, 1, 0).execute(fixture.store());
+        case "stat" -> new Lookup(who, f).execute(fixture.store());
+        case "below" -> new Lookup(who, at(c.directory() + "/d/f/x")).execute(fixture.store());
         case "list" ->
             new ListDirectory(who, at(c.directory() + "/d"), Optional.empty(), 10)
-                .answer(fixture.store());
+                .execute(fixture.store());
         default -> {
           Outcome outcome = fixture.run(command(c, who, f));
           return outcome instanceof Outcome.Rejected rejected
@@ -219,7 +219,7 @@ class P5LinuxComparisonTest {
     FileTarget free = at(c.directory() + "/d/n");
     return switch (c.operation()) {
       case "unlink" -> new Unlink(now, who, f);
-      case "rename" -> new Rename(now, who, f, free, Rename.Over.REPLACE);
+      case "rename" -> new Rename(now, who, f, free, Rename.RenameMode.REPLACE);
       case "replace" -> rename(c, "d/f", "d/g");
       case "move" -> rename(c, "d/f", "e/f");
       case "moveDirectory" -> rename(c, "d/s", "e/s");
@@ -246,7 +246,7 @@ class P5LinuxComparisonTest {
         c.actor(),
         at(c.directory() + '/' + from),
         at(c.directory() + '/' + to),
-        Rename.Over.REPLACE);
+        Rename.RenameMode.REPLACE);
   }
 
   private static AllocationRequest none() {

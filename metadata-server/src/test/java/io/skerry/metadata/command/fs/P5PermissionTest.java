@@ -57,14 +57,15 @@ public class P5PermissionTest {
   void theFirstClassThatFitsDecidesAlone() {
     Inode file = fixture.file(ALICE, "f", 0604);
 
-    assertFalse(Permissions.allow(fixture.store(), ALICE, file, Permissions.EXECUTE));
+    assertFalse(Permissions.isAllowed(fixture.store(), ALICE, file, Permissions.EXECUTE));
     Caller inGroup = new Caller("user/carol", 1002, 1000, List.of(), false);
     assertFalse(
-        Permissions.allow(fixture.store(), inGroup, file, Permissions.READ),
+        Permissions.isAllowed(fixture.store(), inGroup, file, Permissions.READ),
         "group bits win over others'");
-    assertTrue(Permissions.allow(fixture.store(), BOB, file, Permissions.READ));
+    assertTrue(Permissions.isAllowed(fixture.store(), BOB, file, Permissions.READ));
     assertTrue(
-        Permissions.allow(fixture.store(), ADMIN, file, Permissions.WRITE | Permissions.EXECUTE));
+        Permissions.isAllowed(
+            fixture.store(), ADMIN, file, Permissions.WRITE | Permissions.EXECUTE));
   }
 
   @Test
@@ -75,13 +76,13 @@ public class P5PermissionTest {
 
     assertRefused(
         ErrorCode.PERMISSION_DENIED,
-        () -> new Lookup(BOB, at("private/f")).answer(fixture.store()));
+        () -> new Lookup(BOB, at("private/f")).execute(fixture.store()));
     assertRefused(
         ErrorCode.PERMISSION_DENIED,
-        () -> new OpenForRead(BOB, byNumber, 0, 10, 0).answer(fixture.store()));
+        () -> new OpenForRead(BOB, byNumber, 0, 10, 0).execute(fixture.store()));
     assertRefused(
         ErrorCode.PERMISSION_DENIED,
-        () -> new ListDirectory(BOB, at("private"), Optional.empty(), 10).answer(fixture.store()));
+        () -> new ListDirectory(BOB, at("private"), Optional.empty(), 10).execute(fixture.store()));
     long session = fixture.session(BOB);
     fixture.rejected(ErrorCode.PERMISSION_DENIED, fixture.commit(BOB, session, file));
   }

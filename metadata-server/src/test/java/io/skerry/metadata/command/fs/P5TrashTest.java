@@ -50,7 +50,8 @@ class P5TrashTest {
     fixture.directory(ALICE, "private/d", 0777);
     fixture.file(ALICE, "private/d/secret", 0644);
     long number = trash.remove(ALICE, "private/d/secret");
-    fixture.done(new Rename(fixture.tick(), ALICE, at("private/d"), at("d"), Rename.Over.REPLACE));
+    fixture.done(
+        new Rename(fixture.tick(), ALICE, at("private/d"), at("d"), Rename.RenameMode.REPLACE));
 
     assertEquals(List.of(), trash.listed(BOB, ""));
     fixture.rejected(ErrorCode.NOT_FOUND, trash.restore(BOB, number));

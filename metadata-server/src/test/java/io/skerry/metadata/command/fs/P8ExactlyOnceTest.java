@@ -85,8 +85,8 @@ class P8ExactlyOnceTest {
   @Test
   void onlyTheContentThatWasNamedLosesItsName() {
     Inode file = fixture.file(ALICE, "f", 0644);
-    Unlink.Content older = new Unlink.Content(file.id(), file.version() - 1);
-    Unlink.Content found = new Unlink.Content(file.id(), file.version());
+    Unlink.ExpectedVersion older = new Unlink.ExpectedVersion(file.id(), file.version() - 1);
+    Unlink.ExpectedVersion found = new Unlink.ExpectedVersion(file.id(), file.version());
     fixture.rejected(
         ErrorCode.VERSION_CONFLICT, new Unlink(fixture.tick(), ALICE, at("f"), Optional.of(older)));
     fixture.done(new Unlink(fixture.tick(), ALICE, at("f"), Optional.of(found)));
@@ -114,10 +114,10 @@ class P8ExactlyOnceTest {
   @Test
   void wantOfNodesIsFinalWhereTheMapIsTheNewest() {
     fixture.done(withoutNodes(2));
-    assertRejected(ErrorCode.NOT_ENOUGH_COPIES, allocate(1, 2));
+    assertRejected(ErrorCode.NOT_ENOUGH_REPLICAS, allocate(1, 2));
 
     fixture.done(Scene.adoption(3));
-    assertRejected(ErrorCode.NOT_ENOUGH_COPIES, allocate(1, 3));
+    assertRejected(ErrorCode.NOT_ENOUGH_REPLICAS, allocate(1, 3));
     assertInstanceOf(Outcome.Done.class, allocate(2, 3));
   }
 

@@ -40,7 +40,7 @@ class QuotaTest {
 
   private FileSystemSpace.Space space() {
     try {
-      return new FileSystemSpace(NAMESPACE).answer(fixture.store());
+      return new FileSystemSpace(NAMESPACE).execute(fixture.store());
     } catch (RejectedException e) {
       throw new AssertionError(e);
     }
@@ -140,7 +140,11 @@ class QuotaTest {
     assertEquals(first, fixture.submit(submission));
     assertEquals(
         1L,
-        fixture.store().get(Counter.key(Counter.Kind.INODES_LIVE, NAMESPACE)).orElseThrow().last());
+        fixture
+            .store()
+            .get(Counter.key(Counter.Kind.INODES_LIVE, NAMESPACE))
+            .orElseThrow()
+            .value());
   }
 
   @Test

@@ -40,7 +40,7 @@ class RenameTest {
         caller,
         at(source),
         at(target),
-        noReplace ? Rename.Over.NO_REPLACE : Rename.Over.REPLACE);
+        noReplace ? Rename.RenameMode.NO_REPLACE : Rename.RenameMode.REPLACE);
   }
 
   @Test
@@ -109,7 +109,7 @@ class RenameTest {
     FileTarget elsewhere = new FileTarget(2, InodeId.ROOT, List.of(new Name("f")));
     fixture.rejected(
         ErrorCode.CROSS_NAMESPACE,
-        new Rename(fixture.tick(), ALICE, at("f"), elsewhere, Rename.Over.REPLACE));
+        new Rename(fixture.tick(), ALICE, at("f"), elsewhere, Rename.RenameMode.REPLACE));
   }
 
   @Test

@@ -36,7 +36,7 @@ class SharedContentTest {
     session = fixture.session(ALICE);
   }
 
-  private ChunkId write(Inode file, long offset, int length, CommitFile.Where where) {
+  private ChunkId write(Inode file, long offset, int length, CommitFile.WriteMode where) {
     ChunkId chunk = fixture.chunks(ALICE, session, 1).getFirst();
     NewChunk written = fixture.written(session, chunk, offset, length, 2);
     fixture.done(Scene.going(fixture.commit(ALICE, session, file, written), where));
@@ -44,7 +44,7 @@ class SharedContentTest {
   }
 
   private ChunkId fileWith(String path, int length) {
-    return write(fixture.file(ALICE, path, 0644), 0, length, CommitFile.Where.OVER);
+    return write(fixture.file(ALICE, path, 0644), 0, length, CommitFile.WriteMode.OVERWRITE);
   }
 
   private List<Long> offsets(String path) {
@@ -70,9 +70,9 @@ class SharedContentTest {
   @Test
   void appendedBytesStandOneBehindTheOther() {
     Inode file = fixture.file(ALICE, "log", 0644);
-    write(file, 0, 10, CommitFile.Where.APPENDED);
-    write(file, 0, 20, CommitFile.Where.APPENDED);
-    write(file, 0, 30, CommitFile.Where.APPENDED);
+    write(file, 0, 10, CommitFile.WriteMode.APPEND);
+    write(file, 0, 20, CommitFile.WriteMode.APPEND);
+    write(file, 0, 30, CommitFile.WriteMode.APPEND);
 
     assertEquals(List.of(0L, 10L, 30L), offsets("log"));
     assertEquals(60, fixture.stat("log").size());
@@ -116,8 +116,8 @@ class SharedContentTest {
   @Test
   void p6AStretchIsSharedAndTakesThePlaceOfWhatWasThere() {
     Inode source = fixture.file(ALICE, "f", 0644);
-    write(source, 0, 100, CommitFile.Where.OVER);
-    ChunkId middle = write(source, 100, 100, CommitFile.Where.OVER);
+    write(source, 0, 100, CommitFile.WriteMode.OVERWRITE);
+    ChunkId middle = write(source, 100, 100, CommitFile.WriteMode.OVERWRITE);
     ChunkId over = fileWith("g", 100);
 
     fixture.done(range(ALICE, "f", 90, 70, "g"));

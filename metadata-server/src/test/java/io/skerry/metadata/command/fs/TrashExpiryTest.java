@@ -38,8 +38,8 @@ class TrashExpiryTest {
   private long wanted() {
     return fixture
         .store()
-        .get(Counter.key(Counter.Kind.INODES_WANTED, NAMESPACE))
-        .map(Counter::last)
+        .get(Counter.key(Counter.Kind.INODES_SHORTFALL, NAMESPACE))
+        .map(Counter::value)
         .orElse(0L);
   }
 
@@ -107,7 +107,7 @@ class TrashExpiryTest {
   private List<String> leftAt(long nanos) {
     Namespace namespace = fixture.store().get(Namespace.key(NAMESPACE)).orElseThrow();
     for (int step = 0; step < 3; step++) {
-      ExpireTrash.due(fixture.store(), namespace, nanos).ifPresent(fixture::done);
+      ExpireTrash.nextStep(fixture.store(), namespace, nanos).ifPresent(fixture::done);
     }
     return trash.listed(ADMIN, "");
   }

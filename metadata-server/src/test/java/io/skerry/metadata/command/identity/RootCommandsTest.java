@@ -50,7 +50,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class RootCommandsTest {
-  private static final Node.Place PLACE = new Node.Place("a", "r1");
+  private static final Node.Location PLACE = new Node.Location("a", "r1");
   private static final Namespace.Policy DEFAULTS = new Namespace.Policy(0, 0, 0, 0);
 
   private final MemoryStore root = new MemoryStore();
@@ -87,7 +87,7 @@ class RootCommandsTest {
   }
 
   private long mapVersion() {
-    return root.get(MapVersion.only()).orElseThrow().version();
+    return root.get(MapVersion.singletonKey()).orElseThrow().version();
   }
 
   private static RegisterNode register(String name, Role role, String address) {
@@ -197,7 +197,7 @@ class RootCommandsTest {
     rejected(ErrorCode.NOT_FOUND, new RevokeAccessToken(6, alice, 1000, first.id()));
     assertEquals(List.of(new RevokedToken(5, first.id())), root.all(RevokedToken.class));
 
-    long later = AccessTokens.MAX_CERTIFICATE_LIFE.multipliedBy(2).toMillis();
+    long later = AccessTokens.MAX_CERTIFICATE_TTL.multipliedBy(2).toMillis();
     done(new RevokeAccessToken(later, ADMIN, 1000, second.id()));
     assertEquals(List.of(new RevokedToken(later, second.id())), root.all(RevokedToken.class));
   }
@@ -208,17 +208,17 @@ class RootCommandsTest {
     List<IdRange> some = List.of(new IdRange(1000, 1999), new IdRange(65_534, 65_534));
     done(new SetImpersonation(ADMIN, "gateway", some));
     User gateway = root.get(User.key("gateway")).orElseThrow();
-    assertTrue(gateway.mayActFor(1999));
-    assertFalse(gateway.mayActFor(2000));
+    assertTrue(gateway.mayImpersonate(1999));
+    assertFalse(gateway.mayImpersonate(2000));
     done(new RevokeUser(70_000, ADMIN, "gateway"));
-    assertEquals(some, root.get(User.key("gateway")).orElseThrow().actsFor());
+    assertEquals(some, root.get(User.key("gateway")).orElseThrow().impersonatedUids());
 
     List<IdRange> all = List.of(new IdRange(0, Integer.MAX_VALUE));
     rejected(ErrorCode.INVALID_ARGUMENT, new SetImpersonation(ADMIN, "gateway", all));
     rejected(ErrorCode.NOT_FOUND, new SetImpersonation(ADMIN, "nobody", some));
     rejected(ErrorCode.NOT_PERMITTED, new SetImpersonation(Scene.ALICE, "gateway", some));
     done(new SetImpersonation(ADMIN, "gateway", List.of()));
-    assertFalse(root.get(User.key("gateway")).orElseThrow().mayActFor(1000));
+    assertFalse(root.get(User.key("gateway")).orElseThrow().mayImpersonate(1000));
   }
 
   @Test

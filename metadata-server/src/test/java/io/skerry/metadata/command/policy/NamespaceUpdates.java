@@ -1,7 +1,7 @@
 package io.skerry.metadata.command.policy;
 
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Namespace.CodingRule;
+import io.skerry.metadata.model.Namespace.ErasureRule;
 import io.skerry.metadata.rules.cluster.VoterLiveness;
 import io.skerry.metadata.rules.permission.Caller;
 import io.skerry.proto.types.NamespaceUpdate;
@@ -37,12 +37,12 @@ public final class NamespaceUpdates {
     return of(caller, name, NamespaceUpdate.builder().inlineThreshold(bytes));
   }
 
-  public static UpdateNamespace coding(Caller caller, String name, Optional<CodingRule> rule) {
+  public static UpdateNamespace coding(Caller caller, String name, Optional<ErasureRule> rule) {
     NamespaceUpdate.Builder update = NamespaceUpdate.builder();
     rule.ifPresentOrElse(
         it ->
             update
-                .erasureCoding(it.coding())
+                .erasureCoding(it.scheme())
                 .erasureCodingAfter(Duration.ofSeconds(it.afterSeconds())),
         update::disableErasureCoding);
     return of(caller, name, update);

@@ -73,7 +73,7 @@ class TrashTest {
   }
 
   private long counted(Counter.Kind kind) {
-    return fixture.store().get(Counter.key(kind, NAMESPACE)).map(Counter::last).orElse(0L);
+    return fixture.store().get(Counter.key(kind, NAMESPACE)).map(Counter::value).orElse(0L);
   }
 
   private Namespace namespace() {
@@ -158,7 +158,8 @@ class TrashTest {
   void whatARenameReplacesCanBeBroughtBack() {
     Inode old = fixture.file(ALICE, "report", 0644);
     fixture.file(ALICE, "draft", 0644);
-    Rename over = new Rename(fixture.tick(), ALICE, at("draft"), at("report"), Rename.Over.REPLACE);
+    Rename over =
+        new Rename(fixture.tick(), ALICE, at("draft"), at("report"), Rename.RenameMode.REPLACE);
 
     long number = fixture.done(over).ids().get(1);
     fixture.done(trash.restore(ALICE, number, "report.old"));
@@ -204,16 +205,17 @@ class TrashTest {
     long young = trash.remove(ALICE, "young");
     assertEquals(23, counted(Counter.Kind.INODES_LIVE), "what is in the trash takes room");
 
-    assertEquals(Optional.empty(), ExpireTrash.due(fixture.store(), namespace(), later));
+    assertEquals(Optional.empty(), ExpireTrash.nextStep(fixture.store(), namespace(), later));
     ExpireTrash due =
-        ExpireTrash.due(fixture.store(), namespace(), later + HOUR_NANOS).orElseThrow();
+        ExpireTrash.nextStep(fixture.store(), namespace(), later + HOUR_NANOS).orElseThrow();
     expire(due.beforeNanos());
 
     assertEquals(2, counted(Counter.Kind.INODES_LIVE));
     fixture.done(trash.restore(ALICE, young));
-    assertTrue(ExpireTrash.due(fixture.store(), namespace(), later).isPresent(), "to note it");
+    assertTrue(ExpireTrash.nextStep(fixture.store(), namespace(), later).isPresent(), "to note it");
     expire(0);
-    assertEquals(Optional.empty(), ExpireTrash.due(fixture.store(), namespace(), Long.MAX_VALUE));
+    assertEquals(
+        Optional.empty(), ExpireTrash.nextStep(fixture.store(), namespace(), Long.MAX_VALUE));
   }
 
   @Test
@@ -223,7 +225,9 @@ class TrashTest {
     trash.keep(0);
 
     expire(
-        ExpireTrash.due(fixture.store(), namespace(), fixture.tick()).orElseThrow().beforeNanos());
+        ExpireTrash.nextStep(fixture.store(), namespace(), fixture.tick())
+            .orElseThrow()
+            .beforeNanos());
 
     assertEquals(1, fixture.store().all(Inode.class).size());
   }
@@ -252,14 +256,14 @@ class TrashTest {
     fixture.file(ALICE, "a", 0644);
     MakeDirectory more = new MakeDirectory(fixture.tick(), ALICE, at("d"), Mode.of(0755));
     fixture.submit(new Submission(ALICE, Optional.of(new RequestKey(session, 1, 1)), more));
-    assertEquals(0, counted(Counter.Kind.INODES_WANTED), "there is nothing in the trash");
+    assertEquals(0, counted(Counter.Kind.INODES_SHORTFALL), "there is nothing in the trash");
 
     trash.remove(ALICE, "a");
     fixture.submit(new Submission(ALICE, Optional.of(new RequestKey(session, 2, 1)), more));
-    assertEquals(1, counted(Counter.Kind.INODES_WANTED));
+    assertEquals(1, counted(Counter.Kind.INODES_SHORTFALL));
     expire(Long.MAX_VALUE);
 
-    assertEquals(0, counted(Counter.Kind.INODES_WANTED));
+    assertEquals(0, counted(Counter.Kind.INODES_SHORTFALL));
     fixture.done(more);
   }
 
@@ -276,7 +280,7 @@ class TrashTest {
 
   private boolean reachable(InodeId id) {
     Inode inode = fixture.store().get(Inode.key(NAMESPACE, id)).orElseThrow();
-    return new PathWalk(fixture.store(), ALICE).reachable(inode);
+    return new PathWalk(fixture.store(), ALICE).isReachable(inode);
   }
 
   @Test
@@ -339,7 +343,7 @@ class TrashTest {
   void whoFollowsTheNamesSeesItGoAndComeBack() throws RejectedException {
     fixture.directory(ALICE, "d", 0755);
     fixture.file(ALICE, "d/f", 0644);
-    long place = FeedRetention.Extent.of(fixture.store(), NAMESPACE).last();
+    long place = FeedRetention.Bounds.of(fixture.store(), NAMESPACE).last();
     fixture.done(trash.restore(ALICE, trash.remove(ALICE, "d")));
 
     assertEquals(List.of("REMOVED d", "CREATED d"), events(place));
@@ -352,7 +356,7 @@ class TrashTest {
     fixture.directory(ALICE, "d/sub", 0755);
     Inode open = fixture.file(ALICE, "d/sub/f", 0644);
     long number = trash.remove(ALICE, "d");
-    long place = FeedRetention.Extent.of(fixture.store(), NAMESPACE).last();
+    long place = FeedRetention.Bounds.of(fixture.store(), NAMESPACE).last();
 
     Batch batch = new Batch(fixture.store());
     for (Command command :
@@ -364,7 +368,7 @@ class TrashTest {
                 new FileTarget(NAMESPACE, open.id(), List.of()),
                 "user.a",
                 new byte[1],
-                SetExtendedAttribute.When.ALWAYS),
+                SetExtendedAttribute.Precondition.ALWAYS),
             trash.restore(ALICE, number),
             new MakeDirectory(fixture.tick(), ALICE, at("d/sub/new"), Mode.of(0755)))) {
       assertInstanceOf(
@@ -377,7 +381,7 @@ class TrashTest {
 
   private List<String> events(long place) throws RejectedException {
     return new FollowFeed(BOB, NAMESPACE, InodeId.ROOT, place, 10)
-        .answer(fixture.store()).events().stream()
+        .execute(fixture.store()).events().stream()
             .map(seen -> seen.kind() + " " + seen.path().path())
             .toList();
   }

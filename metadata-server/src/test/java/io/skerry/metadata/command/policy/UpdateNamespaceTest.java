@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.skerry.metadata.command.Scene;
 import io.skerry.metadata.model.Namespace;
-import io.skerry.metadata.model.Namespace.CodingRule;
+import io.skerry.metadata.model.Namespace.ErasureRule;
 import io.skerry.metadata.state.Overlay;
 import io.skerry.metadata.state.RejectedException;
 import io.skerry.proto.types.ErasureScheme;
@@ -24,7 +24,7 @@ class UpdateNamespaceTest {
   }
 
   private void update(NamespaceUpdate.Builder update) throws RejectedException {
-    var _ = NamespaceUpdates.of(Scene.ADMIN, "demo", update).decide(state);
+    var _ = NamespaceUpdates.of(Scene.ADMIN, "demo", update).execute(state);
   }
 
   @Test
@@ -37,8 +37,8 @@ class UpdateNamespaceTest {
 
   @Test
   void sitesAreValidatedAgainstTheNewErasureCoding() throws RejectedException {
-    Optional<CodingRule> rule = Optional.of(new CodingRule(new ErasureScheme(2, 1), 60));
-    state.put(demo().withSites(SiteReplicas.parse("a=2"), 2).withCoding(rule));
+    Optional<ErasureRule> rule = Optional.of(new ErasureRule(new ErasureScheme(2, 1), 60));
+    state.put(demo().withSites(SiteReplicas.parse("a=2"), 2).withErasureRule(rule));
     SiteReplicas both = SiteReplicas.parse("a=1,b=1");
     assertThrows(RejectedException.class, () -> update(NamespaceUpdate.builder().sites(both)));
     update(NamespaceUpdate.builder().sites(both).replicas(2).disableErasureCoding());

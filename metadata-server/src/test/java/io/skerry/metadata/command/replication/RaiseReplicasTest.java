@@ -40,7 +40,7 @@ class RaiseReplicasTest {
     if (quorum != 0) {
       update.minReplicas(quorum);
     }
-    var _ = NamespaceUpdates.of(Scene.ADMIN, String.join(",", names), update).decide(state);
+    var _ = NamespaceUpdates.of(Scene.ADMIN, String.join(",", names), update).execute(state);
   }
 
   private static void assertRefused(String reason, Executable command) {
@@ -52,7 +52,7 @@ class RaiseReplicasTest {
   void everyGroupThatMayHoldItsChunksGrows() throws RejectedException {
     state.put(new PlacementGroup(4, 1, List.of(1, 2)));
     state.put(new PlacementGroup(5, 1, List.of(1)).in(5));
-    state.put(new PlacementGroup(6, 1, List.of(2)).at(SiteReplicas.parse("a=1")));
+    state.put(new PlacementGroup(6, 1, List.of(2)).constrainedTo(SiteReplicas.parse("a=1")));
     raise(3, 0, "demo");
     assertEquals(List.of(3, 3, 3, 3, 1, 1), groupSizes());
     assertEquals(3, demo().policy().replicas());
@@ -76,7 +76,7 @@ class RaiseReplicasTest {
         RejectedException.class,
         () ->
             NamespaceUpdates.of(Scene.ALICE, "demo", NamespaceUpdate.builder().replicas(2))
-                .decide(state));
+                .execute(state));
     raise(2, 0, "demo");
     assertRefused("cannot be lowered", () -> raise(1, 0, "demo"));
     state.put(demo().withSites(SiteReplicas.parse("a=2"), 2));
@@ -86,7 +86,7 @@ class RaiseReplicasTest {
   @Test
   void groupsPlannedForTheOldCountAreNotAdded() throws RejectedException {
     raise(3, 0, "demo");
-    var _ = new AddPlacementGroups(List.of(List.of(2))).decide(state);
+    var _ = new AddPlacementGroups(List.of(List.of(2))).execute(state);
     assertEquals(List.of(3, 3, 3), groupSizes());
   }
 }

@@ -70,8 +70,9 @@ class ReconcileReplicasTest {
   }
 
   private List<Long> damaged(int node, Chunk chunk) {
-    ReplaceCorruptReplicas.Copy copy = new ReplaceCorruptReplicas.Copy(chunk.pg(), chunk.id());
-    boolean wanted = ReplaceCorruptReplicas.wanted(fixture.store(), node, copy);
+    ReplaceCorruptReplicas.Replica copy =
+        new ReplaceCorruptReplicas.Replica(chunk.pg(), chunk.id());
+    boolean wanted = ReplaceCorruptReplicas.needsMarking(fixture.store(), node, copy);
     List<Long> added = fixture.done(new ReplaceCorruptReplicas(node, List.of(copy))).ids();
     assertEquals(wanted ? 1L : 0L, added.get(0));
     return added;

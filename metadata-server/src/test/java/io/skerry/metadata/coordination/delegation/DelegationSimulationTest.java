@@ -133,7 +133,7 @@ class DelegationSimulationTest {
       return switch (random.nextInt(5)) {
         case 0 -> new MakeDirectory(now, ADMIN, at(path()), Mode.of(0755));
         case 1 -> new RemoveDirectory(now, ADMIN, at(path()));
-        case 2 -> new Rename(now, ADMIN, at(path()), at(path()), Rename.Over.NO_REPLACE);
+        case 2 -> new Rename(now, ADMIN, at(path()), at(path()), Rename.RenameMode.NO_REPLACE);
         case 3 -> new SetAttributes(now, ADMIN, at(path()), closed(random.nextBoolean()));
         default -> new SetAttributes(now, ADMIN, at(path()), touched(now));
       };

@@ -59,7 +59,7 @@ class DelegationTableTest {
     }
 
     @Override
-    public void over() {
+    public void onLeaseEnded() {
       over = true;
     }
   }
@@ -75,7 +75,7 @@ class DelegationTableTest {
   void aTreeAndALeader() {
     make("d");
     make("e");
-    table.lead(3, Duration.ZERO);
+    table.onLeaderStart(3, Duration.ZERO);
     pass(Duration.ofSeconds(2));
   }
 
@@ -89,7 +89,9 @@ class DelegationTableTest {
 
   private long begin(long session, Told told) {
     long lease =
-        table.begin(new DelegationClient(Scene.NAMESPACE, session, ADMIN_NAME, told)).orElseThrow();
+        table
+            .startLease(new DelegationClient(Scene.NAMESPACE, session, ADMIN_NAME, told))
+            .orElseThrow();
     pass(Duration.ofMillis(1));
     return lease;
   }
@@ -103,11 +105,11 @@ class DelegationTableTest {
   private Set<DelegationKey> seen(String path) {
     ReadSet rows = new ReadSet(fixture.store());
     try {
-      assertTrue(new Lookup(ADMIN, at(path)).answer(rows).links() > 0);
+      assertTrue(new Lookup(ADMIN, at(path)).execute(rows).links() > 0);
     } catch (RejectedException e) {
-      assertFalse(rows.subjects().isEmpty()); // what is not there can be known, too
+      assertFalse(rows.dependencies().isEmpty()); // what is not there can be known, too
     }
-    return rows.subjects();
+    return rows.dependencies();
   }
 
   private Tried run(Command command) {
@@ -116,19 +118,19 @@ class DelegationTableTest {
 
   private Tried run(Command command, Optional<SelfInvalidatedName> foreseen) {
     Tried tried = new Tried();
-    InFlightBatch flight = table.flight();
-    flight.next(foreseen);
+    InFlightBatch flight = table.startBatch();
+    flight.beginCommand(foreseen);
     Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
     Submission submission = new Submission(Caller.SERVICE, Optional.empty(), command);
     tried.done = batch.tryExecute(submission).isPresent();
     if (tried.done) {
       fixture.store().commit(fixture.store().appliedIndex() + 1, batch.changes());
     } else {
-      RecallWait wait = flight.blocked();
+      RecallWait wait = flight.takeRecallWait();
       tried.wait = Optional.of(wait);
       table.park(wait, () -> tried.resumed = true);
     }
-    flight.over();
+    flight.finish();
     return tried;
   }
 
@@ -138,10 +140,11 @@ class DelegationTableTest {
 
   @Test
   void aNameDoesNotGoWithoutTouchingWhatItNames() throws RejectedException {
-    long named = new Lookup(ADMIN, at("d")).answer(fixture.store()).id().value();
+    long named = new Lookup(ADMIN, at("d")).execute(fixture.store()).id().value();
     Overlay changed = new Overlay(fixture.store());
     changed.delete(Dentry.key(Scene.NAMESPACE, InodeId.ROOT, new Name("d")));
-    assertTrue(DelegationKey.touched(changed).contains(new DelegationKey(Scene.NAMESPACE, named)));
+    assertTrue(
+        DelegationKey.invalidatedBy(changed).contains(new DelegationKey(Scene.NAMESPACE, named)));
   }
 
   @Test
@@ -158,7 +161,7 @@ class DelegationTableTest {
     assertFalse(tried.resumed);
     assertTrue(look(lease, "d/y").isEmpty(), "nothing is granted while somebody waits for it");
 
-    table.givenBack(lease, alice.recalls.get(0));
+    table.acknowledgeRecall(lease, alice.recalls.get(0));
     assertTrue(tried.resumed);
     assertTrue(run(mkdir("d/x")).done);
     assertFalse(alice.over);
@@ -172,9 +175,9 @@ class DelegationTableTest {
     assertTrue(look(other, "d/x").isPresent());
 
     Tried tried = run(mkdir("d/x"));
-    table.givenBack(one, alice.recalls.get(0));
+    table.acknowledgeRecall(one, alice.recalls.get(0));
     assertFalse(tried.resumed);
-    table.givenBack(other, bob.recalls.get(0));
+    table.acknowledgeRecall(other, bob.recalls.get(0));
     assertTrue(tried.resumed);
   }
 
@@ -187,14 +190,14 @@ class DelegationTableTest {
     Tried tried = run(mkdir("d/x"));
 
     pass(DelegationTable.LEASE.dividedBy(2));
-    assertEquals(DelegationTable.Renewal.LATER, table.renew(lease), "it owes an answer");
+    assertEquals(DelegationTable.Renewal.RECALL_PENDING, table.renew(lease), "it owes an answer");
     table.expire(tried.wait.orElseThrow());
     assertFalse(tried.resumed);
     pass(DelegationTable.LEASE.dividedBy(2));
     table.expire(tried.wait.orElseThrow());
     assertTrue(tried.resumed);
     assertTrue(alice.over);
-    assertEquals(DelegationTable.Renewal.OVER, table.renew(lease));
+    assertEquals(DelegationTable.Renewal.EXPIRED, table.renew(lease));
     assertTrue(look(lease, "e").isEmpty());
   }
 
@@ -204,12 +207,12 @@ class DelegationTableTest {
     long before = now;
     Set<DelegationKey> seen = seen("d/x");
     pass(Duration.ofMillis(1));
-    InFlightBatch flight = table.flight();
+    InFlightBatch flight = table.startBatch();
     Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
     assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), mkdir("d/x"))).isPresent());
     assertTrue(table.grant(lease, ADMIN_NAME, seen, before).isEmpty(), "it is in flight");
     fixture.store().commit(fixture.store().appliedIndex() + 1, batch.changes());
-    flight.over();
+    flight.finish();
     assertTrue(table.grant(lease, ADMIN_NAME, seen, before).isEmpty(), "it was read before");
     assertTrue(look(lease, "d/x").isEmpty(), "it is not at rest");
 
@@ -218,14 +221,14 @@ class DelegationTableTest {
     pass(DelegationTable.LEASE.dividedBy(2));
     assertEquals(DelegationTable.Renewal.RENEWED, table.renew(lease));
     assertTrue(look(lease, "d/x").isEmpty(), "still not for long enough");
-    pass(DelegationTable.REST.minus(DelegationTable.LEASE));
+    pass(DelegationTable.COOLDOWN.minus(DelegationTable.LEASE));
     assertTrue(look(lease, "d/x").isPresent());
   }
 
   @Test
   void aBatchFromBeforeTheFirstLeaseCounts() {
     Set<DelegationKey> seen = seen("d/x");
-    InFlightBatch flight = table.flight();
+    InFlightBatch flight = table.startBatch();
     Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
     assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), mkdir("d/x"))).isPresent());
     long lease = begin(1, alice);
@@ -233,7 +236,7 @@ class DelegationTableTest {
     pass(Duration.ofMillis(1));
     assertTrue(table.grant(lease, ADMIN_NAME, seen, before).isEmpty(), "d is changing");
     fixture.store().commit(fixture.store().appliedIndex() + 1, batch.changes());
-    flight.over();
+    flight.finish();
     assertTrue(table.grant(lease, ADMIN_NAME, seen, before).isEmpty(), "it was read before");
     pass(Duration.ofMillis(1));
     assertTrue(look(lease, "d/x").isPresent());
@@ -241,7 +244,7 @@ class DelegationTableTest {
 
   @Test
   void aNewLeaderChangesNothingForOneLease() {
-    table.lead(4, DelegationTable.LEASE);
+    table.onLeaderStart(4, DelegationTable.LEASE);
     Tried tried = run(mkdir("d/x"));
     assertFalse(tried.done);
     assertTrue(run(new OpenSession(ADMIN, 0)).done, "what nobody keeps is changed at once");
@@ -259,11 +262,12 @@ class DelegationTableTest {
     long lease = begin(1, alice);
     assertTrue(look(lease, "d").isPresent());
     Tried tried = run(mkdir("d/x"));
-    table.cease();
+    table.onLeaderStop();
     assertTrue(tried.resumed, "others decide");
     assertTrue(alice.over);
     assertTrue(look(lease, "e").isEmpty());
-    assertTrue(table.begin(new DelegationClient(Scene.NAMESPACE, 1, ADMIN_NAME, alice)).isEmpty());
+    assertTrue(
+        table.startLease(new DelegationClient(Scene.NAMESPACE, 1, ADMIN_NAME, alice)).isEmpty());
   }
 
   @Test
@@ -273,7 +277,7 @@ class DelegationTableTest {
     Tried tried = run(new EndSession(ADMIN, session, 0));
     assertFalse(tried.done);
     assertEquals(List.of(), alice.inodes, "everything is asked back");
-    table.givenBack(lease, alice.recalls.get(0));
+    table.acknowledgeRecall(lease, alice.recalls.get(0));
     assertTrue(tried.resumed);
     assertTrue(alice.over);
     assertTrue(run(new EndSession(ADMIN, session, 0)).done);
@@ -282,14 +286,14 @@ class DelegationTableTest {
   @Test
   void aSessionThatIsBeingRemovedGetsNoLease() {
     long session = fixture.done(new OpenSession(ADMIN, 0, true)).ids().get(0);
-    InFlightBatch flight = table.flight();
+    InFlightBatch flight = table.startBatch();
     Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
     Command end = new EndSession(ADMIN, session, 0);
     assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), end)).isPresent());
     DelegationClient late = new DelegationClient(Scene.NAMESPACE, session, ADMIN_NAME, alice);
-    assertTrue(table.begin(late).isEmpty());
-    flight.over();
-    assertTrue(table.begin(late).isPresent(), "it was not removed after all");
+    assertTrue(table.startLease(late).isEmpty());
+    flight.finish();
+    assertTrue(table.startLease(late).isPresent(), "it was not removed after all");
   }
 
   @Test
@@ -297,11 +301,11 @@ class DelegationTableTest {
     long lease = begin(1, alice);
     long first = look(lease, "d").orElseThrow();
     long again = look(lease, "d").orElseThrow();
-    List<Long> inodes = seen("d").stream().map(DelegationKey::mark).toList();
-    table.returned(lease, first, inodes);
-    assertEquals(inodes.size(), table.counts().held());
-    table.returned(lease, again, inodes);
-    assertEquals(0, table.counts().held());
+    List<Long> inodes = seen("d").stream().map(DelegationKey::invalidationKey).toList();
+    table.release(lease, first, inodes);
+    assertEquals(inodes.size(), table.counts().delegatedKeys());
+    table.release(lease, again, inodes);
+    assertEquals(0, table.counts().delegatedKeys());
     assertTrue(run(mkdir("d/x")).done);
   }
 
@@ -312,12 +316,12 @@ class DelegationTableTest {
     FileTarget target = at("d");
     try {
       assertEquals(
-          1, new ListDirectory(ADMIN, target, Optional.empty(), 10).answer(rows).entries().size());
+          1, new ListDirectory(ADMIN, target, Optional.empty(), 10).execute(rows).entries().size());
     } catch (RejectedException e) {
       throw new AssertionError(e);
     }
     assertTrue(
-        rows.subjects()
+        rows.dependencies()
             .contains(new DelegationKey(Scene.NAMESPACE, fixture.stat("d/x").id().value())));
   }
 
@@ -336,7 +340,8 @@ class DelegationTableTest {
   private SelfInvalidatedName knowNames(long lease) {
     ReadSet rows = new ReadSet(fixture.store());
     InodeId directory = new Lookup(ADMIN, at("d/free")).siblings(rows).orElseThrow().directory();
-    assertTrue(table.grant(lease, ADMIN_NAME, rows.subjectsOfSiblings(directory), now).isPresent());
+    assertTrue(
+        table.grant(lease, ADMIN_NAME, rows.siblingDependencies(directory), now).isPresent());
     return new SelfInvalidatedName(lease, directory, new Name("new"));
   }
 
@@ -362,7 +367,7 @@ class DelegationTableTest {
     long lease = begin(1, alice);
     InodeId directory = knowNames(lease).directory();
     Tried waiting = run(mkdir("d/other"));
-    table.givenBack(lease, alice.recalls.getFirst());
+    table.acknowledgeRecall(lease, alice.recalls.getFirst());
     assertTrue(waiting.resumed);
     pass(Duration.ofMillis(1));
     Set<DelegationKey> names =
@@ -375,15 +380,15 @@ class DelegationTableTest {
 
   @Test
   void whatIsInFlightStaysSoWhenHandingOverFails() {
-    InFlightBatch flight = table.flight();
+    InFlightBatch flight = table.startBatch();
     Command command = new MakeDirectory(fixture.tick(), ADMIN, at("d/x"), Mode.of(0755));
     Batch batch = new Batch(fixture.store(), OpenFileLeases.NONE, Optional.empty(), flight);
     assertTrue(batch.tryExecute(new Submission(ADMIN, Optional.empty(), command)).isPresent());
-    table.cease();
-    table.lead(3, Duration.ZERO);
+    table.onLeaderStop();
+    table.onLeaderStart(3, Duration.ZERO);
     pass(Duration.ofSeconds(2));
     assertEquals(OptionalLong.empty(), look(begin(1, alice), "d"));
-    flight.over();
+    flight.finish();
     pass(Duration.ofSeconds(2));
     assertTrue(look(begin(1, alice), "d").isPresent());
   }

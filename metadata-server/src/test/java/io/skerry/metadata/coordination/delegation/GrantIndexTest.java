@@ -22,7 +22,7 @@ final class GrantIndexTest {
     public void recall(long number, List<Long> inodes) {}
 
     @Override
-    public void over() {}
+    public void onLeaseEnded() {}
   }
 
   private final GrantIndex grants = new GrantIndex(1 << 20);

@@ -50,18 +50,18 @@ class P2DelegationEndTest {
     }
 
     @Override
-    public void over() {}
+    public void onLeaseEnded() {}
   }
 
   P2DelegationEndTest() throws RejectedException {
     fixture.file(ADMIN, "f", 0644);
-    table.lead(3, Duration.ZERO);
-    flight = table.flight();
-    lease = table.begin(client).orElseThrow();
+    table.onLeaderStart(3, Duration.ZERO);
+    flight = table.startBatch();
+    lease = table.startLease(client).orElseThrow();
     now++;
     ReadSet rows = new ReadSet(fixture.store());
-    new OpenForRead(ADMIN, at("f"), 0, 1, 0).answer(rows);
-    assertTrue(granted(rows.subjects()));
+    new OpenForRead(ADMIN, at("f"), 0, 1, 0).execute(rows);
+    assertTrue(granted(rows.dependencies()));
   }
 
   private boolean granted(Set<DelegationKey> subjects) {
@@ -88,23 +88,23 @@ class P2DelegationEndTest {
         new ImportClusterMap(0, map.group(), map.cluster(), 0, List.of(), List.of(), erased);
 
     assertFalse(admitted(flight, adoption));
-    table.park(flight.blocked(), () -> {});
-    table.givenBack(lease, told.recalls.getFirst());
+    table.park(flight.takeRecallWait(), () -> {});
+    table.acknowledgeRecall(lease, told.recalls.getFirst());
     assertTrue(admitted(flight, adoption));
   }
 
   @Test
   void aLateRequestForALeaseDoesNotEndThePresentOne() {
-    boolean begun = table.begin(client).isPresent();
+    boolean begun = table.startLease(client).isPresent();
     assertFalse(mayRemove());
     assertFalse(begun);
     now += DelegationTable.LEASE.toNanos();
-    assertTrue(table.begin(client).isPresent());
+    assertTrue(table.startLease(client).isPresent());
   }
 
   @Test
   void aBatchOfALeaderThatStopsChangesNothingThatHeHasGranted() {
-    table.cease();
+    table.onLeaderStop();
     assertFalse(mayRemove());
     now += DelegationTable.LEASE.toNanos();
     assertTrue(mayRemove());
@@ -113,11 +113,11 @@ class P2DelegationEndTest {
   /// The leader after the next would find no sign of the lease, and wait for nothing.
   @Test
   void aSessionOutlastsTheLeaseOfAnEarlierLeader() {
-    table.lead(4, DelegationTable.LEASE);
+    table.onLeaderStart(4, DelegationTable.LEASE);
     Command end = new EndSession(ADMIN, session, 0);
-    assertFalse(admitted(table.flight(), end));
+    assertFalse(admitted(table.startBatch(), end));
     now += DelegationTable.LEASE.toNanos();
-    assertTrue(admitted(table.flight(), end));
+    assertTrue(admitted(table.startBatch(), end));
   }
 
   @Test
@@ -129,8 +129,8 @@ class P2DelegationEndTest {
   @Test
   void aLeaseThatEndsBeforeTheCommandIsParkedIsNotWaitedFor() {
     assertFalse(mayRemove());
-    table.end(lease);
-    table.park(flight.blocked(), () -> {});
+    table.endLease(lease);
+    table.park(flight.takeRecallWait(), () -> {});
     assertEquals(0, table.counts().waiting());
   }
 

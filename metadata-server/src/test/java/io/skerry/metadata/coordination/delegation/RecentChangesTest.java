@@ -17,18 +17,18 @@ final class RecentChangesTest {
   private final RecentChanges changes = new RecentChanges(REST, start);
 
   private boolean atRest(DelegationKey subject, long read, long now) {
-    return changes.atRest(Set.of(subject), start + read, start + now);
+    return changes.areStable(Set.of(subject), start + read, start + now);
   }
 
   @Test
   void aSweepLeavesWhatIsInFlightHoweverLong() {
-    RecentChanges.Trace first = changes.begins(FILE);
-    RecentChanges.Trace second = changes.begins(FILE);
-    first.ends(start + 1);
+    RecentChanges.KeyState first = changes.beginChange(FILE);
+    RecentChanges.KeyState second = changes.beginChange(FILE);
+    first.endChange(start + 1);
     changes.sweep(start + 5 * REST);
     assertFalse(atRest(FILE, 5 * REST, 5 * REST));
 
-    second.ends(start + 6 * REST);
+    second.endChange(start + 6 * REST);
     assertFalse(atRest(FILE, 6 * REST + 1, 7 * REST - 1));
     assertTrue(atRest(FILE, 6 * REST + 1, 7 * REST));
   }
@@ -36,7 +36,7 @@ final class RecentChangesTest {
   @Test
   void aReadThatAChangeHasOvertakenGetsNothingBeforeASweepOrAfter() {
     DelegationKey names = FILE.asSiblings(); // they need no rest
-    changes.begins(names).ends(start + REST);
+    changes.beginChange(names).endChange(start + REST);
     changes.sweep(start + 2 * REST - 1);
     assertFalse(atRest(names, REST, 2 * REST - 1));
     assertTrue(atRest(names, REST + 1, 2 * REST - 1));
@@ -47,9 +47,9 @@ final class RecentChangesTest {
 
   @Test
   void whenTooMuchIsKnownEarlierReadsGetNothingAndFlightsStay() {
-    changes.begins(FILE);
+    changes.beginChange(FILE);
     for (int i = 0; i < RecentChanges.MAX_INODES; i++) {
-      changes.begins(new DelegationKey(2, i)).ends(start + 2);
+      changes.beginChange(new DelegationKey(2, i)).endChange(start + 2);
     }
     changes.sweep(start + 3);
 
@@ -60,12 +60,12 @@ final class RecentChangesTest {
 
   @Test
   void aFlightFromBeforeARestartEndsNoLaterOne() {
-    RecentChanges.Trace old = changes.begins(FILE);
-    changes.restart(start + 2);
-    changes.begins(FILE);
-    old.ends(start + 3);
+    RecentChanges.KeyState old = changes.beginChange(FILE);
+    changes.reset(start + 2);
+    changes.beginChange(FILE);
+    old.endChange(start + 3);
 
-    assertTrue(changes.inFlight(FILE));
+    assertTrue(changes.isInFlight(FILE));
     assertFalse(atRest(OTHER, 1, 4));
     assertTrue(atRest(OTHER, 3, 4));
   }

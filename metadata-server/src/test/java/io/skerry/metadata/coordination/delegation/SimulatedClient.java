@@ -198,7 +198,7 @@ final class SimulatedClient {
             }
             DelegationClient client =
                 new DelegationClient(Scene.NAMESPACE, session, Scene.ADMIN.principal(), this);
-            OptionalLong begun = server.table().begin(client);
+            OptionalLong begun = server.table().startLease(client);
             begun.ifPresent(it -> number = it);
             down(() -> begun.ifPresentOrElse(this::begun, () -> lost(this)));
           });
@@ -230,7 +230,7 @@ final class SimulatedClient {
 
     void finish() {
       lost(this);
-      up(() -> server.table().end(number));
+      up(() -> server.table().endLease(number));
     }
 
     @Override
@@ -239,12 +239,12 @@ final class SimulatedClient {
           () -> {
             asking.forEach(some -> some.addAll(inodes));
             memory.values().removeIf(kept -> kept.marks().stream().anyMatch(inodes::contains));
-            up(() -> server.table().givenBack(number, recall));
+            up(() -> server.table().acknowledgeRecall(number, recall));
           });
     }
 
     @Override
-    public void over() {
+    public void onLeaseEnded() {
       down(() -> lost(this));
     }
   }

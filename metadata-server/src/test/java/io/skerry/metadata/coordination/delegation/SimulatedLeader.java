@@ -61,7 +61,7 @@ final class SimulatedLeader {
     this.random = random;
     this.store = store;
     this.table = new DelegationTable(time::nanos, task -> time.within(2, task), Long.MAX_VALUE);
-    table.lead(term, earlier ? DelegationTable.LEASE : Duration.ZERO);
+    table.onLeaderStart(term, earlier ? DelegationTable.LEASE : Duration.ZERO);
   }
 
   DelegationTable table() {
@@ -81,7 +81,7 @@ final class SimulatedLeader {
   /// What stands at a path now.
   static Seen look(StateReader rows, String path) {
     try {
-      var inode = new Lookup(Scene.BOB, Scene.at(path)).answer(rows);
+      var inode = new Lookup(Scene.BOB, Scene.at(path)).execute(rows);
       return new Seen(Optional.of(inode.id().value()), Optional.of(inode.times().mtimeNanos()));
     } catch (RejectedException e) {
       return new Seen(Optional.empty(), Optional.empty());
@@ -99,10 +99,10 @@ final class SimulatedLeader {
     time.within(
         random.nextInt(20) == 0 ? 1_500 : 2,
         () -> {
-          OptionalLong whole = table.grant(lease, PRINCIPAL, rows.subjects(), before);
-          Reply reply = new Reply(seen, whole, marks(rows.subjects()), false);
+          OptionalLong whole = table.grant(lease, PRINCIPAL, rows.dependencies(), before);
+          Reply reply = new Reply(seen, whole, marks(rows.dependencies()), false);
           if (whole.isEmpty() && seen.inode().isPresent()) {
-            Set<DelegationKey> place = rows.subjectsOfPlace(new InodeId(seen.inode().get()));
+            Set<DelegationKey> place = rows.dentryDependencies(new InodeId(seen.inode().get()));
             OptionalLong grant = table.grant(lease, PRINCIPAL, place, before);
             reply = new Reply(seen.place(), grant, marks(place), true);
           }
@@ -112,7 +112,7 @@ final class SimulatedLeader {
   }
 
   private static List<Long> marks(Set<DelegationKey> subjects) {
-    return subjects.stream().map(DelegationKey::mark).toList();
+    return subjects.stream().map(DelegationKey::invalidationKey).toList();
   }
 
   void submit(Command command) {
@@ -132,7 +132,7 @@ final class SimulatedLeader {
     if (!leads || queue.isEmpty()) {
       return;
     }
-    InFlightBatch flight = table.flight();
+    InFlightBatch flight = table.startBatch();
     Batch batch = new Batch(store, OpenFileLeases.NONE, Optional.empty(), flight);
     List<Waiting> executed = new ArrayList<>();
     while (!queue.isEmpty() && executed.size() < MAX_BATCH) {
@@ -141,7 +141,7 @@ final class SimulatedLeader {
       if (batch.tryExecute(submission).isPresent()) {
         executed.add(next);
       } else {
-        park(next, flight.blocked());
+        park(next, flight.takeRecallWait());
       }
     }
     List<Change> changes = batch.changes();
@@ -158,7 +158,7 @@ final class SimulatedLeader {
           work();
         });
     time.afterMicros(
-        TimeUnit.MILLISECONDS.toMicros(table.millisUntil(wait.endNanos())),
+        TimeUnit.MILLISECONDS.toMicros(table.millisUntil(wait.deadlineNanos())),
         () -> table.expire(wait));
   }
 
@@ -171,7 +171,7 @@ final class SimulatedLeader {
         slowestMicros = Math.max(slowestMicros, time.micros() - done.sinceMicros());
       }
     }
-    flight.over();
+    flight.finish();
     work();
   }
 
@@ -183,6 +183,6 @@ final class SimulatedLeader {
     }
     inFlight = Optional.empty();
     // It learns of it later.
-    time.within(2_000, table::cease);
+    time.within(2_000, table::onLeaderStop);
   }
 }

@@ -54,7 +54,7 @@ class ChunkDigestIndexTest {
         LongStream.range(0, 5_000)
             .<Change>mapToObj(counter -> new Change.Put(garbage(counter, 3)))
             .toList());
-    while (!book.counted()) {
+    while (!book.isIndexed()) {
       assertTrue(book.step(store, store, List.of(), MAX_ROWS));
     }
     assertEquals(5_000, book.unsettled(PG, 3));

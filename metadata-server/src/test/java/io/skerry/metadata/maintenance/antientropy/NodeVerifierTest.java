@@ -10,7 +10,7 @@ import io.skerry.metadata.maintenance.repair.NodeTasks;
 import io.skerry.metadata.model.Allocation;
 import io.skerry.metadata.model.Chunk;
 import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.ClusterIdentity.Older;
+import io.skerry.metadata.model.ClusterIdentity.OrphanPolicy;
 import io.skerry.metadata.model.Counter;
 import io.skerry.metadata.model.Garbage;
 import io.skerry.metadata.model.Inconsistency;
@@ -85,14 +85,14 @@ class NodeVerifierTest {
 
   /// The node has nothing, and between question and answer a chunk dies.
   private void answerWhileDeleting(int counter, long nowMillis) {
-    DigestProbe question = watch.ask(picture(), 0).getFirst();
+    DigestProbe question = watch.nextProbes(picture(), 0).getFirst();
     discard(counter, counter + 1, NODE);
     DigestResult nothing =
-        new DigestResult(question.number(), ChunkDigest.EMPTY, List.of(), Optional.empty());
-    watch.heard(List.of(), List.of(nothing), 2);
+        new DigestResult(question.id(), ChunkDigest.EMPTY, List.of(), Optional.empty());
+    watch.onHeartbeat(List.of(), List.of(nothing), 2);
     DigestSnapshot now = picture();
-    book.passTime(nowMillis);
-    assertEquals(List.of(), watch.judge(now, 0));
+    book.advanceTime(nowMillis);
+    assertEquals(List.of(), watch.evaluate(now, 0));
   }
 
   @Test
@@ -104,14 +104,13 @@ class NodeVerifierTest {
 
   /// The node says that it has nothing, whatever it is asked.
   private List<DigestProbe> answerNothing(DigestSnapshot now, long nowNanos) {
-    List<DigestProbe> questions = watch.ask(now, nowNanos);
+    List<DigestProbe> questions = watch.nextProbes(now, nowNanos);
     List<DigestResult> responses =
         questions.stream()
-            .map(
-                it -> new DigestResult(it.number(), ChunkDigest.EMPTY, List.of(), Optional.empty()))
+            .map(it -> new DigestResult(it.id(), ChunkDigest.EMPTY, List.of(), Optional.empty()))
             .toList();
-    watch.heard(List.of(), responses, 2);
-    var _ = watch.judge(now, nowNanos);
+    watch.onHeartbeat(List.of(), responses, 2);
+    var _ = watch.evaluate(now, nowNanos);
     return questions;
   }
 
@@ -147,7 +146,7 @@ class NodeVerifierTest {
     }
     assertEquals(List.of(Inconsistency.unverified(PG, NODE, 0)), noted(now));
     noted(now).forEach(state::put);
-    assertEquals(1, picture().notedUnverified(10));
+    assertEquals(1, picture().countUnverified(10));
     assertEquals(List.of(), over());
 
     for (int i = 100; i < 9_000; i++) {
@@ -161,10 +160,10 @@ class NodeVerifierTest {
   void aNodeThatDoesNotAnswerIsNotedButNotForTheTimeThatItWasAway() {
     DigestSnapshot now = picture();
     long hour = 3_600 * SECOND;
-    assertFalse(watch.ask(now, 0).isEmpty());
+    assertFalse(watch.nextProbes(now, 0).isEmpty());
     for (int seconds = 0; seconds <= 270; seconds += 10) {
       assertEquals(List.of(), noted(now));
-      assertFalse(watch.ask(now, hour + seconds * SECOND).isEmpty());
+      assertFalse(watch.nextProbes(now, hour + seconds * SECOND).isEmpty());
     }
     assertEquals(List.of(Inconsistency.unverified(PG, NODE, 0)), noted(now));
   }
@@ -189,7 +188,7 @@ class NodeVerifierTest {
   private void lose(int counter) {
     answerWithout(counter);
     answerWithout(counter);
-    assertEquals(List.of(chunk(counter)), answerWithout(counter).getFirst().lacking());
+    assertEquals(List.of(chunk(counter)), answerWithout(counter).getFirst().missing());
     state.put(new MissingReplica(NODE, PG, chunk(counter), true));
     answerWithout(counter);
   }
@@ -198,22 +197,22 @@ class NodeVerifierTest {
     DigestSnapshot now = picture();
     clock += 60 * SECOND;
     List<DigestResult> responses = new ArrayList<>();
-    for (DigestProbe question : watch.ask(now, clock)) {
+    for (DigestProbe question : watch.nextProbes(now, clock)) {
       ChunkDigest digest = ChunkDigest.EMPTY;
-      List<DigestResult.Held> held = new ArrayList<>();
+      List<DigestResult.StoredChunk> held = new ArrayList<>();
       for (int i = 1; i <= 10; i++) {
         Chunk row = state.get(Chunk.key(chunk(i))).orElseThrow();
-        if (i != lacking && !question.except().contains(row.id())) {
+        if (i != lacking && !question.excluded().contains(row.id())) {
           digest = digest.plus(ChunkDigest.of(row.id(), row.length(), row.checksum()));
-          held.add(new DigestResult.Held(row.id(), row.length(), row.checksum()));
+          held.add(new DigestResult.StoredChunk(row.id(), row.length(), row.checksum()));
         }
       }
       responses.add(
           new DigestResult(
-              question.number(), digest, question.list() ? held : List.of(), Optional.empty()));
+              question.id(), digest, question.list() ? held : List.of(), Optional.empty()));
     }
-    watch.heard(List.of(PG), responses, 2);
-    return watch.judge(now, clock);
+    watch.onHeartbeat(List.of(PG), responses, 2);
+    return watch.evaluate(now, clock);
   }
 
   /// The node was replaced before the commit, so no sweep has seen these chunks for it.
@@ -226,8 +225,8 @@ class NodeVerifierTest {
     assertEquals(List.of(), findings());
 
     state.put(without);
-    List<ChunkId> unknown = findings().getFirst().unknown();
-    var _ = new ReconcileReplicas(0, NODE, PG, List.of(), unknown).decide(state);
+    List<ChunkId> unknown = findings().getFirst().unexpected();
+    var _ = new ReconcileReplicas(0, NODE, PG, List.of(), unknown).execute(state);
 
     assertEquals(10, new NodeTasks().deletes(state, NODE, Long.MAX_VALUE, any -> false).size());
   }
@@ -235,19 +234,20 @@ class NodeVerifierTest {
   /// The restored backup knows the chunk in fragments, an earlier one only its copies.
   @Test
   void afterARestoreCopiesThatAnEarlierBackupKnowsAreKeptAndNoDifference() {
-    Chunk.Coded shards = new Chunk.Coded(new ErasureScheme(2, 1), chunk(20), 3);
+    Chunk.ShardSet shards = new Chunk.ShardSet(new ErasureScheme(2, 1), chunk(20), 3);
     state.put(state.get(Chunk.key(chunk(1))).orElseThrow().withShards(shards, false));
     ClusterIdentity restored =
-        new ClusterIdentity("test", Scene.INCARNATION + 1, FormatLevel.NEWEST, 1, Older.KEPT);
+        new ClusterIdentity(
+            "test", Scene.INCARNATION + 1, FormatLevel.NEWEST, 1, OrphanPolicy.RETAIN);
     state.put(restored);
 
-    assertEquals(List.of(), findings().stream().flatMap(it -> it.unknown().stream()).toList());
+    assertEquals(List.of(), findings().stream().flatMap(it -> it.unexpected().stream()).toList());
     answerWithout(0);
     assertEquals(0, watch.inconsistent());
-    assertEquals(List.of(1), noted(picture()).stream().map(Inconsistency::kept).toList());
+    assertEquals(List.of(1), noted(picture()).stream().map(Inconsistency::quarantined).toList());
 
-    state.put(restored.with(Older.MAY_GO));
-    assertEquals(List.of(chunk(1)), findings().getFirst().unknown());
+    state.put(restored.withOrphanPolicy(OrphanPolicy.DELETE));
+    assertEquals(List.of(chunk(1)), findings().getFirst().unexpected());
   }
 
   /// What comes of three answers with all ten chunks.
@@ -257,7 +257,7 @@ class NodeVerifierTest {
 
   private List<Inconsistency> noted(DigestSnapshot now) {
     List<Inconsistency> found = new ArrayList<>();
-    watch.note(now, 0, found, new ArrayList<>());
+    watch.collectUpdates(now, 0, found, new ArrayList<>());
     return found;
   }
 
@@ -272,19 +272,19 @@ class NodeVerifierTest {
   void garbageOfALostNodeKeepsNoOtherFromBeingCompared() {
     discard(100, 130, LOST);
     discard(1, 2, NODE);
-    assertEquals(List.of(chunk(1)), watch.ask(picture(), 0).getFirst().except());
+    assertEquals(List.of(chunk(1)), watch.nextProbes(picture(), 0).getFirst().excluded());
   }
 
   @Test
   void aNodeWithTooMuchGarbageIsNotedAndNotAskedUntilItHasLess() {
-    DigestProbe question = watch.ask(picture(), 0).getFirst();
+    DigestProbe question = watch.nextProbes(picture(), 0).getFirst();
     DigestResult right =
-        new DigestResult(question.number(), book.total(PG), List.of(), Optional.empty());
-    watch.heard(List.of(PG), List.of(right), 2);
-    assertEquals(List.of(), watch.judge(picture(), 0));
+        new DigestResult(question.id(), book.total(PG), List.of(), Optional.empty());
+    watch.onHeartbeat(List.of(PG), List.of(right), 2);
+    assertEquals(List.of(), watch.evaluate(picture(), 0));
 
     discard(100, 130, NODE);
-    assertEquals(List.of(), watch.ask(picture(), 0));
+    assertEquals(List.of(), watch.nextProbes(picture(), 0));
     assertEquals(List.of(Inconsistency.unverified(PG, NODE, 7)), picture().unverified(7, 10));
     state.put(Inconsistency.unverified(PG, NODE, 7));
     assertEquals(List.of(), over());
@@ -292,14 +292,15 @@ class NodeVerifierTest {
     for (int i = 102; i < 130; i++) {
       state.delete(Garbage.key(chunk(i)));
     }
-    assertFalse(picture().book().counted());
-    assertEquals(List.of(chunk(100), chunk(101)), watch.ask(picture(), 0).getFirst().except());
+    assertFalse(picture().digestIndex().isIndexed());
+    assertEquals(
+        List.of(chunk(100), chunk(101)), watch.nextProbes(picture(), 0).getFirst().excluded());
     assertEquals(List.of(Inconsistency.key(PG, NODE)), over());
   }
 
   private List<RowKey<Inconsistency>> over() {
     List<RowKey<Inconsistency>> gone = new ArrayList<>();
-    watch.note(picture(), 0, new ArrayList<>(), gone);
+    watch.collectUpdates(picture(), 0, new ArrayList<>(), gone);
     return gone;
   }
 

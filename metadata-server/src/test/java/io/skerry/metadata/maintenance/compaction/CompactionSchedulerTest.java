@@ -40,11 +40,11 @@ final class CompactionSchedulerTest {
 
     assertEquals(Optional.of(first), scheduler.take(store, NOW));
     assertEquals(Optional.of(second), scheduler.take(store, NOW));
-    assertFalse(scheduler.waiting(store, NOW));
+    assertFalse(scheduler.hasWork(store, NOW));
     assertEquals(Optional.empty(), scheduler.take(store, NOW));
-    scheduler.finished(second.key(), false, NOW);
+    scheduler.release(second.key(), false, NOW);
     assertEquals(Optional.of(second), scheduler.take(store, NOW));
-    assertTrue(scheduler.waiting(store, NOW + CompactionScheduler.LEASE.toMillis()));
+    assertTrue(scheduler.hasWork(store, NOW + CompactionScheduler.LEASE.toMillis()));
     assertEquals(
         Optional.of(first), scheduler.take(store, NOW + CompactionScheduler.LEASE.toMillis()));
   }
@@ -52,8 +52,8 @@ final class CompactionSchedulerTest {
   @Test
   void whereSomebodyWritesNobodyWorksUntilItIsWorthIt() {
     area(1, 100, NOW - 100);
-    assertFalse(scheduler.waiting(store, NOW));
-    assertTrue(scheduler.waiting(store, NOW + 10_000));
+    assertFalse(scheduler.hasWork(store, NOW));
+    assertTrue(scheduler.hasWork(store, NOW + 10_000));
     CompactionCandidate busy = area(2, MANY, NOW - 100);
     assertEquals(Optional.of(busy), scheduler.take(store, NOW));
   }
@@ -69,14 +69,14 @@ final class CompactionSchedulerTest {
     long now = NOW;
     for (int expected : new int[] {1_000, 512, 256, 128, 64, 32, 32}) {
       assertEquals(Optional.of(area), scheduler.take(store, now));
-      assertEquals(expected, scheduler.part(area, whole).extents().size());
-      scheduler.finished(area.key(), /* changed= */ true, now);
-      assertFalse(scheduler.waiting(store, now));
+      assertEquals(expected, scheduler.selectSubrange(area, whole).extents().size());
+      scheduler.release(area.key(), /* changed= */ true, now);
+      assertFalse(scheduler.hasWork(store, now));
       now += 1_000;
     }
     assertEquals(Optional.of(area), scheduler.take(store, now));
-    scheduler.finished(area.key(), /* changed= */ false, now);
-    assertEquals(64, scheduler.part(area, whole).extents().size());
+    scheduler.release(area.key(), /* changed= */ false, now);
+    assertEquals(64, scheduler.selectSubrange(area, whole).extents().size());
   }
 
   @Test
@@ -98,7 +98,7 @@ final class CompactionSchedulerTest {
     for (int inode = 2; inode < 200; inode++) {
       area(inode, 100, 0);
       if (scheduler.take(store, NOW).equals(Optional.of(old))) {
-        scheduler.finished(old.key(), /* changed= */ false, NOW);
+        scheduler.release(old.key(), /* changed= */ false, NOW);
         turns++;
       }
     }
@@ -111,7 +111,7 @@ final class CompactionSchedulerTest {
     IntStream.rangeClosed(1, 300).forEach(inode -> waiting.add(area(inode, 100, 0)));
     for (int turn = 0; turn < 900; turn++) {
       CompactionCandidate area = scheduler.take(store, NOW).orElseThrow();
-      scheduler.finished(area.key(), /* changed= */ false, NOW);
+      scheduler.release(area.key(), /* changed= */ false, NOW);
       waiting.remove(area);
     }
     assertEquals(Set.of(), waiting);

@@ -49,11 +49,11 @@ class ClosedStripesTest {
   void oneFragmentOrWhatIsLeftOfOneKeepsIt() {
     Overlay data = with(CLOSED);
     RepairState facts = new RepairState(List.of(with(CLOSED), data));
-    assertEquals(List.of(CLOSED), StripeMonitor.empty(List.of(CLOSED), Set.of(1, 2), facts));
-    assertEquals(List.of(), StripeMonitor.empty(List.of(CLOSED), Set.of(13), facts));
+    assertEquals(List.of(CLOSED), StripeMonitor.emptyStripes(List.of(CLOSED), Set.of(1, 2), facts));
+    assertEquals(List.of(), StripeMonitor.emptyStripes(List.of(CLOSED), Set.of(13), facts));
 
     data.put(new Garbage(ChunkId.of(1, 1, 1), 14, 0, List.of(4)));
-    assertEquals(List.of(), StripeMonitor.empty(List.of(CLOSED), Set.of(), facts));
+    assertEquals(List.of(), StripeMonitor.emptyStripes(List.of(CLOSED), Set.of(), facts));
   }
 
   @Test
@@ -71,7 +71,7 @@ class ClosedStripesTest {
   private static List<String> activities(ErasureScheme coding) {
     Overlay state = with(OPEN);
     Namespace demo = state.get(Namespace.key(Scene.NAMESPACE)).orElseThrow();
-    state.put(demo.withCoding(Optional.of(new Namespace.CodingRule(coding, 60))));
+    state.put(demo.withErasureRule(Optional.of(new Namespace.ErasureRule(coding, 60))));
     return new ErasureCodingReport(new RootGroupSnapshot(1, state)).activities();
   }
 }

@@ -32,11 +32,11 @@ class ErasureCodingSchedulerTest {
     store.commit(++index, List.of(change));
   }
 
-  private void code(Optional<Namespace.CodingRule> rule) {
+  private void code(Optional<Namespace.ErasureRule> rule) {
     Namespace.Policy policy = new Namespace.Policy(3, 2, 65_536, 16 << 20);
     put(
         new Change.Put(
-            new Namespace(1, "demo", 0, 0, 0, 1, policy, new byte[] {1}, 1).withCoding(rule)));
+            new Namespace(1, "demo", 0, 0, 0, 1, policy, new byte[] {1}, 1).withErasureRule(rule)));
   }
 
   private void write(ChunkId id, int length) {
@@ -56,12 +56,12 @@ class ErasureCodingSchedulerTest {
     write(SECOND, LENGTH);
     write(ChunkId.of(1, 1, 3), LENGTH - 1); // too small
     code(Optional.empty());
-    assertFalse(scheduler.waiting(store, BORN + AGE));
+    assertFalse(scheduler.hasWork(store, BORN + AGE));
 
-    code(Optional.of(new Namespace.CodingRule(new ErasureScheme(4, 2), AGE / 1_000)));
-    assertFalse(scheduler.waiting(store, BORN + AGE - 1));
+    code(Optional.of(new Namespace.ErasureRule(new ErasureScheme(4, 2), AGE / 1_000)));
+    assertFalse(scheduler.hasWork(store, BORN + AGE - 1));
     long now = BORN + 2 * AGE;
-    assertTrue(scheduler.waiting(store, now), "what nobody wanted before is found at once");
+    assertTrue(scheduler.hasWork(store, now), "what nobody wanted before is found at once");
     assertEquals(Optional.of(FIRST), take(now));
     assertEquals(Optional.of(SECOND), take(now));
     assertEquals(Optional.empty(), take(now));
@@ -72,12 +72,12 @@ class ErasureCodingSchedulerTest {
   @Test
   void aChunkThatOnlyOneOfSeveralMembersHasWaits() {
     write(FIRST, LENGTH);
-    code(Optional.of(new Namespace.CodingRule(new ErasureScheme(4, 2), AGE / 1_000)));
+    code(Optional.of(new Namespace.ErasureRule(new ErasureScheme(4, 2), AGE / 1_000)));
     int pg = store.get(Chunk.key(FIRST)).orElseThrow().pg();
     List<PlacementGroup.Member> members =
         List.of(
             new PlacementGroup.Member(1, PlacementGroup.State.FULL, 1),
-            new PlacementGroup.Member(2, PlacementGroup.State.FILLING, 9));
+            new PlacementGroup.Member(2, PlacementGroup.State.BACKFILLING, 9));
     put(new Change.Put(new PlacementGroup(pg, 9, 2, members)));
     assertEquals(Optional.empty(), take(BORN + 2 * AGE));
 
@@ -86,17 +86,17 @@ class ErasureCodingSchedulerTest {
 
     put(new Change.Put(new PlacementGroup(pg, 11, List.of(1))));
     assertTrue(
-        new ErasureCodingScheduler().waiting(store, BORN + AGE), "there is nobody else to ask");
+        new ErasureCodingScheduler().hasWork(store, BORN + AGE), "there is nobody else to ask");
   }
 
   @Test
   void chunksForWhichThereAreTooFewNodesAreNotTriedOneByOne() {
     write(FIRST, LENGTH);
     write(SECOND, LENGTH);
-    code(Optional.of(new Namespace.CodingRule(new ErasureScheme(6, 3), AGE / 1_000)));
+    code(Optional.of(new Namespace.ErasureRule(new ErasureScheme(6, 3), AGE / 1_000)));
     long now = BORN + 2 * AGE;
 
-    scheduler.giveBack(scheduler.take(store, now).orElseThrow(), now);
+    scheduler.deferForLackOfSpace(scheduler.take(store, now).orElseThrow(), now);
 
     assertEquals(Optional.empty(), take(now + 2_000));
     assertEquals(Optional.of(FIRST), take(now + AGE));
@@ -105,12 +105,13 @@ class ErasureCodingSchedulerTest {
   @Test
   void aSiteWithoutRoomHoldsUpNoOtherNamespace() {
     write(FIRST, LENGTH);
-    code(Optional.of(new Namespace.CodingRule(new ErasureScheme(6, 3), AGE / 1_000)));
+    code(Optional.of(new Namespace.ErasureRule(new ErasureScheme(6, 3), AGE / 1_000)));
     long now = BORN + 2 * AGE;
-    ErasureCodingScheduler.Due due = scheduler.take(store, now).orElseThrow();
+    ErasureCodingScheduler.Candidate due = scheduler.take(store, now).orElseThrow();
     Namespace bound = due.namespace().withSites(SiteReplicas.parse("a=3"), 2);
 
-    scheduler.giveBack(new ErasureCodingScheduler.Due(due.chunk(), bound, due.rule()), now);
+    scheduler.deferForLackOfSpace(
+        new ErasureCodingScheduler.Candidate(due.chunk(), bound, due.rule()), now);
 
     write(SECOND, LENGTH);
     assertEquals(Optional.of(SECOND), take(now));

@@ -69,13 +69,13 @@ class RecodingTest {
   @Test
   void nothingIsWrittenAnewWithoutAnOrderOrAfterItsStop() {
     coded("f", 0, 2);
-    assertFalse(scheduler.waiting(store, nowMillis));
+    assertFalse(scheduler.hasWork(store, nowMillis));
     start();
-    assertTrue(scheduler.waiting(store, nowMillis));
+    assertTrue(scheduler.hasWork(store, nowMillis));
 
     fixture.done(new StopTranscode(ADMIN, transcode()));
     fixture.done(new RecordTranscodeProgress(transcode(), MIB)); // of a count that was under way
-    assertFalse(scheduler.waiting(store, nowMillis));
+    assertFalse(scheduler.hasWork(store, nowMillis));
   }
 
   @Test
@@ -152,7 +152,7 @@ class RecodingTest {
     assertEquals(List.of(), work(), "it rests");
     assertEquals(5 * MIB, counted());
 
-    nowMillis += TranscodeScheduler.REST_MILLIS;
+    nowMillis += TranscodeScheduler.ROUND_DELAY_MILLIS;
     assertEquals(List.of("0-1", "0-2"), work());
     assertEquals(0, counted());
   }
@@ -169,8 +169,8 @@ class RecodingTest {
     start();
 
     assertEquals(2 * MIB, counted());
-    assertFalse(scheduler.waiting(store, nowMillis));
-    assertFalse(scheduler.waiting(store, nowMillis));
+    assertFalse(scheduler.hasWork(store, nowMillis));
+    assertFalse(scheduler.hasWork(store, nowMillis));
     assertEquals(List.of("0-2"), work());
     assertEquals(0, counted());
   }
@@ -178,14 +178,15 @@ class RecodingTest {
   @Test
   void contentsKeepTheirAgeAndABackupItsFragments() {
     Chunk former = coded("f", 0, 2);
-    long version = store.get(MapVersion.only()).orElseThrow().version();
+    long version = store.get(MapVersion.singletonKey()).orElseThrow().version();
     fixture.done(new ImportBackups(1, version, List.of(new Backup(3, 5, 1 << 30, "admin", true))));
     start();
     assertEquals(List.of("0-2"), work());
 
     assertEquals(
-        former.bornMillis(), chunk(store.all(Extent.class).getFirst().chunk()).bornMillis());
-    assertTrue(ErasureCodedChunks.whole(store, chunk(former.id())));
+        former.committedAtMillis(),
+        chunk(store.all(Extent.class).getFirst().chunk()).committedAtMillis());
+    assertTrue(ErasureCodedChunks.allShardsAvailable(store, chunk(former.id())));
     assertEquals(0, counted());
   }
 
@@ -208,7 +209,7 @@ class RecodingTest {
     start();
     assertTrue(said().contains("waits for a worker"), this::said);
     Node two = store.get(Node.key(2)).orElseThrow();
-    put(new Node(9, "w1", Role.WORKER, two.place(), "", true, new Node.Space(0, 0)));
+    put(new Node(9, "w1", Role.WORKER, two.location(), "", true, new Node.Space(0, 0)));
     assertEquals("/demo has up to 2 MiB left to recode", said());
 
     put(two.withState(true, two.address(), new Node.Space(100L << 30, 9L << 30)));
@@ -224,7 +225,7 @@ class RecodingTest {
   }
 
   private void assertWaitsForNodes() {
-    assertFalse(scheduler.waiting(store, nowMillis));
+    assertFalse(scheduler.hasWork(store, nowMillis));
     assertTrue(said().contains("waits for storage nodes"), this::said);
   }
 
@@ -244,7 +245,7 @@ class RecodingTest {
 
   private void want(ErasureScheme coding) {
     fixture.done(
-        NamespaceUpdates.coding(ADMIN, "demo", Optional.of(new Namespace.CodingRule(coding, 60))));
+        NamespaceUpdates.coding(ADMIN, "demo", Optional.of(new Namespace.ErasureRule(coding, 60))));
   }
 
   private void start() {

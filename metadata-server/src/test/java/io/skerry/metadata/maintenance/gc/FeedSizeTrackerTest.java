@@ -31,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 /// A change feed is bounded in bytes, too.
 class FeedSizeTrackerTest {
   private static final FeedRetention RETENTION = new FeedRetention(Long.MAX_VALUE, 200);
-  private static final long BYTES = RETENTION.bytes();
+  private static final long BYTES = RETENTION.maxBytes();
 
   private final Scene fixture = new Scene();
   private final FeedSizeTracker scale = new FeedSizeTracker(NAMESPACE, BYTES);
@@ -53,8 +53,8 @@ class FeedSizeTrackerTest {
   }
 
   private int trimmed(FeedSizeTracker by, int maxRows) {
-    by.weigh(fixture.store(), maxRows);
-    fixture.done(new TrimFeed(NAMESPACE, by.through()));
+    by.measure(fixture.store(), maxRows);
+    fixture.done(new TrimFeed(NAMESPACE, by.trimThrough()));
     return fixture.store().all(FeedBatch.class).size();
   }
 
@@ -62,7 +62,7 @@ class FeedSizeTrackerTest {
   void usualEventsStayAndLargeOnesPushTheOldestOut() {
     files("f", 200);
     assertEquals(200, trimmed(scale, 1_000));
-    assertEquals(0, scale.weigh(fixture.store(), 1_000), "each row once");
+    assertEquals(0, scale.measure(fixture.store(), 1_000), "each row once");
 
     files(deep(), 100);
     int left = trimmed(scale, 1_000);
@@ -72,15 +72,15 @@ class FeedSizeTrackerTest {
   @Test
   void aNewLeaderGetsThereInSteps() {
     files(deep(), 100);
-    scale.weigh(fixture.store(), 1_000);
+    scale.measure(fixture.store(), 1_000);
     FeedSizeTracker next = new FeedSizeTracker(NAMESPACE, BYTES);
 
     assertEquals(110, trimmed(next, 1));
     for (int step = 0; step < 3; step++) {
       trimmed(next, 1);
     }
-    assertTrue(next.through() > 0);
-    assertEquals(scale.through(), next.through());
+    assertTrue(next.trimThrough() > 0);
+    assertEquals(scale.trimThrough(), next.trimThrough());
   }
 
   /// Neither their age nor their number would let an event go.
@@ -93,7 +93,7 @@ class FeedSizeTrackerTest {
             .withReserve(0, submission -> true);
     try (RaftTransport transport = new RaftTransport(tls, self);
         GroupReplica replica = GroupReplica.start(settings, transport)) {
-      await().atMost(Duration.ofSeconds(30)).until(replica::leading);
+      await().atMost(Duration.ofSeconds(30)).until(replica::isLeader);
       ServiceCommands.submit(replica, Scene.adoption(1));
       String path = "";
       for (int depth = 0; depth < 40; depth++) {

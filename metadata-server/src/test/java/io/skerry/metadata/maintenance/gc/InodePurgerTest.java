@@ -39,7 +39,7 @@ class InodePurgerTest {
 
   private final Scene fixture = new Scene();
   private final Traces traces = new Traces(fixture.store());
-  private final InodePurger.Search search = new InodePurger.Search();
+  private final InodePurger.Cursor search = new InodePurger.Cursor();
   private final Set<InodeId> open = new HashSet<>();
   private long nanos;
 
@@ -133,31 +133,31 @@ class InodePurgerTest {
 
   @Test
   void stepsAreSmallOnlyWhileOthersWork() {
-    InodePurger.Company company = new InodePurger.Company();
+    InodePurger.Throttle company = new InodePurger.Throttle();
     company.begin(1_000);
     company.step(1_000); // its own step is not counted yet
-    assertFalse(company.present());
+    assertFalse(company.isUnderLoad());
     company.step(1_002);
-    assertFalse(company.present());
+    assertFalse(company.isUnderLoad());
     company.step(1_040);
-    assertTrue(company.present());
+    assertTrue(company.isUnderLoad());
 
     company.begin(2_000);
-    assertTrue(company.present(), "until a step shows something else");
+    assertTrue(company.isUnderLoad(), "until a step shows something else");
     company.step(2_001);
-    assertFalse(company.present());
+    assertFalse(company.isUnderLoad());
   }
 
   @Test
   void othersGetLessOfTheTimeWhileThePurgeStaysBehind() {
     long minute = TimeUnit.MINUTES.toNanos(1);
-    InodePurger.Company company = new InodePurger.Company();
-    assertEquals(0, company.pauseNanos(100, 0));
+    InodePurger.Throttle company = new InodePurger.Throttle();
+    assertEquals(0, company.delayNanos(100, 0));
     company.step(40);
-    assertEquals(900, company.pauseNanos(100, minute - 1));
-    assertEquals(200, company.pauseNanos(100, minute));
-    company.done();
-    assertEquals(900, company.pauseNanos(100, 2 * minute));
+    assertEquals(900, company.delayNanos(100, minute - 1));
+    assertEquals(200, company.delayNanos(100, minute));
+    company.onIdle();
+    assertEquals(900, company.delayNanos(100, 2 * minute));
   }
 
   @Test

@@ -115,8 +115,8 @@ class NodeTasksTest {
   void aNewMemberFetchesFromAnotherAtItsSiteWhatThatHasAndWaitsForNothing() {
     Overlay state = new Overlay(new Scene().store());
     Member far = new Member(1, State.FULL, 1);
-    Member near = new Member(2, State.FILLING, 2);
-    state.put(new PlacementGroup(1, 2, 3, List.of(far, near, new Member(4, State.FILLING, 2))));
+    Member near = new Member(2, State.BACKFILLING, 2);
+    state.put(new PlacementGroup(1, 2, 3, List.of(far, near, new Member(4, State.BACKFILLING, 2))));
     Chunk chunk = LoneChunks.of(1, 1, 100);
     state.put(chunk);
     state.put(new MissingReplica(2, 1, chunk.id()));
@@ -140,7 +140,7 @@ class NodeTasksTest {
   /// Node 4 fills for two groups and owes 1,000 chunks to each; the second has one full member.
   private static Overlay owing(int length) {
     Overlay state = new Overlay(new Scene().store());
-    Member filling = new Member(4, State.FILLING, 1);
+    Member filling = new Member(4, State.BACKFILLING, 1);
     Member full = new Member(1, State.FULL, 1);
     state.put(new PlacementGroup(1, 1, 3, List.of(full, new Member(2, State.FULL, 1), filling)));
     state.put(new PlacementGroup(2, 1, 3, List.of(full, filling)));
@@ -173,8 +173,8 @@ class NodeTasksTest {
     Node node = state.get(Node.key(4)).orElseThrow();
     Node full = node.withState(true, node.address(), new Node.Space(1, 0));
     List<NodeTasks.Fetch> fetches = tasks.fetches(state, 4);
-    assertTrue(NodeTasks.busy(node, List.of(), fetches));
-    assertFalse(NodeTasks.busy(full, List.of(), fetches));
+    assertTrue(NodeTasks.hasMoreWork(node, List.of(), fetches));
+    assertFalse(NodeTasks.hasMoreWork(full, List.of(), fetches));
   }
 
   @Test

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.skerry.metadata.command.replication.ChangePlacementGroups;
 import io.skerry.metadata.group.RootGroupSnapshot;
 import io.skerry.metadata.model.ClusterIdentity;
-import io.skerry.metadata.model.ClusterIdentity.Older;
+import io.skerry.metadata.model.ClusterIdentity.OrphanPolicy;
 import io.skerry.metadata.model.Inconsistency;
 import io.skerry.metadata.model.Node;
 import io.skerry.metadata.model.PlacementGroup;
@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 /// After a restore a node that holds chunks of a group which it had joined since the backup comes
 /// back to it, and only then.
 class ReturnedNodesTest {
-  private static final PlacementGroup FILLING = group(State.FILLING);
+  private static final PlacementGroup FILLING = group(State.BACKFILLING);
 
   private static PlacementGroup group(State state) {
     List<Member> members = Stream.of(1, 2, 3).map(node -> new Member(node, state, 7)).toList();
@@ -36,9 +36,9 @@ class ReturnedNodesTest {
     return store;
   }
 
-  private static MemoryStore root(Older older, PlacementGroup group, boolean up) {
+  private static MemoryStore root(OrphanPolicy older, PlacementGroup group, boolean up) {
     Node.Space space = new Node.Space(1L << 40, 1L << 39);
-    Node.Place place = new Node.Place("a", "r1");
+    Node.Location place = new Node.Location("a", "r1");
     return store(
         new ClusterIdentity("test", 9, 1, 1, older),
         group,
@@ -55,9 +55,9 @@ class ReturnedNodesTest {
 
   @Test
   void itBecomesAMemberThatFills() {
-    MemoryStore root = root(Older.KEPT, FILLING, true);
+    MemoryStore root = root(OrphanPolicy.RETAIN, FILLING, true);
     List<PlacementGroup> changed = plan(root, holds(4));
-    assertEquals(new Member(4, State.FILLING, 8), changed.getFirst().member(4).orElseThrow());
+    assertEquals(new Member(4, State.BACKFILLING, 8), changed.getFirst().member(4).orElseThrow());
     Overlay state = new Overlay(root);
     new ChangePlacementGroups(changed).apply(state);
     assertEquals(changed.getFirst(), state.get(PlacementGroup.key(5)).orElseThrow());
@@ -65,11 +65,11 @@ class ReturnedNodesTest {
 
   @Test
   void nobodyComesBackWithoutNeed() {
-    assertEquals(List.of(), plan(root(Older.NONE, FILLING, true), holds(4)));
-    assertEquals(List.of(), plan(root(Older.KEPT, group(State.FULL), true), holds(4)));
-    assertEquals(List.of(), plan(root(Older.KEPT, FILLING, false), holds(4)));
-    assertEquals(List.of(), plan(root(Older.KEPT, FILLING, true), holds(1)));
+    assertEquals(List.of(), plan(root(OrphanPolicy.NONE, FILLING, true), holds(4)));
+    assertEquals(List.of(), plan(root(OrphanPolicy.RETAIN, group(State.FULL), true), holds(4)));
+    assertEquals(List.of(), plan(root(OrphanPolicy.RETAIN, FILLING, false), holds(4)));
+    assertEquals(List.of(), plan(root(OrphanPolicy.RETAIN, FILLING, true), holds(1)));
     Inconsistency keeps = new Inconsistency(5, 4, 0, false, 3, 1);
-    assertEquals(List.of(), plan(root(Older.KEPT, FILLING, true), keeps));
+    assertEquals(List.of(), plan(root(OrphanPolicy.RETAIN, FILLING, true), keeps));
   }
 }

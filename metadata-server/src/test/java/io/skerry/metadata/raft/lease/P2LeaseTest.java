@@ -46,7 +46,7 @@ final class P2LeaseTest {
   }
 
   private static void exchange(LeaderLeaseTracker leader, String peer) {
-    leader.acknowledged(peer, TERM, leader.sending(TERM, 0));
+    leader.onAcknowledged(peer, TERM, leader.beforeSend(TERM, 0));
   }
 
   private LeaderLeaseTracker leading() {
@@ -58,94 +58,94 @@ final class P2LeaseTest {
   @Test
   void holdsForHalfAnElectionTimeoutFromTheSending() {
     LeaderLeaseTracker book = running();
-    ClockReading sent = book.sending(TERM, 0);
+    ClockReading sent = book.beforeSend(TERM, 0);
     clocks.pass(150);
-    book.acknowledged("b:1", TERM, sent);
-    assertTrue(book.holds(TERM, OTHERS));
+    book.onAcknowledged("b:1", TERM, sent);
+    assertTrue(book.holdsLease(TERM, OTHERS));
     clocks.pass(LEASE_MILLIS - 151);
-    assertTrue(book.holds(TERM, OTHERS));
+    assertTrue(book.holdsLease(TERM, OTHERS));
     clocks.pass(1);
-    assertFalse(book.holds(TERM, OTHERS));
+    assertFalse(book.holdsLease(TERM, OTHERS));
   }
 
   @Test
   void needsAMajorityAndOnlyOfVoters() {
     LeaderLeaseTracker book = running();
-    book.sending(TERM, 0);
-    assertFalse(book.holds(TERM, OTHERS));
+    book.beforeSend(TERM, 0);
+    assertFalse(book.holdsLease(TERM, OTHERS));
     exchange(book, "learner:1");
-    assertFalse(book.holds(TERM, OTHERS));
+    assertFalse(book.holdsLease(TERM, OTHERS));
     exchange(book, "b:1");
-    assertTrue(book.holds(TERM, OTHERS));
+    assertTrue(book.holdsLease(TERM, OTHERS));
     List<String> four = List.of("b:1", "c:1", "d:1", "e:1");
-    assertFalse(book.holds(TERM, four));
+    assertFalse(book.holdsLease(TERM, four));
     exchange(book, "e:1");
-    assertTrue(book.holds(TERM, four));
+    assertTrue(book.holdsLease(TERM, four));
   }
 
   @Test
   void anAnswerThatComesLateDoesNotShortenIt() {
     LeaderLeaseTracker book = running();
-    ClockReading first = book.sending(TERM, 0);
+    ClockReading first = book.beforeSend(TERM, 0);
     clocks.pass(300);
-    ClockReading second = book.sending(TERM, 0);
-    book.acknowledged("b:1", TERM, second);
-    book.acknowledged("b:1", TERM, first);
+    ClockReading second = book.beforeSend(TERM, 0);
+    book.onAcknowledged("b:1", TERM, second);
+    book.onAcknowledged("b:1", TERM, first);
     clocks.pass(LEASE_MILLIS - 1);
-    assertTrue(book.holds(TERM, OTHERS));
+    assertTrue(book.holdsLease(TERM, OTHERS));
   }
 
   @Test
   void answersOfAnotherTermDoNotCount() {
     LeaderLeaseTracker book = running();
-    ClockReading old = book.sending(TERM - 1, 0);
-    book.sending(TERM, 0);
-    book.acknowledged("b:1", TERM - 1, old);
-    assertFalse(book.holds(TERM, OTHERS));
-    assertFalse(book.holds(TERM - 1, OTHERS));
+    ClockReading old = book.beforeSend(TERM - 1, 0);
+    book.beforeSend(TERM, 0);
+    book.onAcknowledged("b:1", TERM - 1, old);
+    assertFalse(book.holdsLease(TERM, OTHERS));
+    assertFalse(book.holdsLease(TERM - 1, OTHERS));
   }
 
   @Test
   void isVoidWhenTheClocksMoveApartUntilANewRound() {
     LeaderLeaseTracker book = leading();
     clocks.wallMillis += LEASE_MILLIS / 10;
-    assertTrue(book.holds(TERM, OTHERS));
+    assertTrue(book.holdsLease(TERM, OTHERS));
     clocks.wallMillis += 1;
-    assertFalse(book.holds(TERM, OTHERS));
+    assertFalse(book.holdsLease(TERM, OTHERS));
     exchange(book, "c:1");
-    assertTrue(book.holds(TERM, OTHERS));
+    assertTrue(book.holdsLease(TERM, OTHERS));
   }
 
   @Test
   void isVoidWhenTheMachineWasSuspended() {
     LeaderLeaseTracker book = leading();
     clocks.wallMillis += 3_600_000; // the monotonic clock stood still
-    assertFalse(book.holds(TERM, OTHERS));
+    assertFalse(book.holdsLease(TERM, OTHERS));
     LeaderLeaseTracker other = leading();
     clocks.wallMillis -= 60_000; // somebody set the clock
-    assertFalse(other.holds(TERM, OTHERS));
+    assertFalse(other.holdsLease(TERM, OTHERS));
   }
 
   @Test
   void endsForTheTermWhenALeaderHandsOver() {
     LeaderLeaseTracker book = leading();
-    book.handingOver(TERM);
+    book.beforeTransfer(TERM);
     exchange(book, "b:1");
-    assertFalse(book.holds(TERM, OTHERS));
-    ClockReading next = book.sending(TERM + 1, 0);
-    book.acknowledged("b:1", TERM + 1, next);
-    assertTrue(book.holds(TERM + 1, OTHERS));
+    assertFalse(book.holdsLease(TERM, OTHERS));
+    ClockReading next = book.beforeSend(TERM + 1, 0);
+    book.onAcknowledged("b:1", TERM + 1, next);
+    assertTrue(book.holdsLease(TERM + 1, OTHERS));
   }
 
   @Test
   void endsBeforeTheLeaderVotesForAnother() {
     LeaderLeaseTracker book = leading();
     assertTrue(book.mayVote(new VoteRequest(TERM + 1, true, false)));
-    assertTrue(book.holds(TERM, OTHERS));
+    assertTrue(book.holdsLease(TERM, OTHERS));
     assertTrue(book.mayVote(new VoteRequest(TERM + 1, false, false)));
-    assertFalse(book.holds(TERM, OTHERS));
+    assertFalse(book.holdsLease(TERM, OTHERS));
     exchange(book, "b:1");
-    assertFalse(book.holds(TERM, OTHERS));
+    assertFalse(book.holdsLease(TERM, OTHERS));
   }
 
   @Test
@@ -155,27 +155,28 @@ final class P2LeaseTest {
       for (boolean invited : List.of(true, false)) {
         VoteRequest candidature = new VoteRequest(TERM, trial, invited);
         assertFalse(book.mayVote(candidature));
-        assertFalse(book.mayAsk(candidature));
+        assertFalse(book.mayRequestVotes(candidature));
       }
     }
     clocks.pass(ELECTION_MILLIS - 1);
     assertFalse(book.mayVote(new VoteRequest(TERM, true, false)));
     clocks.pass(1);
     assertTrue(book.mayVote(new VoteRequest(TERM, true, false)));
-    assertTrue(book.mayAsk(new VoteRequest(TERM, false, false)));
+    assertTrue(book.mayRequestVotes(new VoteRequest(TERM, false, false)));
   }
 
   @Test
   void aFollowerWaitsAnElectionTimeoutUnlessTheLeaderInvites() {
     LeaderLeaseTracker book = running();
-    book.heard(TERM);
+    book.onLeaderMessage(TERM);
     clocks.pass(ELECTION_MILLIS - 1);
     assertFalse(book.mayVote(new VoteRequest(TERM + 1, true, false)));
     assertFalse(book.mayVote(new VoteRequest(TERM + 1, false, false)));
-    assertTrue(book.mayAsk(new VoteRequest(TERM + 1, true, false)));
-    assertFalse(book.mayAsk(new VoteRequest(TERM + 1, false, false)), "its own vote counts, too");
+    assertTrue(book.mayRequestVotes(new VoteRequest(TERM + 1, true, false)));
+    assertFalse(
+        book.mayRequestVotes(new VoteRequest(TERM + 1, false, false)), "its own vote counts, too");
     assertTrue(book.mayVote(new VoteRequest(TERM + 1, false, true)));
-    book.heard(TERM); // of a leader that the vote has replaced: does not bind
+    book.onLeaderMessage(TERM); // of a leader that the vote has replaced: does not bind
     clocks.pass(1);
     assertTrue(book.mayVote(new VoteRequest(TERM + 2, false, false)));
   }
@@ -183,25 +184,25 @@ final class P2LeaseTest {
   @Test
   void anInvitationIsForTheNextTermOnly() {
     LeaderLeaseTracker book = running();
-    assertFalse(book.byInvitation(1));
-    book.invited(TERM, Duration.ZERO);
-    assertFalse(book.byInvitation(TERM));
-    assertTrue(book.byInvitation(TERM + 1));
-    assertFalse(book.byInvitation(TERM + 2));
+    assertFalse(book.isTransferElection(1));
+    book.onTimeoutNow(TERM, Duration.ZERO);
+    assertFalse(book.isTransferElection(TERM));
+    assertTrue(book.isTransferElection(TERM + 1));
+    assertFalse(book.isTransferElection(TERM + 2));
   }
 
   @Test
   void tellsWhatOthersMayHaveShown() {
     LeaderLeaseTracker book = running();
-    book.sending(TERM, 41);
+    book.beforeSend(TERM, 41);
     book.publish(43);
-    book.sending(TERM, 42);
-    assertEquals(43, book.published());
+    book.beforeSend(TERM, 42);
+    assertEquals(43, book.publishedIndex());
   }
 
   @Test
   void aLoneVoterIsItsOwnMajority() {
-    assertTrue(running().holds(TERM, List.of()));
+    assertTrue(running().holdsLease(TERM, List.of()));
   }
 
   /// A leader counts the voters of the newest change that is committed; a server that is being
@@ -210,12 +211,12 @@ final class P2LeaseTest {
   void answersOfAServerCountOnceItIsAVoterAndNoLongerWhenItIsNone() {
     LeaderLeaseTracker book = running();
     exchange(book, "d:1");
-    assertFalse(book.holds(TERM, OTHERS));
+    assertFalse(book.holdsLease(TERM, OTHERS));
     List<String> withNew = List.of("b:1", "c:1", "d:1");
-    assertFalse(book.holds(TERM, withNew)); // two of four are no majority
+    assertFalse(book.holdsLease(TERM, withNew)); // two of four are no majority
     exchange(book, "b:1");
-    assertTrue(book.holds(TERM, withNew));
-    assertFalse(book.holds(TERM, List.of("c:1", "e:1")));
+    assertTrue(book.holdsLease(TERM, withNew));
+    assertFalse(book.holdsLease(TERM, List.of("c:1", "e:1")));
   }
 
   /// One voter becomes two: the second one may be elected by the first one's vote, of which the
@@ -223,14 +224,14 @@ final class P2LeaseTest {
   @Test
   void aLoneVoterThatHasVotedForASecondOneHasNoLease() {
     LeaderLeaseTracker book = running();
-    assertTrue(book.holds(TERM, List.of()));
-    book.sending(TERM, 0);
-    assertTrue(book.holds(TERM, List.of()));
+    assertTrue(book.holdsLease(TERM, List.of()));
+    book.beforeSend(TERM, 0);
+    assertTrue(book.holdsLease(TERM, List.of()));
     assertTrue(book.mayVote(new VoteRequest(TERM + 1, false, false)));
-    assertFalse(book.holds(TERM, List.of()));
+    assertFalse(book.holdsLease(TERM, List.of()));
     LeaderLeaseTracker other = running();
-    other.handingOver(TERM);
-    assertFalse(other.holds(TERM, List.of()));
+    other.beforeTransfer(TERM);
+    assertFalse(other.holdsLease(TERM, List.of()));
   }
 
   /// Why voters change one at a time: whoever elects a leader in one configuration shares a server
@@ -241,7 +242,7 @@ final class P2LeaseTest {
     ClockReading now = clocks.now();
     for (int voters = 1; voters < 9; voters++) {
       for (int responses = 0; responses < voters; responses++) {
-        if (rules.holds(voters, Collections.nCopies(responses, now), now)) {
+        if (rules.isLeaseValid(voters, Collections.nCopies(responses, now), now)) {
           int keeping = responses + 1;
           int electing = (voters + 1) / 2 + 1;
           assertTrue(
@@ -257,10 +258,10 @@ final class P2LeaseTest {
     VoteRequest candidature = new VoteRequest(1, false, false);
     assertFalse(started().mayVote(candidature));
     LeaderLeaseTracker fresh =
-        LeaderLeaseTracker.unbound(LeaseRules.ofElectionMillis(ELECTION_MILLIS), clocks::now);
-    assertTrue(fresh.mayAsk(candidature));
+        LeaderLeaseTracker.forNewReplica(LeaseRules.ofElectionMillis(ELECTION_MILLIS), clocks::now);
+    assertTrue(fresh.mayRequestVotes(candidature));
     assertTrue(fresh.mayVote(candidature));
-    fresh.heard(TERM);
+    fresh.onLeaderMessage(TERM);
     assertFalse(fresh.mayVote(new VoteRequest(TERM + 1, false, false)));
   }
 
@@ -268,14 +269,14 @@ final class P2LeaseTest {
   void nobodyWinsSoonerAfterALeaderHasVouchedThanTheWinnerBelieves() {
     VoteRequest next = new VoteRequest(TERM + 1, /* trial= */ false, /* byInvitation= */ false);
     LeaderLeaseTracker winner = running();
-    long believed = winner.elected(TERM + 1, OTHERS).toMillis();
+    long believed = winner.onElected(TERM + 1, OTHERS).toMillis();
     assertEquals(360, believed);
     for (long age = 0; age < 2 * ELECTION_MILLIS; age += 7) {
       LeaderLeaseTracker follower = running();
       LeaderLeaseTracker leader = leading();
-      follower.heard(TERM);
+      follower.onLeaderMessage(TERM);
       clocks.pass(age);
-      boolean vouched = leader.vouches(TERM, OTHERS);
+      boolean vouched = leader.tryDelegate(TERM, OTHERS);
       assertEquals(age < LEASE_MILLIS, vouched);
       clocks.pass(believed);
 
@@ -290,39 +291,40 @@ final class P2LeaseTest {
   @Test
   void whoWasInvitedOrIsAloneHasNotWaited() {
     LeaderLeaseTracker book = running();
-    book.invited(TERM, Duration.ZERO);
+    book.onTimeoutNow(TERM, Duration.ZERO);
 
-    assertTrue(book.elected(TERM + 1, OTHERS).isZero());
-    assertFalse(book.elected(TERM + 2, OTHERS).isZero());
-    assertTrue(book.elected(TERM + 3, List.of()).isZero());
+    assertTrue(book.onElected(TERM + 1, OTHERS).isZero());
+    assertFalse(book.onElected(TERM + 2, OTHERS).isZero());
+    assertTrue(book.onElected(TERM + 3, List.of()).isZero());
   }
 
   @Test
   void whoWasInvitedKnowsSinceWhenNobodyHasVouched() {
     Duration delegation = Duration.ofMillis(600);
     LeaderLeaseTracker leader = leading();
-    assertEquals(360, leader.elected(TERM, OTHERS).toMillis());
-    assertEquals(240, leader.resign(delegation).toMillis(), "those of the leader before");
+    assertEquals(360, leader.onElected(TERM, OTHERS).toMillis());
+    assertEquals(
+        240, leader.suspendDelegations(delegation).toMillis(), "those of the leader before");
     clocks.pass(240 + ELECTION_MILLIS);
     exchange(leader, "b:1");
-    assertTrue(leader.vouches(TERM, OTHERS), "nobody has taken over");
+    assertTrue(leader.tryDelegate(TERM, OTHERS), "nobody has taken over");
 
     clocks.pass(100);
-    assertEquals(500, leader.resign(delegation).toMillis());
-    assertTrue(leader.holds(TERM, OTHERS), "it reads as ever");
-    assertFalse(leader.vouches(TERM, OTHERS));
+    assertEquals(500, leader.suspendDelegations(delegation).toMillis());
+    assertTrue(leader.holdsLease(TERM, OTHERS), "it reads as ever");
+    assertFalse(leader.tryDelegate(TERM, OTHERS));
     clocks.pass(200);
     LeaderLeaseTracker successor =
-        LeaderLeaseTracker.unbound(LeaseRules.ofElectionMillis(ELECTION_MILLIS), clocks::now);
-    successor.invited(TERM, leader.handingOver(TERM));
-    successor.invited(TERM - 1, Duration.ofHours(1)); // comes late
-    assertEquals(300, successor.elected(TERM + 1, OTHERS).toMillis());
-    assertEquals(300, leader.elected(TERM, OTHERS).toMillis(), "if it has to go on itself");
+        LeaderLeaseTracker.forNewReplica(LeaseRules.ofElectionMillis(ELECTION_MILLIS), clocks::now);
+    successor.onTimeoutNow(TERM, leader.beforeTransfer(TERM));
+    successor.onTimeoutNow(TERM - 1, Duration.ofHours(1)); // comes late
+    assertEquals(300, successor.onElected(TERM + 1, OTHERS).toMillis());
+    assertEquals(300, leader.onElected(TERM, OTHERS).toMillis(), "if it has to go on itself");
   }
 
   @Test
   void whoHandsOverBeforeHeHasBegunToLeadPromisesNothing() {
     LeaderLeaseTracker book = leading();
-    assertTrue(book.handingOver(TERM).isZero());
+    assertTrue(book.beforeTransfer(TERM).isZero());
   }
 }

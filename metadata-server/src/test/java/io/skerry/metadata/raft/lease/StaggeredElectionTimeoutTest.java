@@ -20,14 +20,14 @@ final class StaggeredElectionTimeoutTest {
     StaggeredElectionTimeout turns = new StaggeredElectionTimeout(ELECTION, rank);
     List<Long> tries = new ArrayList<>();
     Duration silence = Duration.ZERO;
-    for (Optional<Duration> next = turns.next(silence);
+    for (Optional<Duration> next = turns.nextDelay(silence);
         next.isPresent();
-        next = turns.next(silence)) {
+        next = turns.nextDelay(silence)) {
       silence = silence.plus(next.get());
-      assertTrue(turns.begun(silence));
+      assertTrue(turns.isDue(silence));
       tries.add(silence.toMillis());
     }
-    assertFalse(turns.begun(Duration.ofMillis(tries.getFirst() - 1)));
+    assertFalse(turns.isDue(Duration.ofMillis(tries.getFirst() - 1)));
     return tries;
   }
 

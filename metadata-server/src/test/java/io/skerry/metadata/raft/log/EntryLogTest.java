@@ -173,11 +173,11 @@ final class EntryLogTest {
       byte[] rotten = Optional.ofNullable(whole.get(name)).orElseThrow().clone();
       rotten[700] ^= 1;
       Files.write(dir.resolve(name), rotten);
-      assertThrows(DamagedLogException.class, () -> EntryLog.open(dir, SMALL), name);
+      assertThrows(CorruptLogException.class, () -> EntryLog.open(dir, SMALL), name);
       assertArrayEquals(rotten, Files.readAllBytes(dir.resolve(name)));
       Files.delete(dir.resolve(name));
       if (!name.equals(newest(whole))) {
-        assertThrows(DamagedLogException.class, () -> EntryLog.open(dir, SMALL), name);
+        assertThrows(CorruptLogException.class, () -> EntryLog.open(dir, SMALL), name);
       }
       Files.write(dir.resolve(name), Optional.ofNullable(whole.get(name)).orElseThrow());
     }
@@ -200,7 +200,7 @@ final class EntryLogTest {
       log.truncateBefore(4);
     }
     try (EntryLog log = EntryLog.open(dir, SMALL)) {
-      assertEquals(List.of(6L), log.memberships());
+      assertEquals(List.of(6L), log.configurationIndexes());
     }
   }
 

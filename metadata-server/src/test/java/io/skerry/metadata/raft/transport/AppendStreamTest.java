@@ -38,13 +38,13 @@ final class AppendStreamTest {
         AppendStream stream = AppendStream.open(channel, new Endpoint("peer", 1));
         long sent = System.nanoTime();
         assertTrue(stream.send(entries(1 << 20)) && stream.send(entries(0)));
-        assertFalse(stream.overdue(after(sent, 20)));
-        assertTrue(stream.overdue(after(System.nanoTime(), 21)));
+        assertFalse(stream.isOverdue(after(sent, 20)));
+        assertTrue(stream.isOverdue(after(System.nanoTime(), 21)));
 
         long answered = System.nanoTime();
         stream.onNext(new Envelope(1, AppendEntriesResponse.getDefaultInstance()));
-        assertFalse(stream.overdue(after(answered, 4)));
-        assertTrue(stream.overdue(after(System.nanoTime(), 5)));
+        assertFalse(stream.isOverdue(after(answered, 4)));
+        assertTrue(stream.isOverdue(after(System.nanoTime(), 5)));
       } finally {
         channel.shutdownNow();
       }

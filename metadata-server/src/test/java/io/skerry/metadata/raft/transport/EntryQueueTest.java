@@ -47,8 +47,8 @@ class EntryQueueTest {
         append(TERM, 2, "b", "cd").request().toBuilder().setCommittedIndex(2).build();
     assertEquals(List.of(whole), sent.stream().map(Append::request).toList());
     assertEquals(
-        List.of(second.responses().getFirst(), third.responses().getFirst()),
-        sent.getFirst().responses());
+        List.of(second.callbacks().getFirst(), third.callbacks().getFirst()),
+        sent.getFirst().callbacks());
   }
 
   @Test
@@ -100,12 +100,12 @@ class EntryQueueTest {
   void aFailureToSendIsTheAnswerOfAllThatWaited() {
     List<Append> appends = List.of(append(TERM, 2, "b"), append(TERM, 3, "c"));
     appends.forEach(append -> queue.add(append, true));
-    appends.forEach(append -> assertTrue(append.responses().getFirst().open()));
+    appends.forEach(append -> assertTrue(append.callbacks().getFirst().isPending()));
 
     cut = true;
     timers.forEach(Runnable::run);
 
-    appends.forEach(append -> assertFalse(append.responses().getFirst().open()));
+    appends.forEach(append -> assertFalse(append.callbacks().getFirst().isPending()));
   }
 
   private void send(Append append) throws RemotingException {

@@ -14,41 +14,41 @@ class FastestQuorumTest {
   @Test
   void whoAnswersAfterTheMajorityIsSpareUntilHeIsFirst() {
     assertEquals(List.of(), spare(TERM));
-    quorum.stored("a", TERM, 7);
-    quorum.stored("b", TERM, 7);
+    quorum.onStored("a", TERM, 7);
+    quorum.onStored("b", TERM, 7);
     assertEquals(List.of("b"), spare(TERM));
 
-    quorum.stored("a", TERM, 9);
-    quorum.stored("b", TERM, 8);
+    quorum.onStored("a", TERM, 9);
+    quorum.onStored("b", TERM, 8);
     assertEquals(List.of("b"), spare(TERM));
 
-    quorum.stored("b", TERM, 10);
+    quorum.onStored("b", TERM, 10);
     assertEquals(List.of("a"), spare(TERM));
   }
 
   @Test
   void aLearnerMakesNoMajority() {
-    quorum.stored("learner", TERM, 7);
+    quorum.onStored("learner", TERM, 7);
     assertEquals(List.of(), spare(TERM));
 
-    quorum.stored("b", TERM, 7);
+    quorum.onStored("b", TERM, 7);
     assertEquals(List.of("a"), spare(TERM));
   }
 
   @Test
   void ofFiveVotersTwoFollowersAreNeeded() {
     others = List.of("a", "b", "c", "d");
-    quorum.stored("c", TERM, 7);
+    quorum.onStored("c", TERM, 7);
     assertEquals(List.of(), spare(TERM));
 
-    quorum.stored("a", TERM, 7);
-    quorum.stored("d", TERM, 7);
+    quorum.onStored("a", TERM, 7);
+    quorum.onStored("d", TERM, 7);
     assertEquals(List.of("b", "d"), spare(TERM));
   }
 
   @Test
   void nobodyIsSpareByWhatHeldForOtherVotersOrAnotherTerm() {
-    quorum.stored("a", TERM, 7);
+    quorum.onStored("a", TERM, 7);
     assertEquals(List.of(), spare(TERM + 1));
 
     others = List.of("a", "b", "c");
@@ -57,12 +57,12 @@ class FastestQuorumTest {
     others = List.of("b", "c");
     assertEquals(List.of(), spare(TERM));
 
-    quorum.stored("c", TERM + 1, 5);
-    quorum.stored("b", TERM, 8);
+    quorum.onStored("c", TERM + 1, 5);
+    quorum.onStored("b", TERM, 8);
     assertEquals(List.of("b"), spare(TERM + 1));
   }
 
   private List<String> spare(long term) {
-    return others.stream().filter(peer -> quorum.spare(peer, term)).toList();
+    return others.stream().filter(peer -> quorum.canCommitWithout(peer, term)).toList();
   }
 }

@@ -16,10 +16,10 @@ final class PingTrackerTest {
 
   private PeerReachability after(int rounds, Map<String, Boolean> responses) {
     for (int i = 0; i < rounds; i++) {
-      var _ = probes.round(OTHERS);
-      responses.forEach(probes::answered);
+      var _ = probes.startRound(OTHERS);
+      responses.forEach(probes::onResponse);
     }
-    return probes.reach();
+    return probes.reachability();
   }
 
   @Test
@@ -27,7 +27,7 @@ final class PingTrackerTest {
     Map<String, Boolean> both = Map.of("b", true, "c", true);
     assertEquals(new PeerReachability(Set.of("b", "c"), Set.of()), after(4, both));
     assertEquals(new PeerReachability(Set.of("b"), Set.of()), after(3, Map.of("b", true)));
-    assertEquals(Set.of("c"), probes.silent());
+    assertEquals(Set.of("c"), probes.unresponsivePeers());
     assertEquals(new PeerReachability(Set.of("b"), Set.of("c")), after(3, Map.of("b", true)));
     assertEquals(new PeerReachability(Set.of("b"), Set.of()), after(3, both));
   }
@@ -36,18 +36,18 @@ final class PingTrackerTest {
   void aLineThatLeadsOneWayIsBroken() {
     assertEquals(
         new PeerReachability(Set.of("b"), Set.of("c")), after(4, Map.of("b", true, "c", false)));
-    assertFalse(probes.deafTo(VOTERS));
-    assertEquals(Set.of("b", "c"), after(4, Map.of("b", false, "c", false)).missed());
-    assertTrue(probes.deafTo(VOTERS));
-    assertEquals(Set.of("b", "c"), after(6, Map.of("c", false)).missed());
-    assertFalse(probes.deafTo(VOTERS), "nobody else could be elected");
+    assertFalse(probes.isUnreachableFromMajority(VOTERS));
+    assertEquals(Set.of("b", "c"), after(4, Map.of("b", false, "c", false)).unreachable());
+    assertTrue(probes.isUnreachableFromMajority(VOTERS));
+    assertEquals(Set.of("b", "c"), after(6, Map.of("c", false)).unreachable());
+    assertFalse(probes.isUnreachableFromMajority(VOTERS), "nobody else could be elected");
   }
 
   @Test
   void learnersAreAskedUntilTheyLeave() {
-    probes.include(List.of("d"));
-    assertEquals(Set.of("b", "c", "d"), after(6, Map.of()).missed());
-    probes.include(List.of());
-    assertEquals(Set.of("b", "c"), after(1, Map.of()).missed());
+    probes.setLearners(List.of("d"));
+    assertEquals(Set.of("b", "c", "d"), after(6, Map.of()).unreachable());
+    probes.setLearners(List.of());
+    assertEquals(Set.of("b", "c"), after(1, Map.of()).unreachable());
   }
 }

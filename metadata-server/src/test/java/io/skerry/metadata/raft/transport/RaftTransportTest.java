@@ -114,7 +114,7 @@ final class RaftTransportTest {
   void certificateOfAnotherAuthorityIsRefused() throws Exception {
     MutualTls own = pki.identity(Role.METADATA, "m2");
     MutualTls foreign = new TestPki(CLUSTER).identity(Role.METADATA, "m2");
-    MutualTls mixed = new MutualTls(foreign.key(), foreign.chain(), own.authority());
+    MutualTls mixed = new MutualTls(foreign.key(), foreign.chain(), own.ca());
     StatusRuntimeException refused =
         assertThrows(
             StatusRuntimeException.class, () -> call(mixed, RaftMethod.PING.descriptor(), PING));
@@ -173,7 +173,7 @@ final class RaftTransportTest {
 
   @Test
   void voteIsRefusedBeforeRaftSeesItWhileALeaderMayHoldALease() throws Exception {
-    transport.enter("group-1", book());
+    transport.registerLeaseTracker("group-1", book());
     MutualTls caller = pki.identity(Role.METADATA, "m2");
     Message vote =
         RpcRequests.RequestVoteRequest.newBuilder()

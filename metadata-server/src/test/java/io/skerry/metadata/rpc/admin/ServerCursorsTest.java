@@ -30,7 +30,7 @@ class ServerCursorsTest {
     }
 
     @Override
-    public boolean ended() {
+    public boolean isFinished() {
       return given == 3;
     }
 
@@ -41,12 +41,12 @@ class ServerCursorsTest {
   }
 
   private String part(long number) {
-    return readings.part(7, number, () -> letters);
+    return readings.page(7, number, () -> letters);
   }
 
   private void lost(long number) {
     RpcException failure = assertThrows(RpcException.class, () -> part(number));
-    assertEquals(ErrorCode.PLACE_LOST, failure.code());
+    assertEquals(ErrorCode.CURSOR_EXPIRED, failure.code());
   }
 
   @Test
@@ -66,14 +66,14 @@ class ServerCursorsTest {
   void onlyThoseThatAreUnderWayKeepOthersOut() {
     for (long id = 0; id < 100; id++) {
       for (int number = 0; number < 3; number++) {
-        readings.part(id, number, Letters::new);
+        readings.page(id, number, Letters::new);
       }
     }
-    assertEquals("c", readings.part(99, 2, Letters::new));
+    assertEquals("c", readings.page(99, 2, Letters::new));
     lost(2);
 
     for (long id = 100; id < 108; id++) {
-      readings.part(id, 0, Letters::new);
+      readings.page(id, 0, Letters::new);
     }
     assertEquals(ErrorCode.NOT_PERMITTED, assertThrows(RpcException.class, () -> part(0)).code());
   }

@@ -10,7 +10,7 @@ class PerUserPermitsTest {
   private final PerUserPermits places = new PerUserPermits(80);
 
   private long all(Optional<String> user) {
-    return IntStream.range(0, 100).filter(i -> places.take(user, 1)).count();
+    return IntStream.range(0, 100).filter(i -> places.tryAcquire(user, 1)).count();
   }
 
   @Test
@@ -19,9 +19,9 @@ class PerUserPermitsTest {
     assertEquals(10, all(Optional.of("bob")));
     assertEquals(10, all(Optional.empty()));
 
-    IntStream.range(0, 60).forEach(i -> places.giveBack(Optional.of("alice"), 1));
+    IntStream.range(0, 60).forEach(i -> places.release(Optional.of("alice"), 1));
 
-    assertEquals(20, places.taken());
+    assertEquals(20, places.inUse());
     assertEquals(50, all(Optional.of("alice")));
   }
 }

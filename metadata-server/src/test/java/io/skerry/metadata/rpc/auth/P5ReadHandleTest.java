@@ -45,7 +45,7 @@ import org.junit.jupiter.api.Test;
 final class P5ReadHandleTest {
   private static final long INCARNATION = 0x0102030405L;
   private static final String BOBS = "user/bob";
-  private static final long LIFE = ReadHandles.VALIDITY_MILLIS;
+  private static final long LIFE = ReadHandles.TTL_MILLIS;
 
   private final KeyStore master =
       new KeyStore(new KeyStoreText(List.of(new KeyStoreText.Local(new byte[32]))));
@@ -73,7 +73,8 @@ final class P5ReadHandleTest {
   }
 
   private long shown(ByteString handle, String principal, InodeId inode) {
-    return handles.version(handle, new ReadHandles.Shown(principal, Scene.NAMESPACE, inode), macs);
+    return handles.version(
+        handle, new ReadHandles.Subject(principal, Scene.NAMESPACE, inode), macs);
   }
 
   private void refused(ByteString handle, String principal, InodeId inode) {
@@ -83,34 +84,34 @@ final class P5ReadHandleTest {
 
   @Test
   void aHandleOpensOneVersionOfOneFileForOnePrincipal() {
-    ByteString handle = handles.give(file(), BOBS, macs, LIFE);
+    ByteString handle = handles.issue(file(), BOBS, macs, LIFE);
 
     assertEquals(file().version(), shown(handle, BOBS, file().id()));
 
     refused(handle, "user/alice", file().id());
     refused(handle, "user/bobby", file().id());
     refused(handle, BOBS, new InodeId(file().id().value() + 1));
-    ReadHandles.Shown elsewhere = new ReadHandles.Shown(BOBS, 2, file().id());
+    ReadHandles.Subject elsewhere = new ReadHandles.Subject(BOBS, 2, file().id());
     assertThrows(RpcException.class, () -> handles.version(handle, elsewhere, macs));
   }
 
   @Test
   void noKeyServiceIsAskedOnAConnectionsThread() {
-    ByteString handle = handles.give(file(), BOBS, macs, LIFE);
+    ByteString handle = handles.issue(file(), BOBS, macs, LIFE);
     ReadHandles started =
         new ReadHandles(new KeyRing(master), () -> Instant.ofEpochMilli(millis), INCARNATION);
-    Runnable show = () -> assertTrue(started.opened(handle, BOBS, macs).lately());
+    Runnable show = () -> assertTrue(started.verify(handle, BOBS, macs).unexpired());
     EventLoopStat glance = new EventLoopStat(() -> 0);
 
-    assertThrows(BlockingPolicy.Elsewhere.class, () -> glance.run(show));
+    assertThrows(BlockingPolicy.RestartException.class, () -> glance.run(show));
     show.run();
     glance.run(show);
   }
 
   @Test
   void aHandleExpires() {
-    ByteString handle = handles.give(file(), BOBS, macs, LIFE);
-    millis += ReadHandles.VALIDITY_MILLIS - 1;
+    ByteString handle = handles.issue(file(), BOBS, macs, LIFE);
+    millis += ReadHandles.TTL_MILLIS - 1;
     assertEquals(file().version(), shown(handle, BOBS, file().id()));
 
     millis++;
@@ -120,7 +121,7 @@ final class P5ReadHandleTest {
 
   @Test
   void aHandleThatWasTouchedOrMadeUpIsRefused() {
-    ByteString handle = handles.give(file(), BOBS, macs, LIFE);
+    ByteString handle = handles.issue(file(), BOBS, macs, LIFE);
     for (int i = 0; i < handle.size(); i++) {
       byte[] bytes = handle.toByteArray();
       bytes[i] ^= 1;
@@ -134,9 +135,9 @@ final class P5ReadHandleTest {
 
   @Test
   void aHandleOutlivesTheChangeOfSecretsButNotItsSecretNorAnotherIncarnation() {
-    ByteString old = handles.give(file(), BOBS, macs.subList(0, 1), LIFE);
+    ByteString old = handles.issue(file(), BOBS, macs.subList(0, 1), LIFE);
     assertEquals(file().version(), shown(old, BOBS, file().id()));
-    ReadHandles.Shown shown = new ReadHandles.Shown(BOBS, Scene.NAMESPACE, file().id());
+    ReadHandles.Subject shown = new ReadHandles.Subject(BOBS, Scene.NAMESPACE, file().id());
     List<Secret> later = macs.subList(1, 2);
     assertThrows(RpcException.class, () -> handles.version(old, shown, later));
 
@@ -147,59 +148,65 @@ final class P5ReadHandleTest {
 
   @Test
   void whatWasOpenedIsKnownAfterItsHandleHasExpiredButByItsPrincipalOnly() {
-    ByteString handle = handles.give(file(), BOBS, macs, LIFE);
-    millis += 10 * ReadHandles.VALIDITY_MILLIS;
+    ByteString handle = handles.issue(file(), BOBS, macs, LIFE);
+    millis += 10 * ReadHandles.TTL_MILLIS;
 
-    ReadHandles.Opened opened = handles.opened(handle, BOBS, macs);
+    ReadHandles.VerifiedHandle opened = handles.verify(handle, BOBS, macs);
     assertEquals(
-        new ReadHandles.Opened(Scene.NAMESPACE, file().id(), file().version(), false, false),
+        new ReadHandles.VerifiedHandle(
+            Scene.NAMESPACE, file().id(), file().version(), false, false),
         opened);
-    assertThrows(RpcException.class, () -> handles.opened(handle, "user/alice", macs));
+    assertThrows(RpcException.class, () -> handles.verify(handle, "user/alice", macs));
     ReadHandles restored =
         new ReadHandles(keys, () -> Instant.ofEpochMilli(millis), INCARNATION + 1);
-    assertThrows(RpcException.class, () -> restored.opened(handle, BOBS, macs));
+    assertThrows(RpcException.class, () -> restored.verify(handle, BOBS, macs));
   }
 
   @Test
   void aHandleSaysWhetherItsOpenWasForWriting() {
-    ByteString handle = handles.giveWriter(file(), BOBS, macs, LIFE);
+    ByteString handle = handles.issueWritable(file(), BOBS, macs, LIFE);
     assertEquals(
-        new ReadHandles.Opened(Scene.NAMESPACE, file().id(), file().version(), true, true),
-        handles.opened(handle, BOBS, macs));
-    byte[] altered = handles.give(file(), BOBS, macs, LIFE).toByteArray();
+        new ReadHandles.VerifiedHandle(Scene.NAMESPACE, file().id(), file().version(), true, true),
+        handles.verify(handle, BOBS, macs));
+    byte[] altered = handles.issue(file(), BOBS, macs, LIFE).toByteArray();
     altered[0] = handle.byteAt(0);
     assertThrows(
-        RpcException.class, () -> handles.opened(ByteString.copyFrom(altered), BOBS, macs));
+        RpcException.class, () -> handles.verify(ByteString.copyFrom(altered), BOBS, macs));
   }
 
   @Test
   void theProofOfChunksIsForTheseOfThisVersionOfThisFile() {
     List<ChunkId> chunks = List.of(ChunkId.of(1, 1, 7), ChunkId.of(1, 1, 8));
-    ReadHandles.Opened opened =
-        new ReadHandles.Opened(Scene.NAMESPACE, file().id(), file().version(), true, false);
-    ByteString proof = handles.proof(file(), chunks, macs.subList(0, 1));
-    handles.requireProven(opened, chunks, proof, macs);
+    ReadHandles.VerifiedHandle opened =
+        new ReadHandles.VerifiedHandle(Scene.NAMESPACE, file().id(), file().version(), true, false);
+    ByteString proof = handles.chunkProof(file(), chunks, macs.subList(0, 1));
+    handles.verifyChunkProof(opened, chunks, proof, macs);
 
     List<List<ChunkId>> others =
         List.of(List.of(), chunks.subList(0, 1), chunks.reversed(), List.of(ChunkId.of(1, 1, 9)));
     others.forEach(other -> unproven(opened, other, proof));
     unproven(
-        new ReadHandles.Opened(2, opened.inode(), opened.version(), true, false), chunks, proof);
-    unproven(
-        new ReadHandles.Opened(Scene.NAMESPACE, new InodeId(99), opened.version(), true, false),
+        new ReadHandles.VerifiedHandle(2, opened.inode(), opened.version(), true, false),
         chunks,
         proof);
     unproven(
-        new ReadHandles.Opened(Scene.NAMESPACE, opened.inode(), opened.version() + 1, true, false),
+        new ReadHandles.VerifiedHandle(
+            Scene.NAMESPACE, new InodeId(99), opened.version(), true, false),
+        chunks,
+        proof);
+    unproven(
+        new ReadHandles.VerifiedHandle(
+            Scene.NAMESPACE, opened.inode(), opened.version() + 1, true, false),
         chunks,
         proof);
     unproven(opened, chunks, ByteString.EMPTY);
-    unproven(opened, chunks, handles.give(file(), BOBS, macs, LIFE));
+    unproven(opened, chunks, handles.issue(file(), BOBS, macs, LIFE));
   }
 
-  private void unproven(ReadHandles.Opened opened, List<ChunkId> chunks, ByteString proof) {
+  private void unproven(ReadHandles.VerifiedHandle opened, List<ChunkId> chunks, ByteString proof) {
     RpcException failure =
-        assertThrows(RpcException.class, () -> handles.requireProven(opened, chunks, proof, macs));
+        assertThrows(
+            RpcException.class, () -> handles.verifyChunkProof(opened, chunks, proof, macs));
     assertEquals(ErrorCode.CAPABILITY_REFUSED, failure.code());
   }
 
@@ -239,7 +246,7 @@ final class P5ReadHandleTest {
 
   private void refused(ErrorCode expected, OpenForRead query) {
     RejectedException refused =
-        assertThrows(RejectedException.class, () -> query.answer(fixture.store()));
+        assertThrows(RejectedException.class, () -> query.execute(fixture.store()));
     assertEquals(expected, refused.code());
   }
 
@@ -248,13 +255,13 @@ final class P5ReadHandleTest {
     Inode file = file();
     chmod("open", 0700);
     refused(ErrorCode.PERMISSION_DENIED, new OpenForRead(BOB, at("open/file"), 0, 10, 0));
-    assertEquals(file.id(), held(BOB, file, 1).answer(fixture.store()).inode().id());
+    assertEquals(file.id(), held(BOB, file, 1).execute(fixture.store()).inode().id());
 
     Rename away =
-        new Rename(fixture.tick(), ALICE, at("open/file"), at("moved"), Rename.Over.REPLACE);
+        new Rename(fixture.tick(), ALICE, at("open/file"), at("moved"), Rename.RenameMode.REPLACE);
     fixture.done(away);
 
-    assertEquals(file.id(), held(BOB, file, 1).answer(fixture.store()).inode().id());
+    assertEquals(file.id(), held(BOB, file, 1).execute(fixture.store()).inode().id());
   }
 
   @Test
@@ -276,13 +283,13 @@ final class P5ReadHandleTest {
     fixture.directory(ALICE, "open/below", 0755);
     fixture.done(
         new Rename(
-            fixture.tick(), ALICE, at("open/file"), at("open/below/f"), Rename.Over.REPLACE));
+            fixture.tick(), ALICE, at("open/file"), at("open/below/f"), Rename.RenameMode.REPLACE));
     Inode moved = fixture.stat("open/below/f");
     readsOn(BOB, moved);
 
     for (String adapter : List.of("open", "open/below")) {
       chmod(adapter, 0744);
-      assertEquals(0, ReadHandles.lifeMillis(fixture.store(), BOB, moved));
+      assertEquals(0, ReadHandles.ttlMillis(fixture.store(), BOB, moved));
       refused(ErrorCode.CAPABILITY_REFUSED, byExpiredHandle(BOB, moved));
       readsOn(ALICE, moved);
       chmod(adapter, 0755);
@@ -307,7 +314,7 @@ final class P5ReadHandleTest {
     fixture.done(new DeleteTree(fixture.tick(), ALICE, at("open")));
     // Who holds what has been removed gets new handles.
     FileTarget fresh =
-        new FileTarget(Scene.NAMESPACE, old.base(), List.of(), false, FileTarget.Opened.LATELY);
+        new FileTarget(Scene.NAMESPACE, old.base(), List.of(), false, FileTarget.OpenProof.RECENT);
     fixture.rejected(
         ErrorCode.CAPABILITY_REFUSED, new MakeLink(fixture.tick(), BOB, fresh, at("bobs/f")));
     fixture.rejected(
@@ -315,8 +322,8 @@ final class P5ReadHandleTest {
   }
 
   private void readsOn(Caller caller, Inode file) throws RejectedException {
-    assertEquals(LIFE, ReadHandles.lifeMillis(fixture.store(), caller, file));
-    assertEquals(file.id(), byExpiredHandle(caller, file).answer(fixture.store()).inode().id());
+    assertEquals(LIFE, ReadHandles.ttlMillis(fixture.store(), caller, file));
+    assertEquals(file.id(), byExpiredHandle(caller, file).execute(fixture.store()).inode().id());
   }
 
   private static OpenForRead byExpiredHandle(Caller caller, Inode file) {
@@ -324,14 +331,15 @@ final class P5ReadHandleTest {
   }
 
   private static FileTarget expired(Inode file) {
-    return new FileTarget(Scene.NAMESPACE, file.id(), List.of(), false, FileTarget.Opened.HELD);
+    return new FileTarget(
+        Scene.NAMESPACE, file.id(), List.of(), false, FileTarget.OpenProof.LEASED);
   }
 
   @Test
   void aPersonsGrantToReadEndsWithinAMinuteOfTheRightsThatItWasGivenBy() {
     long grant = grantMillis(300_000, ChunkOperation.READ, BOBS);
 
-    assertTrue(RootGroupCache.TRUSTED_FOR.toMillis() + grant <= 60_000);
+    assertTrue(RootGroupCache.MAX_STALENESS.toMillis() + grant <= 60_000);
     assertTrue(LIFE + grant <= 60_000);
     assertTrue(RequestMapper.MAX_STALENESS_MILLIS < LIFE, "which is taken off a handle's life");
     assertEquals(25_000, grant);
@@ -345,8 +353,8 @@ final class P5ReadHandleTest {
   private long grantMillis(int configured, ChunkOperation operation, String principal) {
     CapabilityIssuer grants =
         new CapabilityIssuer(keys, () -> Instant.ofEpochMilli(millis), INCARNATION, configured);
-    CapabilityIssuer.Right right =
-        new CapabilityIssuer.Right(ChunkId.of(1, 1, 7), operation, principal, List.of(1));
+    CapabilityIssuer.ChunkAccess right =
+        new CapabilityIssuer.ChunkAccess(ChunkId.of(1, 1, 7), operation, principal, List.of(1));
     return grants.expiresAtMillis(right) - millis;
   }
 }

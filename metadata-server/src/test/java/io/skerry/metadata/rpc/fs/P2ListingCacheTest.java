@@ -114,7 +114,7 @@ final class P2ListingCacheTest {
       case 0 -> new Unlink(now, ALICE, any(random));
       case 1 -> new MakeDirectory(now, ALICE, any(random), Mode.of(0755));
       case 2 -> new MakeLink(now, ALICE, any(random), any(random));
-      case 3 -> new Rename(now, ALICE, any(random), any(random), Rename.Over.EXCHANGE);
+      case 3 -> new Rename(now, ALICE, any(random), any(random), Rename.RenameMode.EXCHANGE);
       default -> new Truncate(now, ALICE, any(random), random.nextInt(100));
     };
   }
@@ -155,7 +155,7 @@ final class P2ListingCacheTest {
     try (StoreView view = store.view()) {
       RejectedException refusal =
           assertThrows(
-              RejectedException.class, () -> pages.answer(listing(BOB), view, view.index(), ROOT));
+              RejectedException.class, () -> pages.list(listing(BOB), view, view.index(), ROOT));
       assertEquals(ErrorCode.PERMISSION_DENIED, refusal.code());
     }
     ListReply names = list(new ListDirectory(BOB, at("listed"), Optional.empty(), FILES, true));
@@ -182,9 +182,9 @@ final class P2ListingCacheTest {
       throws RejectedException {
     ReadSet read = new ReadSet(view);
     ReadSet kept = new ReadSet(view);
-    ListReply reply = pages.answer(query, kept, view.index(), root);
-    assertEquals(Replies.page(query.answer(read), root, view.index(), query.namesOnly()), reply);
-    assertEquals(read.subjects(), kept.subjects());
+    ListReply reply = pages.list(query, kept, view.index(), root);
+    assertEquals(Replies.page(query.execute(read), root, view.index(), query.namesOnly()), reply);
+    assertEquals(read.dependencies(), kept.dependencies());
     return reply;
   }
 

@@ -74,7 +74,7 @@ final class P6NodeTaskMessagesTest {
       try (AntiEntropyGroups convergences = new AntiEntropyGroups(groups, rows, clock)) {
         assertEquals(List.of(SURPLUS, DEAD), deletes(of(groups, rows, convergences), data));
 
-        done(groups.root(), new PauseJob(Scene.ADMIN, Job.COMPARE, TIMEOUT, clock.millis()));
+        done(groups.root(), new PauseJob(Scene.ADMIN, Job.ANTI_ENTROPY, TIMEOUT, clock.millis()));
 
         assertEquals(List.of(DEAD), deletes(of(groups, rows, convergences), data));
       }
@@ -107,7 +107,7 @@ final class P6NodeTaskMessagesTest {
   private static List<Long> deletes(NodeTaskMessages instructions, GroupReplica data) {
     try (View view = data.appliedView()) {
       Node node = view.get(Node.key(NODE)).orElseThrow();
-      return instructions.of(view, data, node).getDeleteList().stream()
+      return instructions.buildReply(view, data, node).getDeleteList().stream()
           .map(it -> it.getChunk().getLow())
           .toList();
     }
@@ -119,7 +119,7 @@ final class P6NodeTaskMessagesTest {
         new GroupSettings(group, CLUSTER, 7, dir, self, List.of(self), 300, failure -> {})
             .withReserve(0, submission -> true);
     GroupReplica replica = GroupReplica.start(settings, transport);
-    await().atMost(TIMEOUT).until(replica::leading);
+    await().atMost(TIMEOUT).until(replica::isLeader);
     return replica;
   }
 

@@ -10,14 +10,14 @@ final class ProgressTokensTest {
 
   @Test
   void p5NoNodeStopsTheServiceWithAMarkOfItsOwn() {
-    ByteString mark = ProgressTokens.mark(KEY, 4711);
-    assertEquals(4711, ProgressTokens.index(KEY, mark));
-    assertEquals(0, ProgressTokens.index(new byte[] {2}, mark));
+    ByteString mark = ProgressTokens.sign(KEY, 4711);
+    assertEquals(4711, ProgressTokens.verifiedIndex(KEY, mark));
+    assertEquals(0, ProgressTokens.verifiedIndex(new byte[] {2}, mark));
     for (int i = 0; i < mark.size(); i++) {
       byte[] altered = mark.toByteArray();
       altered[i]++;
-      assertEquals(0, ProgressTokens.index(KEY, ByteString.copyFrom(altered)));
-      assertEquals(0, ProgressTokens.index(KEY, mark.substring(0, i)));
+      assertEquals(0, ProgressTokens.verifiedIndex(KEY, ByteString.copyFrom(altered)));
+      assertEquals(0, ProgressTokens.verifiedIndex(KEY, mark.substring(0, i)));
     }
   }
 }

@@ -13,12 +13,12 @@ final class P5AssignedTasksTest {
   @Test
   void onlyTheLastTasksOfThisWorkerCount() {
     for (int task = 0; task < 100; task++) {
-      tasks.give(Scene.ALICE, task);
+      tasks.assign(Scene.ALICE, task);
     }
-    tasks.require(Scene.ALICE, 99);
-    tasks.require(Scene.ALICE, 99); // its request is repeated
-    assertThrows(RpcException.class, () -> tasks.require(Scene.ALICE, 100));
-    assertThrows(RpcException.class, () -> tasks.require(Scene.ALICE, 0));
-    assertThrows(RpcException.class, () -> tasks.require(Scene.BOB, 99));
+    tasks.requireAssigned(Scene.ALICE, 99);
+    tasks.requireAssigned(Scene.ALICE, 99); // its request is repeated
+    assertThrows(RpcException.class, () -> tasks.requireAssigned(Scene.ALICE, 100));
+    assertThrows(RpcException.class, () -> tasks.requireAssigned(Scene.ALICE, 0));
+    assertThrows(RpcException.class, () -> tasks.requireAssigned(Scene.BOB, 99));
   }
 }

@@ -78,18 +78,18 @@ class NodeDutyTest {
     members.set(0, new Member(first, going, now.epoch() + 1));
     int fourth = 10 - now.nodes().stream().mapToInt(Integer::intValue).sum();
     members.add(new Member(fourth, coming, now.epoch() + 1));
-    fixture.store().commit(100, List.of(new Change.Put(now.changed(members))));
-    return coming == State.FILLING ? fourth : first;
+    fixture.store().commit(100, List.of(new Change.Put(now.withMembers(members))));
+    return coming == State.BACKFILLING ? fourth : first;
   }
 
   @Test
   void aDrainNeedsAsManyOtherNodesAsCopies() {
-    fixture.done(new SetNodeAdminState(1, Node.Duty.DRAINING));
-    fixture.done(new SetNodeAdminState(1, Node.Duty.DRAINING));
-    fixture.rejected(ErrorCode.NOT_PERMITTED, new SetNodeAdminState(2, Node.Duty.DRAINING));
-    fixture.done(new SetNodeAdminState(1, Node.Duty.SERVING));
-    fixture.done(new SetNodeAdminState(2, Node.Duty.DRAINING));
-    fixture.rejected(ErrorCode.NOT_FOUND, new SetNodeAdminState(9, Node.Duty.DRAINING));
+    fixture.done(new SetNodeAdminState(1, Node.AdminState.DRAINING));
+    fixture.done(new SetNodeAdminState(1, Node.AdminState.DRAINING));
+    fixture.rejected(ErrorCode.NOT_PERMITTED, new SetNodeAdminState(2, Node.AdminState.DRAINING));
+    fixture.done(new SetNodeAdminState(1, Node.AdminState.SERVING));
+    fixture.done(new SetNodeAdminState(2, Node.AdminState.DRAINING));
+    fixture.rejected(ErrorCode.NOT_FOUND, new SetNodeAdminState(9, Node.AdminState.DRAINING));
   }
 
   @Test
@@ -103,11 +103,11 @@ class NodeDutyTest {
     fixture.rejected(ErrorCode.NOT_FOUND, new StartNodeMaintenance(9, hour, now));
     fixture.done(new StartNodeMaintenance(1, hour, now));
     fixture.done(new StartNodeMaintenance(1, hour.multipliedBy(2), now));
-    assertEquals(hour, node(1).away(now + hour.toMillis()));
+    assertEquals(hour, node(1).remainingMaintenance(now + hour.toMillis()));
     fixture.rejected(ErrorCode.NOT_PERMITTED, new StartNodeMaintenance(2, hour, now));
     fixture.done(new StartNodeMaintenance(2, hour, now + hour.multipliedBy(2).toMillis()));
-    fixture.done(new SetNodeAdminState(2, Node.Duty.SERVING));
-    assertEquals(Duration.ZERO, node(2).away(now));
+    fixture.done(new SetNodeAdminState(2, Node.AdminState.SERVING));
+    assertEquals(Duration.ZERO, node(2).remainingMaintenance(now));
     goesDown(3);
     fixture.rejected(ErrorCode.NOT_PERMITTED, new StartNodeMaintenance(1, hour, now));
     fixture.done(new StartNodeMaintenance(3, hour, now + hour.multipliedBy(3).toMillis()));
@@ -123,12 +123,12 @@ class NodeDutyTest {
 
     assertEquals(List.of(2, 3), group(1).nodes());
     assertEquals(3, group(1).replicas());
-    assertEquals(Node.Duty.REMOVED, node(1).duty());
+    assertEquals(Node.AdminState.REMOVED, node(1).adminState());
     fixture.rejected(ErrorCode.NOT_FOUND, new RemoveNode(1, true, List.of()));
     Node again = node(1);
     fixture.rejected(
         ErrorCode.ROLE_REFUSED,
-        new RegisterNode("s1", Role.STORAGE, again.place(), again.address(), again.space()));
+        new RegisterNode("s1", Role.STORAGE, again.location(), again.address(), again.space()));
   }
 
   @Test
@@ -150,10 +150,10 @@ class NodeDutyTest {
   @Test
   void aFillingMemberOwesWhatWasCommittedBefore() {
     Chunk before = chunk(3);
-    int filling = changed(before, State.LEAVING, State.FILLING);
+    int filling = changed(before, State.LEAVING, State.BACKFILLING);
     RepairState facts = new RepairState(List.of(fixture.store()));
     Member member = group(before.pg()).member(filling).orElseThrow();
-    assertFalse(facts.swept(group(before.pg()), member));
+    assertFalse(facts.isSwept(group(before.pg()), member));
 
     fixture.done(new SweepStep(0, 100, List.of(Sweep.key(before.pg(), filling))));
     assertEquals(List.of(), fixture.store().all(MissingReplica.class), "it has enough to do");
@@ -162,8 +162,8 @@ class NodeDutyTest {
     assertEquals(
         List.of(new MissingReplica(filling, before.pg(), before.id())),
         fixture.store().all(MissingReplica.class));
-    assertTrue(facts.swept(group(before.pg()), member));
-    assertFalse(facts.finished(group(before.pg()), member));
+    assertTrue(facts.isSwept(group(before.pg()), member));
+    assertFalse(facts.isFinished(group(before.pg()), member));
   }
 
   @Test
@@ -176,23 +176,23 @@ class NodeDutyTest {
     Overlay state = new Overlay(fixture.store());
     RepairState facts = new RepairState(List.of(state));
     GarbageRows.discard(state, chunk, 0);
-    assertFalse(facts.finished(group, member), "it has the chunk still");
+    assertFalse(facts.isFinished(group, member), "it has the chunk still");
 
     GarbageRows.confirm(state, chunk.id(), surplus);
     GarbageRows.discard(state, chunk, 0);
-    assertTrue(facts.finished(group, member));
+    assertTrue(facts.isFinished(group, member));
     GarbageRows.discard(state, new Allocation(1, chunk.id(), 1, group.id(), member.since()), 0);
-    assertTrue(facts.finished(group, member));
+    assertTrue(facts.isFinished(group, member));
 
     GarbageRows.discard(state, new Allocation(1, chunk.id(), 1, group.id(), member.since() - 1), 0);
-    assertFalse(facts.finished(group, member), "that may have been written to it");
+    assertFalse(facts.isFinished(group, member), "that may have been written to it");
   }
 
   @Test
   void p6ASurplusCopyIsGarbageOnlyWhenEnoughFullMembersHoldTheChunk() {
     Chunk chunk = chunk(3);
     int surplus = changed(chunk, State.SURPLUS, State.FULL);
-    int owing = group(chunk.pg()).full().get(2);
+    int owing = group(chunk.pg()).fullNodes().get(2);
     MissingReplica missingReplica = new MissingReplica(owing, chunk.pg(), chunk.id());
     fixture.store().commit(101, List.of(new Change.Put(missingReplica)));
     fixture.done(new SweepStep(0, 100, List.of()));
@@ -209,7 +209,7 @@ class NodeDutyTest {
         List.of(List.of(surplus)),
         fixture.store().all(Garbage.class).stream().map(Garbage::nodes).toList());
     assertTrue(
-        new RepairState(List.of(fixture.store())).unneeded(surplus, List.of(group(chunk.pg()))));
+        new RepairState(List.of(fixture.store())).isUnneeded(surplus, List.of(group(chunk.pg()))));
   }
 
   @Test
@@ -217,20 +217,20 @@ class NodeDutyTest {
     Chunk chunk = chunk(2);
     RepairState facts = new RepairState(List.of(fixture.store()));
     List<PlacementGroup> groups = List.of(group(chunk.pg()));
-    int first = group(chunk.pg()).full().get(0);
-    int second = group(chunk.pg()).full().get(1);
+    int first = group(chunk.pg()).fullNodes().get(0);
+    int second = group(chunk.pg()).fullNodes().get(1);
     assertEquals(0, facts.lastReplicasOn(first, groups));
     MissingReplica missingReplica = new MissingReplica(second, chunk.pg(), chunk.id());
     fixture.store().commit(100, List.of(new Change.Put(missingReplica)));
 
     assertEquals(1, facts.lastReplicasOn(first, groups));
-    assertTrue(facts.owedBeside(second, groups, 10).stream().noneMatch(missingReplica::equals));
-    List<MissingReplica> owed = facts.owedBeside(first, groups, 10);
+    assertTrue(facts.missingOnPeers(second, groups, 10).stream().noneMatch(missingReplica::equals));
+    List<MissingReplica> owed = facts.missingOnPeers(first, groups, 10);
     assertTrue(owed.contains(missingReplica));
     for (MissingReplica paid : owed) {
       fixture.store().commit(101, List.of(new Change.Delete(paid.key())));
     }
-    assertEquals(List.of(), facts.stillOwed(owed));
+    assertEquals(List.of(), facts.stillMissing(owed));
   }
 
   /// An operator waits for the count, however many chunks there are.
@@ -238,7 +238,7 @@ class NodeDutyTest {
   void lastCopiesAreFoundAmongDebtsWhileAnotherMemberVouches() {
     Chunk chunk = chunk(3);
     PlacementGroup group = group(chunk.pg());
-    List<Integer> full = group.full();
+    List<Integer> full = group.fullNodes();
     List<Change> rows = new ArrayList<>();
     for (int i = 1; i <= 10_000; i++) {
       ChunkId id = new ChunkId(chunk.id().high(), chunk.id().low() + i);
@@ -286,7 +286,7 @@ class NodeDutyTest {
   @Test
   void debtsOfOneGroupDoNotKeepANodeFromOthers() {
     Chunk chunk = chunk(3);
-    int filling = changed(chunk, State.LEAVING, State.FILLING);
+    int filling = changed(chunk, State.LEAVING, State.BACKFILLING);
     MissingReplica other = new MissingReplica(filling, chunk.pg() + 1, chunk.id());
     fixture.store().commit(200, List.of(new Change.Put(other)));
     assertEquals(List.of(), SweepStep.busy(fixture.store(), 1));
@@ -322,7 +322,7 @@ class NodeDutyTest {
   @Test
   void aMemberThatMissesSomeNewChunksBecomesFull() {
     Chunk before = chunk(3);
-    int filling = changed(before, State.LEAVING, State.FILLING);
+    int filling = changed(before, State.LEAVING, State.BACKFILLING);
     PlacementGroup group = group(before.pg());
     Member member = group.member(filling).orElseThrow();
     fixture.done(new SweepStep(0, 100, List.of()));
@@ -330,20 +330,21 @@ class NodeDutyTest {
     RepairState facts = new RepairState(List.of(state));
 
     ChunkId missed = missedBy(state, filling, group, 0);
-    assertFalse(facts.finished(group, member), "it lacks an old one");
+    assertFalse(facts.isFinished(group, member), "it lacks an old one");
     state.delete(MissingReplica.key(filling, group.id(), before.id()));
-    assertTrue(facts.finished(group, member));
+    assertTrue(facts.isFinished(group, member));
 
-    assertFalse(facts.finished(group.changed(List.of(member)), member), "no full member has it");
+    assertFalse(
+        facts.isFinished(group.withMembers(List.of(member)), member), "no full member has it");
     state.put(node(filling).withState(true, node(filling).address(), new Node.Space(1, 0)));
-    assertFalse(facts.finished(group, member), "it has no room for it");
+    assertFalse(facts.isFinished(group, member), "it has no room for it");
     state.put(node(filling));
     state.put(new MissingReplica(filling, group.id(), missed, true));
-    assertFalse(facts.finished(group, member), "it has spoilt one");
+    assertFalse(facts.isFinished(group, member), "it has spoilt one");
     for (int number = 0; number < 300; number++) {
       missedBy(state, filling, group, number);
     }
-    assertFalse(facts.finished(group, member), "it does not keep up");
+    assertFalse(facts.isFinished(group, member), "it does not keep up");
   }
 
   @Test
@@ -351,12 +352,12 @@ class NodeDutyTest {
     Chunk before = chunk(3);
     int surplus = changed(before, State.SURPLUS, State.FULL);
     PlacementGroup group = group(before.pg());
-    int slow = group.full().getFirst();
+    int slow = group.fullNodes().getFirst();
     Overlay state = new Overlay(fixture.store());
     ChunkId missed = missedBy(state, slow, group, 0);
 
-    var _ = new SweepStep(0, 100, List.of()).decide(state);
-    assertTrue(new RepairState(List.of(state)).unneeded(surplus, List.of(group)));
+    var _ = new SweepStep(0, 100, List.of()).execute(state);
+    assertTrue(new RepairState(List.of(state)).isUnneeded(surplus, List.of(group)));
     assertEquals(Set.of(before.id()), deletes(state, surplus));
     state.delete(MissingReplica.key(slow, group.id(), missed));
     assertEquals(Set.of(before.id(), missed), deletes(state, surplus));

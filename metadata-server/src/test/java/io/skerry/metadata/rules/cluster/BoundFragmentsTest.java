@@ -29,8 +29,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/// What commands do with the fragments of namespaces that are bound to sites (ADR 0143), and with
-/// stripes that are not wanted (ADR 0144). Nodes 2, 4 and 6 stand at site a, nodes 1, 3 and 5 at b,
+/// What commands do with the fragments of namespaces that are bound to sites (ADR 0019), and with
+/// stripes that are not wanted (ADR 0019). Nodes 2, 4 and 6 stand at site a, nodes 1, 3 and 5 at b,
 /// node 7 at c.
 class BoundFragmentsTest {
   private static final ErasureScheme CODING = new ErasureScheme(2, 1);
@@ -43,7 +43,7 @@ class BoundFragmentsTest {
   void bind() throws RejectedException {
     Node.Space space = new Node.Space(1L << 40, 1L << 39);
     for (int id = 5; id <= 7; id++) {
-      Node.Place place = new Node.Place(List.of("b", "a", "c").get(id - 5), "r1");
+      Node.Location place = new Node.Location(List.of("b", "a", "c").get(id - 5), "r1");
       state.put(new Node(id, "s" + id, Role.STORAGE, place, "host:" + id, true, space));
     }
     state.put(new Counter(Counter.Kind.PLACEMENT_GROUP, 0, 2));
@@ -53,13 +53,13 @@ class BoundFragmentsTest {
   }
 
   private void run(Command command) throws RejectedException {
-    var _ = command.decide(state);
+    var _ = command.execute(state);
   }
 
   private void code(Optional<ErasureScheme> coding) throws RejectedException {
     run(
         NamespaceUpdates.coding(
-            Scene.ADMIN, "demo", coding.map(it -> new Namespace.CodingRule(it, 60))));
+            Scene.ADMIN, "demo", coding.map(it -> new Namespace.ErasureRule(it, 60))));
   }
 
   private void move(String name, String sites) throws RejectedException {
@@ -72,13 +72,13 @@ class BoundFragmentsTest {
 
   private List<Integer> chosen(SiteReplicas sites, long seed) {
     return Stripes.choose(state.clusterMap(), Stripes.Kind.of(CODING, sites), seed, AT_A).stream()
-        .map(group -> group.full().getFirst())
+        .map(group -> group.fullNodes().getFirst())
         .toList();
   }
 
   private List<String> sitesOfShards() {
     return state.scan(PlacementGroup.all(), Integer.MAX_VALUE).stream()
-        .filter(PlacementGroup::striped)
+        .filter(PlacementGroup::isStriped)
         .map(group -> group.sites().toString())
         .distinct()
         .toList();
@@ -103,7 +103,8 @@ class BoundFragmentsTest {
     move("demo", "b=2");
 
     assertEquals(List.of("b=1", "anywhere"), sitesOfShards());
-    assertRefused("moving", () -> SiteRules.requireArrived(state, SiteReplicas.parse("b=2")));
+    assertRefused(
+        "moving", () -> SiteRules.requireMigrationComplete(state, SiteReplicas.parse("b=2")));
     run(new AddStripes(List.of(AT_A), SiteErasureCoding.of(CODING, HERE))); // planned before
     assertEquals(List.of("b=1", "anywhere"), sitesOfShards());
   }
@@ -120,7 +121,8 @@ class BoundFragmentsTest {
   @Test
   void sitesAndDrainsThatLeaveAFragmentWithoutANodeAreRefused() {
     assertRefused(
-        "bound to a=3; add a node at a", () -> run(new SetNodeAdminState(6, Node.Duty.DRAINING)));
+        "bound to a=3; add a node at a",
+        () -> run(new SetNodeAdminState(6, Node.AdminState.DRAINING)));
     assertRefused("needs 3, one for each fragment", () -> move("demo", "c=1"));
   }
 
@@ -153,7 +155,7 @@ class BoundFragmentsTest {
 
     run(new RemoveStripes(stripes()));
     assertEquals(List.of(), sitesOfShards());
-    run(new SetNodeAdminState(6, Node.Duty.DRAINING));
+    run(new SetNodeAdminState(6, Node.AdminState.DRAINING));
     move("demo", "c=1");
   }
 

@@ -107,7 +107,7 @@ class KeyRotationTest {
   }
 
   private void follow() {
-    keys.follow(
+    keys.sync(
         root.all(Namespace.class),
         root.all(RetiredKey.class),
         root.all(Secret.class),
@@ -131,26 +131,26 @@ class KeyRotationTest {
     Files.writeString(file, new KeyStoreText(List.of(SECOND)).text());
     keys.refresh();
 
-    assertFalse(keys.unwraps(mac.wrapped()));
+    assertFalse(keys.canUnwrap(mac.wrapped()));
     assertArrayEquals(expected, keys.capabilityKey(mac, 1));
   }
 
   @Test
   void aFileKeyIsTheSameUnderTheNextKeyOfItsNamespace() {
     FileKey before = fileKey();
-    byte[] clear = keys.open(before, demo());
+    byte[] clear = keys.unwrapFileKey(before, demo());
 
     done(new RotateNamespaceKey(ADMIN, "demo", newKey()));
     follow();
 
-    assertArrayEquals(clear, keys.open(before, demo()));
+    assertArrayEquals(clear, keys.unwrapFileKey(before, demo()));
     FileKey after = before.withWrapped(new WrappedKey(2, keys.rewrap(before, demo()).get()));
     done(new DropRetiredKeys(1, 2));
     follow();
     assertEquals(List.of(), root.all(RetiredKey.class));
-    assertArrayEquals(clear, keys.open(after, demo()));
+    assertArrayEquals(clear, keys.unwrapFileKey(after, demo()));
     KeyUnavailableException gone =
-        assertThrows(KeyUnavailableException.class, () -> keys.open(before, demo()));
+        assertThrows(KeyUnavailableException.class, () -> keys.unwrapFileKey(before, demo()));
     assertTrue(!gone.destroyed(), "a server that is behind asks again");
   }
 
@@ -165,25 +165,27 @@ class KeyRotationTest {
     done(new EraseNamespaceKeys(ADMIN, "demo", "demo"));
     follow();
 
-    assertTrue(root.all(RetiredKey.class).stream().allMatch(RetiredKey::destroyed));
+    assertTrue(root.all(RetiredKey.class).stream().allMatch(RetiredKey::isDestroyed));
     assertTrue(
-        assertThrows(KeyUnavailableException.class, () -> keys.open(lost, demo())).destroyed());
+        assertThrows(KeyUnavailableException.class, () -> keys.unwrapFileKey(lost, demo()))
+            .destroyed());
     assertTrue(assertThrows(KeyUnavailableException.class, this::fileKey).destroyed());
     done(new RotateNamespaceKey(ADMIN, "demo", newKey()));
     follow();
     FileKey fresh = fileKey();
     assertEquals(3, fresh.wrapped().version());
-    assertEquals(32, keys.open(fresh, demo()).length);
+    assertEquals(32, keys.unwrapFileKey(fresh, demo()).length);
     assertEquals(Optional.empty(), keys.rewrap(lost, demo()));
     assertTrue(
-        assertThrows(KeyUnavailableException.class, () -> keys.open(lost, demo())).destroyed());
+        assertThrows(KeyUnavailableException.class, () -> keys.unwrapFileKey(lost, demo()))
+            .destroyed());
   }
 
   @Test
   void everythingIsUnderTheNewMasterKeyAtOnceOrNothing() {
     done(new RotateNamespaceKey(ADMIN, "demo", newKey()));
     FileKey file = fileKey();
-    byte[] clear = keys.open(file, demo());
+    byte[] clear = keys.unwrapFileKey(file, demo());
     WrappedKey early = newKey();
     keys = new KeyRing(store(FIRST, SECOND));
     ActiveMasterKey use = new ActiveMasterKey(2, SECOND.name(), 5);
@@ -193,9 +195,9 @@ class KeyRotationTest {
 
     keys = new KeyRing(store(SECOND)); // the first one is gone
     follow();
-    assertEquals(SECOND.name(), keys.master(root.all(Secret.class)).name());
-    assertArrayEquals(clear, keys.open(file, demo()));
-    assertEquals(2, keys.held().version());
+    assertEquals(SECOND.name(), keys.activeMasterKey(root.all(Secret.class)).name());
+    assertArrayEquals(clear, keys.unwrapFileKey(file, demo()));
+    assertEquals(2, keys.availableMasterKeys().version());
     rejected(ErrorCode.RETRY, new RotateNamespaceKey(ADMIN, "demo", early));
     rejected(ErrorCode.RETRY, new RotateMasterKey(ADMIN, use, rewrapped()));
   }
@@ -205,8 +207,8 @@ class KeyRotationTest {
     root.all(Secret.class).forEach(row -> all.add(row.wrapped()));
     root.all(Namespace.class).forEach(row -> all.add(row.wrappedKey()));
     root.all(RetiredKey.class).forEach(row -> all.add(row.wrapped()));
-    MasterKey present = keys.master(root.all(Secret.class));
-    MasterKey newest = keys.newestMaster();
+    MasterKey present = keys.activeMasterKey(root.all(Secret.class));
+    MasterKey newest = keys.newestMasterKey();
     return all.stream()
         .map(was -> new RotateMasterKey.Rewrapped(was, keys.rewrap(was, present, newest)))
         .toList();

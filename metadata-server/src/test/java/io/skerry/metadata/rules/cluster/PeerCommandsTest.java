@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 
 /// Metadata servers as rows: who is one, who may become one, and who may go.
 class PeerCommandsTest {
-  private static final Node.Place PLACE = new Node.Place("a", "r1");
+  private static final Node.Location PLACE = new Node.Location("a", "r1");
 
   private final MemoryStore root = new MemoryStore();
 
@@ -89,10 +89,10 @@ class PeerCommandsTest {
   void theFirstOnesAreWrittenDownOnce() {
     rejected(ErrorCode.NOT_PERMITTED, register("m4", "h:9404"));
     seed(3);
-    long version = root.get(MapVersion.only()).orElseThrow().version();
+    long version = root.get(MapVersion.singletonKey()).orElseThrow().version();
     done(new SeedPeers(List.of(peer(8), peer(9))));
     assertEquals(3, root.scan(Peer.all(), 10).size());
-    assertEquals(version, root.get(MapVersion.only()).orElseThrow().version());
+    assertEquals(version, root.get(MapVersion.singletonKey()).orElseThrow().version());
   }
 
   @Test
@@ -101,8 +101,8 @@ class PeerCommandsTest {
     done(register("m4", "h:9404"));
     done(register("m4", "h:9404"));
     assertEquals(Peer.State.SERVING, state("m4"));
-    done(new RegisterPeer("m4", new Node.Place("b", "r9"), "h:9404", "h:9700", false));
-    assertEquals("b", root.get(Peer.key("m4")).orElseThrow().place().site());
+    done(new RegisterPeer("m4", new Node.Location("b", "r9"), "h:9404", "h:9700", false));
+    assertEquals("b", root.get(Peer.key("m4")).orElseThrow().location().site());
     String reason = rejected(ErrorCode.ALREADY_EXISTS, register("m4", "h:9999"));
     assertTrue(reason.contains("h:9404"), reason);
     rejected(ErrorCode.ALREADY_EXISTS, register("m5", "h:9404"));
@@ -226,10 +226,10 @@ class PeerCommandsTest {
     rejected(ErrorCode.NOT_PERMITTED, new FinalizeUpgrade(ADMIN, Map.of("metadata/m1", 2)));
     Map<String, Integer> both = Map.of("metadata/m1", 2, "metadata/m2", 2);
     rejected(ErrorCode.NOT_PERMITTED, new FinalizeUpgrade(Scene.ALICE, both));
-    assertEquals(1, root.get(ClusterIdentity.only()).orElseThrow().formatLevel());
+    assertEquals(1, root.get(ClusterIdentity.singletonKey()).orElseThrow().formatLevel());
     done(new FinalizeUpgrade(ADMIN, both));
     done(new FinalizeUpgrade(ADMIN, Map.of("metadata/m1", 1, "metadata/m2", 1)));
-    assertEquals(2, root.get(ClusterIdentity.only()).orElseThrow().formatLevel());
+    assertEquals(2, root.get(ClusterIdentity.singletonKey()).orElseThrow().formatLevel());
   }
 
   @Test
@@ -237,18 +237,18 @@ class PeerCommandsTest {
     done(new Bootstrap("home", 7, FormatLevel.NEWEST, 2, List.of(), "admin"));
     seed(3);
     rejected(ErrorCode.NOT_PERMITTED, withOwnGroup("lake", "m1"));
-    for (int id = 1; id <= MetadataGroups.MAX_OWN; id++) {
+    for (int id = 1; id <= MetadataGroups.MAX_DEDICATED; id++) {
       done(withOwnGroup("n" + id, "m1", "m2"));
       assertEquals(2 + id, root.get(Namespace.key(id)).orElseThrow().group());
     }
-    assertEquals(3, root.get(MetadataGroup.key(3)).orElseThrow().founders().size());
+    assertEquals(3, root.get(MetadataGroup.key(3)).orElseThrow().initialVoters().size());
     rejected(ErrorCode.NOT_PERMITTED, withOwnGroup("lake", "m1", "m2"));
   }
 
   @Test
   void aHomeIsASiteThatAVoterHasTold() {
     done(new Bootstrap("home", 7, FormatLevel.NEWEST, 1, List.of(), "admin"));
-    Peer silent = new Peer("m2", new Node.Place("", ""), "h:9402", "h:9502", Peer.State.SERVING);
+    Peer silent = new Peer("m2", new Node.Location("", ""), "h:9402", "h:9502", Peer.State.SERVING);
     done(new SeedPeers(List.of(peer(1), silent)));
     done(withOwnGroup("lake", "m1", "m2"));
     UpdateNamespace home =
@@ -256,7 +256,7 @@ class PeerCommandsTest {
     assertTrue(
         rejected(ErrorCode.INVALID_ARGUMENT, home)
             .endsWith("a, unknown (m2 has not reported yet)"));
-    done(new RegisterPeer("m2", new Node.Place("b", "r1"), "h:9402", "h:9502", false));
+    done(new RegisterPeer("m2", new Node.Location("b", "r1"), "h:9402", "h:9502", false));
     done(home);
   }
 

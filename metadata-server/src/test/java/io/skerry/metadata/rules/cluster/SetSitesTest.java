@@ -27,22 +27,22 @@ class SetSitesTest {
   @BeforeEach
   void bind() {
     state.put(state.get(Namespace.key(Scene.NAMESPACE)).orElseThrow().withSites(HERE, 2));
-    state.put(new PlacementGroup(3, 1, List.of(2, 4)).at(HERE));
+    state.put(new PlacementGroup(3, 1, List.of(2, 4)).constrainedTo(HERE));
   }
 
   @Test
   void theSitesOfAnotherNamespaceAreRefused() {
     state.put(Scene.adoption(1).namespaces().getLast().withSites(THERE, 2));
 
-    assertThrows(RejectedException.class, () -> move.decide(state));
+    assertThrows(RejectedException.class, () -> move.execute(state));
   }
 
   @Test
   void sitesAreClosedToNewNamespacesUntilTheirGroupsHaveArrived() throws RejectedException {
-    var _ = move.decide(state);
-    assertThrows(RejectedException.class, () -> SiteRules.requireArrived(state, THERE));
+    var _ = move.execute(state);
+    assertThrows(RejectedException.class, () -> SiteRules.requireMigrationComplete(state, THERE));
 
-    state.put(new PlacementGroup(3, 9, List.of(1, 3)).at(THERE));
-    SiteRules.requireArrived(state, THERE);
+    state.put(new PlacementGroup(3, 9, List.of(1, 3)).constrainedTo(THERE));
+    SiteRules.requireMigrationComplete(state, THERE);
   }
 }

@@ -80,7 +80,7 @@ final class CompactionTest {
     for (int step = 0; !marks().isEmpty(); step++) {
       assertTrue(step < 1_000, "no end: " + marks());
       CompactionCandidate mark = marks().get(0);
-      CompactionRange.Look look = CompactionRange.look(fixture.store(), mark, CHUNK);
+      CompactionRange.SearchResult look = CompactionRange.search(fixture.store(), mark, CHUNK);
       if (look.found().isPresent()) {
         CompactionRange stretch = look.found().get();
         fixture.done(replacing(stretch.extents(), (int) (stretch.end() - stretch.start())));
@@ -204,7 +204,9 @@ final class CompactionTest {
     write(0, 10);
     ChunkId id = fixture.chunks(WORKER, worker, 1).get(0);
     NewChunk chunk =
-        fixture.written(worker, id, 0, 10, 3).withJumps(List.of(new NewChunk.Jump(5, 50)));
+        fixture
+            .written(worker, id, 0, 10, 3)
+            .withMappings(List.of(new NewChunk.ExtentMapping(5, 50)));
 
     fixture.rejected(
         ErrorCode.INVALID_ARGUMENT,
@@ -232,7 +234,7 @@ final class CompactionTest {
     }
     long now = fixture.nowMillis();
     CompactionCandidate crowded =
-        new CompactionCandidate(NAMESPACE, file.id(), 0, Fragmentation.PIECES_MANY + 1, now);
+        new CompactionCandidate(NAMESPACE, file.id(), 0, Fragmentation.THROTTLE_EXTENTS + 1, now);
     fixture.store().commit(fixture.store().appliedIndex() + 1, List.of(new Change.Put(crowded)));
     ChunkId chunk = fixture.chunks(ALICE, session, 1).get(0);
     NewChunk more = fixture.written(session, chunk, 1 << 20, PAGE, 3);

@@ -36,7 +36,7 @@ class ExtentSearchTest {
       for (long start : new long[] {at.offset(), at.end() - 1, at.end()}) {
         ExtentSearch search = new ExtentSearch(state, file, start, /* seam= */ 0);
         List<Extent> found = new ArrayList<>();
-        while (!search.ended()) {
+        while (!search.isExhausted()) {
           found.addAll(search.next(1 + random.nextInt(200)));
         }
         assertEquals(all.stream().filter(it -> it.end() > start).toList(), found, "from " + start);

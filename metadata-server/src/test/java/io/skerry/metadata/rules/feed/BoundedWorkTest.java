@@ -151,7 +151,7 @@ class BoundedWorkTest {
 
     assertInstanceOf(Outcome.Done.class, counted(pieces(session, 1, 40_000, 1)));
     OpenForRead read = new OpenForRead(ALICE, at("f"), 40_000, 1, 0);
-    assertEquals(40_000, read.answer(new Counting()).extents().getFirst().offset());
+    assertEquals(40_000, read.execute(new Counting()).extents().getFirst().offset());
 
     assertTrue(rows < 300, rows + " rows");
   }
@@ -161,7 +161,7 @@ class BoundedWorkTest {
     Inode file = fixture.file(ALICE, "f", 0644);
     long session = fixture.session(ALICE);
     fixture.done(pieces(session, 1, 0, 1));
-    int each = FileContent.MAX_COVERED / 2 + 1;
+    int each = FileContent.MAX_OVERWRITTEN / 2 + 1;
     shatter(file, 2 * each);
     List<ChunkId> chunks = fixture.chunks(ALICE, session, 2);
     NewChunk first = fixture.written(session, chunks.get(0), 0, each, 3);

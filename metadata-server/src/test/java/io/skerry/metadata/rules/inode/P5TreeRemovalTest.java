@@ -48,7 +48,7 @@ class P5TreeRemovalTest {
   }
 
   private Rename move(String from, String to) {
-    return new Rename(fixture.tick(), BOB, at(from), at(to), Rename.Over.NO_REPLACE);
+    return new Rename(fixture.tick(), BOB, at(from), at(to), Rename.RenameMode.NO_REPLACE);
   }
 
   private void makeLarge() {
@@ -58,7 +58,7 @@ class P5TreeRemovalTest {
   }
 
   private Optional<TreeDeleteCheck> firstStep() {
-    return removal(Optional.empty()).prepare(fixture.store()).map(DeleteTree.Prepared::inspected);
+    return removal(Optional.empty()).prepare(fixture.store()).map(DeleteTree.Prepared::priorCheck);
   }
 
   private DeleteTree prepared(Optional<TreeDeleteCheck> begun) {
@@ -66,7 +66,7 @@ class P5TreeRemovalTest {
     if (step.isEmpty()) {
       return removal(begun);
     }
-    Optional<TreeDeleteCheck> known = Optional.of(step.get().inspected());
+    Optional<TreeDeleteCheck> known = Optional.of(step.get().priorCheck());
     return step.get().finished() ? removal(known) : prepared(known);
   }
 
@@ -188,7 +188,7 @@ class P5TreeRemovalTest {
     }
     fixture.done(change("t", OptionalInt.of(01777), OptionalInt.of(ALICE.uid())));
 
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, prepared(removal.inspected()));
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, prepared(removal.priorCheck()));
   }
 
   @Test
@@ -228,6 +228,6 @@ class P5TreeRemovalTest {
     fixture.done(new TrimFeed(Scene.NAMESPACE, Long.MAX_VALUE));
 
     fixture.rejected(ErrorCode.RETRY, removal);
-    fixture.rejected(ErrorCode.PERMISSION_DENIED, prepared(removal.inspected()));
+    fixture.rejected(ErrorCode.PERMISSION_DENIED, prepared(removal.priorCheck()));
   }
 }

@@ -73,7 +73,7 @@ class PurgeTest {
     assertEquals(List.of(), fixture.store().all(DetachedInode.class));
     Counter live =
         fixture.store().get(Counter.key(Counter.Kind.INODES_LIVE, NAMESPACE)).orElseThrow();
-    assertEquals(1, live.last());
+    assertEquals(1, live.value());
   }
 
   @Test
@@ -94,14 +94,14 @@ class PurgeTest {
 
   @Test
   void aLongFileIsDetachedAndPurgedInSteps() {
-    fileOf("long", Inodes.EXTENTS_AT_ONCE + 1);
+    fileOf("long", Inodes.MAX_IMMEDIATE_EXTENTS + 1);
     fixture.done(new Unlink(fixture.tick(), ALICE, at("long")));
     assertEquals(1, fixture.store().all(DetachedInode.class).size());
     assertFalse(fixture.exists("long"));
 
     assertTrue(purge() > 50);
     assertEmpty();
-    assertEquals(Inodes.EXTENTS_AT_ONCE + 1, fixture.store().all(Garbage.class).size());
+    assertEquals(Inodes.MAX_IMMEDIATE_EXTENTS + 1, fixture.store().all(Garbage.class).size());
   }
 
   @Test

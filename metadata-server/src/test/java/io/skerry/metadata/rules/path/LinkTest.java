@@ -46,7 +46,7 @@ class LinkTest {
   }
 
   private Inode find(Caller caller, FileTarget target) throws RejectedException {
-    return new Lookup(caller, target).answer(fixture.store());
+    return new Lookup(caller, target).execute(fixture.store());
   }
 
   private void refused(ErrorCode code, Caller caller, FileTarget target) {
@@ -129,7 +129,7 @@ class LinkTest {
   void renamingOneNameOverAnotherOfTheSameFileDoesNothing() {
     fixture.file(ALICE, "f", 0644);
     link(ALICE, "f", "g");
-    fixture.done(new Rename(fixture.tick(), ALICE, at("f"), at("g"), Rename.Over.REPLACE));
+    fixture.done(new Rename(fixture.tick(), ALICE, at("f"), at("g"), Rename.RenameMode.REPLACE));
 
     assertEquals(2, fixture.stat("f").links());
     assertTrue(fixture.exists("g"));
@@ -141,7 +141,8 @@ class LinkTest {
     fixture.directory(ALICE, "d", 0755);
     Inode inner = fixture.directory(ALICE, "d/sub", 0755);
     fixture.file(ALICE, "d/sub/x", 0644);
-    fixture.done(new Rename(fixture.tick(), ALICE, at("f"), at("d/sub"), Rename.Over.EXCHANGE));
+    fixture.done(
+        new Rename(fixture.tick(), ALICE, at("f"), at("d/sub"), Rename.RenameMode.EXCHANGE));
 
     assertEquals(inner.id(), fixture.stat("f").id());
     assertEquals(InodeId.ROOT.value(), fixture.stat("f").parent());
@@ -151,10 +152,10 @@ class LinkTest {
     assertTrue(fixture.exists("f/x"));
     fixture.rejected(
         ErrorCode.NOT_FOUND,
-        new Rename(fixture.tick(), ALICE, at("f"), at("none"), Rename.Over.EXCHANGE));
+        new Rename(fixture.tick(), ALICE, at("f"), at("none"), Rename.RenameMode.EXCHANGE));
     fixture.rejected(
         ErrorCode.INVALID_ARGUMENT,
-        new Rename(fixture.tick(), ALICE, at("f/x"), at("f"), Rename.Over.EXCHANGE));
+        new Rename(fixture.tick(), ALICE, at("f/x"), at("f"), Rename.RenameMode.EXCHANGE));
   }
 
   @Test
@@ -191,7 +192,7 @@ class LinkTest {
     RejectedException unfollowed =
         assertThrows(
             RejectedException.class,
-            () -> new OpenForRead(ALICE, at("file"), 0, 1, 0).answer(fixture.store()));
+            () -> new OpenForRead(ALICE, at("file"), 0, 1, 0).execute(fixture.store()));
     assertEquals(ErrorCode.SYMBOLIC_LINK_LOOP, unfollowed.code());
   }
 

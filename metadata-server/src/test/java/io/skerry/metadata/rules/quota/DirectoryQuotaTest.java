@@ -56,7 +56,7 @@ class DirectoryQuotaTest {
   }
 
   private Command move(String source, String target) {
-    return new Rename(fixture.tick(), ALICE, at(source), at(target), Rename.Over.REPLACE);
+    return new Rename(fixture.tick(), ALICE, at(source), at(target), Rename.RenameMode.REPLACE);
   }
 
   /// Bytes and inodes.
@@ -148,10 +148,10 @@ class DirectoryQuotaTest {
     fixture.done(write("a/f", 0, 30));
     fixture.done(write("a/b/f", 0, 20));
     FileSystemSpace.Space space =
-        new DirectorySpace(NAMESPACE, new FindQuota(ALICE, at("a/b/f"))).answer(fixture.store());
+        new DirectorySpace(NAMESPACE, new FindQuota(ALICE, at("a/b/f"))).execute(fixture.store());
     assertEquals(20, space.usedBytes());
     assertEquals(new Namespace.Quota(70, 0), space.quota(), "50 more");
-    space = new DirectorySpace(NAMESPACE, new FindQuota(ALICE, at(""))).answer(fixture.store());
+    space = new DirectorySpace(NAMESPACE, new FindQuota(ALICE, at(""))).execute(fixture.store());
     assertEquals(50, space.usedBytes());
   }
 
@@ -171,7 +171,7 @@ class DirectoryQuotaTest {
   void moreThanOneCommandCanCountIsRefusedButForTreesWithQuotas() {
     tree("a", 0);
     fixture.directory(ALICE, "large", 0755);
-    for (int i = 0; i <= QuotaTrees.MAX_COUNTED; i++) {
+    for (int i = 0; i <= QuotaTrees.MAX_REASSIGNED; i++) {
       fixture.file(ALICE, "large/f" + i, 0644);
     }
     limit("a", 1 << 20, 0);
@@ -187,7 +187,7 @@ class DirectoryQuotaTest {
   /// Makes more files below a directory than one command counts, first in its order.
   private void enlarge(String path) {
     fixture.directory(ALICE, path + "/0", 0755);
-    for (int i = 0; i < QuotaTrees.MAX_COUNTED; i++) {
+    for (int i = 0; i < QuotaTrees.MAX_REASSIGNED; i++) {
       fixture.file(ALICE, path + "/0/f" + i, 0644);
     }
   }
@@ -220,7 +220,7 @@ class DirectoryQuotaTest {
         new SetDirectoryQuota(ADMIN, at("a/0"), new Namespace.Quota(1, 0)));
     finish();
 
-    assertEquals(List.of(110L, QuotaTrees.MAX_COUNTED + 4L), held("a"));
+    assertEquals(List.of(110L, QuotaTrees.MAX_REASSIGNED + 4L), held("a"));
     fixture.done(move("outside", "renamed"));
     fixture.rejected(ErrorCode.QUOTA_EXCEEDED, write("renamed", 70, 1));
     fixture.done(move("a", "other/a"));
@@ -253,7 +253,7 @@ class DirectoryQuotaTest {
 
     for (DirectoryQuota row : fixture.store().all(DirectoryQuota.class)) {
       List<Inode> below = below(row.directory()).toList();
-      long bytes = below.stream().filter(it -> !it.directory()).mapToLong(Inode::size).sum();
+      long bytes = below.stream().filter(it -> !it.isDirectory()).mapToLong(Inode::size).sum();
       assertEquals(List.of(bytes, (long) below.size()), List.of(row.bytes(), row.inodes()));
     }
   }

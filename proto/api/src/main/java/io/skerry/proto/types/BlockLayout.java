@@ -9,7 +9,7 @@ import java.util.zip.CRC32C;
 /// in bytes. Thread-safe.
 public final class BlockLayout {
   public static final int TAG_BYTES = 16;
-  public static final int BLOCK_BYTES_DEFAULT = 64 * 1024;
+  public static final int DEFAULT_BLOCK_BYTES = 64 * 1024;
   public static final int MAX_CHUNK_BYTES = 64 * 1024 * 1024;
   public static final int MIN_BLOCK_BYTES = 4 * 1024;
   public static final int MAX_BLOCK_BYTES = 1024 * 1024;
@@ -30,7 +30,7 @@ public final class BlockLayout {
   }
 
   /// Returns whether an encrypted length, including the tag, is valid for the plaintext length.
-  public static boolean possible(int encryptedBytes, int plainBytes) {
+  public static boolean isValidEncryptedLength(int encryptedBytes, int plainBytes) {
     return encryptedBytes > TAG_BYTES && encryptedBytes - TAG_BYTES <= plainBytes;
   }
 

@@ -11,7 +11,8 @@ public record ChunkId(long high, long low) implements Comparable<ChunkId> {
   /// @throws IllegalArgumentException if the incarnation or group does not fit its field
   public static ChunkId of(long incarnation, int group, long counter) {
     if (incarnation >>> 48 != 0 || group >>> 16 != 0) {
-      throw new IllegalArgumentException("chunk ID out of range: incarnation " + incarnation + ", group " + group);
+      throw new IllegalArgumentException(
+          "chunk ID out of range: incarnation " + incarnation + ", group " + group);
     }
     return new ChunkId(incarnation << 16 | group, counter);
   }

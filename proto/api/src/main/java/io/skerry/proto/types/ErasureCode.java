@@ -10,26 +10,26 @@ import java.nio.ByteBuffer;
 /// al., "An XOR-Based Erasure-Resilient Coding Scheme", 1995). It is scaled so that the first
 /// parity shard is a plain XOR.
 public final class ErasureCode {
-  private static final int FIELD = 256;
+  private static final int FIELD_SIZE = 256;
 
   /// The primitive polynomial x^8 + x^4 + x^3 + x^2 + 1.
   private static final int POLYNOMIAL = 0x11d;
 
-  private static final int[] POWERS = new int[2 * FIELD];
-  private static final int[] LOGARITHMS = new int[FIELD];
-  private static final byte[][] PRODUCTS = new byte[FIELD][FIELD];
+  private static final int[] POWERS = new int[2 * FIELD_SIZE];
+  private static final int[] LOGARITHMS = new int[FIELD_SIZE];
+  private static final byte[][] PRODUCTS = new byte[FIELD_SIZE][FIELD_SIZE];
 
   static {
     int power = 1;
-    for (int i = 0; i < FIELD - 1; i++) {
+    for (int i = 0; i < FIELD_SIZE - 1; i++) {
       POWERS[i] = power;
-      POWERS[i + FIELD - 1] = power;
+      POWERS[i + FIELD_SIZE - 1] = power;
       LOGARITHMS[power] = i;
       power <<= 1;
-      power ^= power >= FIELD ? POLYNOMIAL : 0;
+      power ^= power >= FIELD_SIZE ? POLYNOMIAL : 0;
     }
-    for (int one = 0; one < FIELD; one++) {
-      for (int other = 0; other < FIELD; other++) {
+    for (int one = 0; one < FIELD_SIZE; one++) {
+      for (int other = 0; other < FIELD_SIZE; other++) {
         PRODUCTS[one][other] = (byte) product(one, other);
       }
     }
@@ -45,8 +45,9 @@ public final class ErasureCode {
   /// @throws IllegalArgumentException if `data` is below 1, `parity` is negative, or their sum
   ///   exceeds 256
   public ErasureCode(int data, int parity) {
-    if (data < 1 || parity < 0 || data + parity > FIELD) {
-      throw new IllegalArgumentException("invalid erasure code: " + data + " + " + parity + " shards");
+    if (data < 1 || parity < 0 || data + parity > FIELD_SIZE) {
+      throw new IllegalArgumentException(
+          "invalid erasure code: " + data + " + " + parity + " shards");
     }
     this.data = data;
     this.rows = new int[data + parity][data];
@@ -71,22 +72,22 @@ public final class ErasureCode {
   /// @param present indexes of exactly `data` distinct shards
   /// @return one coefficient per element of `present`
   /// @throws IllegalArgumentException if `present` has the wrong length or contains duplicates
-  public int[] factors(int wanted, int[] present) {
+  public int[] coefficients(int target, int[] present) {
     if (present.length != data) {
       throw new IllegalArgumentException(data + " shards are required, got " + present.length);
     }
-    int[][] inverse = inverted(present);
-    int[] factors = new int[data];
+    int[][] inverse = invert(present);
+    int[] coefficients = new int[data];
     for (int i = 0; i < data; i++) {
       for (int j = 0; j < data; j++) {
-        factors[i] ^= product(rows[wanted][j], inverse[j][i]);
+        coefficients[i] ^= product(rows[target][j], inverse[j][i]);
       }
     }
-    return factors;
+    return coefficients;
   }
 
   /// Inverts the submatrix of the given shards by Gauss-Jordan elimination.
-  private int[][] inverted(int[] shards) {
+  private int[][] invert(int[] shards) {
     int[][] left = new int[data][];
     int[][] right = new int[data][data];
     for (int i = 0; i < data; i++) {
@@ -107,9 +108,9 @@ public final class ErasureCode {
       scale(left[column], factor);
       scale(right[column], factor);
       for (int row = 0; row < data; row++) {
-        int times = row == column ? 0 : left[row][column];
-        subtract(left[row], left[column], times);
-        subtract(right[row], right[column], times);
+        int multiplier = row == column ? 0 : left[row][column];
+        subtract(left[row], left[column], multiplier);
+        subtract(right[row], right[column], multiplier);
       }
     }
     return right;
@@ -127,9 +128,9 @@ public final class ErasureCode {
     }
   }
 
-  private static void subtract(int[] from, int[] row, int times) {
+  private static void subtract(int[] from, int[] row, int multiplier) {
     for (int i = 0; i < from.length; i++) {
-      from[i] ^= product(row[i], times);
+      from[i] ^= product(row[i], multiplier);
     }
   }
 
@@ -137,25 +138,25 @@ public final class ErasureCode {
     return one == 0 || other == 0 ? 0 : POWERS[LOGARITHMS[one] + LOGARITHMS[other]];
   }
 
-  private static int inverse(int of) {
-    return POWERS[FIELD - 1 - LOGARITHMS[of]];
+  private static int inverse(int value) {
+    return POWERS[FIELD_SIZE - 1 - LOGARITHMS[value]];
   }
 
   /// Multiplies `bytes` by `factor` and adds the result to `target`, starting at `offset`.
   ///
   /// @param bytes an array-backed buffer, read from position to limit without being consumed
-  static void add(int factor, ByteBuffer bytes, byte[] to, int at) {
+  static void multiplyAdd(int factor, ByteBuffer bytes, byte[] target, int offset) {
     byte[] array = bytes.array();
     int from = bytes.arrayOffset() + bytes.position();
     int count = bytes.remaining();
     if (factor == 1) {
       for (int i = 0; i < count; i++) {
-        to[at + i] ^= array[from + i];
+        target[offset + i] ^= array[from + i];
       }
     } else if (factor != 0) {
       byte[] products = PRODUCTS[factor];
       for (int i = 0; i < count; i++) {
-        to[at + i] ^= products[array[from + i] & 0xff];
+        target[offset + i] ^= products[array[from + i] & 0xff];
       }
     }
   }

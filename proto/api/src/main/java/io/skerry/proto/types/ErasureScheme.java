@@ -44,7 +44,7 @@ public record ErasureScheme(int data, int parity) {
 
   /// Returns whether a chunk is large enough to encode, with at least one block per data shard, and
   /// whether the shard block size is within the limit.
-  public boolean suits(int chunkBytes, int blockBytes) {
+  public boolean canEncode(int chunkBytes, int blockBytes) {
     return chunkBytes >= MIN_CHUNK_BYTES
         && BlockLayout.blocks(chunkBytes, blockBytes) >= data
         && shardBlockBytes(blockBytes) <= BlockLayout.MAX_BLOCK_BYTES;
@@ -65,10 +65,12 @@ public record ErasureScheme(int data, int parity) {
 
   /// Returns the index of the data shard that contains a chunk block.
   public int shardOf(int blocks, int block) {
-    int longer = blocks % data;
-    int bytes = blocks / data;
-    int inLonger = longer * (bytes + 1);
-    return block < inLonger ? block / (bytes + 1) : longer + (block - inLonger) / bytes;
+    int longShards = blocks % data;
+    int blocksPerShard = blocks / data;
+    int blocksInLongShards = longShards * (blocksPerShard + 1);
+    return block < blocksInLongShards
+        ? block / (blocksPerShard + 1)
+        : longShards + (block - blocksInLongShards) / blocksPerShard;
   }
 
   /// Returns the nominal block size declared to storage nodes for shards. It includes the length

@@ -15,7 +15,8 @@ public enum ErrorCode {
   NOT_PERMITTED(7, "EPERM", Status.Code.PERMISSION_DENIED, false, "Operation not permitted"),
   INVALID_ARGUMENT(8, "EINVAL", Status.Code.INVALID_ARGUMENT, false, "Invalid argument"),
   NAME_TOO_LONG(9, "ENAMETOOLONG", Status.Code.INVALID_ARGUMENT, false, "File name too long"),
-  CROSS_NAMESPACE(10, "EXDEV", Status.Code.FAILED_PRECONDITION, false, "Invalid cross-namespace operation"),
+  CROSS_NAMESPACE(
+      10, "EXDEV", Status.Code.FAILED_PRECONDITION, false, "Invalid cross-namespace operation"),
   SYMBOLIC_LINK_LOOP(
       11, "ELOOP", Status.Code.FAILED_PRECONDITION, false, "Too many symbolic links"),
   NO_SPACE(12, "ENOSPC", Status.Code.RESOURCE_EXHAUSTED, false, "No space left"),
@@ -42,7 +43,7 @@ public enum ErrorCode {
   /// The request may or may not have been applied. Raised only by the client library.
   OUTCOME_UNKNOWN(26, "EIO", Status.Code.UNKNOWN, false, "Outcome unknown"),
   /// A commit carried too few receipts, or receipts that disagree.
-  NOT_ENOUGH_COPIES(30, "EIO", Status.Code.FAILED_PRECONDITION, false, "Not enough replicas"),
+  NOT_ENOUGH_REPLICAS(30, "EIO", Status.Code.FAILED_PRECONDITION, false, "Not enough replicas"),
   /// The request's placement group epoch is not the current one.
   STALE_EPOCH(31, "EIO", Status.Code.FAILED_PRECONDITION, false, "Placement changed"),
   /// The chunk is not allocated to the caller's live session.
@@ -58,7 +59,8 @@ public enum ErrorCode {
   /// The data cannot be stored inline and must be written to storage nodes.
   NOT_INLINE(38, "EIO", Status.Code.FAILED_PRECONDITION, false, "Data cannot be stored inline"),
   UNAUTHENTICATED(40, "EACCES", Status.Code.UNAUTHENTICATED, false, "No valid certificate"),
-  ROLE_REFUSED(41, "EACCES", Status.Code.PERMISSION_DENIED, false, "Operation not allowed for this role"),
+  ROLE_REFUSED(
+      41, "EACCES", Status.Code.PERMISSION_DENIED, false, "Operation not allowed for this role"),
   TOKEN_REFUSED(42, "EACCES", Status.Code.PERMISSION_DENIED, false, "Token refused"),
   WRONG_CLUSTER(43, "EINVAL", Status.Code.FAILED_PRECONDITION, false, "Belongs to another cluster"),
   CLOCK_SKEW(44, "EIO", Status.Code.FAILED_PRECONDITION, false, "Clock skew too large"),
@@ -74,7 +76,7 @@ public enum ErrorCode {
   LOCK_LOST(54, "EIO", Status.Code.FAILED_PRECONDITION, false, "Lock lost"),
   /// The change feed was trimmed past the reader's cursor. The reader must list the current state
   /// and resume from there.
-  PLACE_LOST(55, "EIO", Status.Code.OUT_OF_RANGE, false, "Change feed cursor expired"),
+  CURSOR_EXPIRED(55, "EIO", Status.Code.OUT_OF_RANGE, false, "Change feed cursor expired"),
   /// Every version of the key that wraps the file key was destroyed. The file is permanently
   /// unreadable.
   KEY_DESTROYED(56, "EIO", Status.Code.FAILED_PRECONDITION, false, "Key destroyed"),

@@ -44,10 +44,10 @@ public final class ErrorTrailer {
   }
 
   private static StatusRuntimeException of(
-      ErrorCode code, String message, ErrorDetail.Builder rest) {
+      ErrorCode code, String message, ErrorDetail.Builder builder) {
     return exception(
-        Status.fromCode(code.status()).withDescription(shortened(message, MAX_DESCRIPTION)),
-        rest.setCode(code.number()).setMessage(shortened(message, MAX_MESSAGE)).build());
+        Status.fromCode(code.status()).withDescription(abbreviate(message, MAX_DESCRIPTION)),
+        builder.setCode(code.number()).setMessage(abbreviate(message, MAX_MESSAGE)).build());
   }
 
   /// Fails a call from an interceptor, before it reaches its handler. Returns a no-op listener.
@@ -62,12 +62,12 @@ public final class ErrorTrailer {
   /// Creates a rejection that implies nothing about the outcome of earlier attempts of the same
   /// request.
   public static StatusRuntimeException unexamined(ErrorCode code, String message) {
-    return of(code, message, ErrorDetail.newBuilder().setUnexamined(true));
+    return of(code, message, ErrorDetail.newBuilder().setRejectedBeforeDedup(true));
   }
 
   /// Removes the middle of a long message, keeping the names at the start and the reason at the
   /// end.
-  private static String shortened(String message, int max) {
+  private static String abbreviate(String message, int max) {
     int half = max / 2;
     return message.length() <= max
         ? message
@@ -75,7 +75,7 @@ public final class ErrorTrailer {
   }
 
   /// Adds the metadata server list to a `NOT_LEADER` error. Other errors are left unchanged.
-  public static void name(Metadata trailers, ServerList servers) {
+  public static void addServerList(Metadata trailers, ServerList servers) {
     @Nullable ErrorDetail detail = trailers.get(KEY);
     if (detail != null && detail.getCode() == ErrorCode.NOT_LEADER.number()) {
       trailers.discardAll(KEY);

@@ -11,14 +11,14 @@ public final class Macs {
   private static final String ALGORITHM = "HmacSHA256";
 
   /// An uninitialized instance to clone. A provider lookup costs more than computing the MAC.
-  private static final Mac BLANK = blank();
+  private static final Mac PROTOTYPE = createPrototype();
 
   private Macs() {}
 
   /// Returns the 32-byte MAC of the data.
   public static byte[] sign(byte[] key, byte[] data) {
     try {
-      Mac mac = another();
+      Mac mac = newMac();
       mac.init(new SecretKeySpec(key, ALGORITHM));
       return mac.doFinal(data);
     } catch (GeneralSecurityException e) {
@@ -26,16 +26,16 @@ public final class Macs {
     }
   }
 
-  private static Mac another() throws GeneralSecurityException {
+  private static Mac newMac() throws GeneralSecurityException {
     try {
-      return (Mac) BLANK.clone();
+      return (Mac) PROTOTYPE.clone();
     } catch (CloneNotSupportedException e) {
       // custom providers may not support cloning
-      return Mac.getInstance(ALGORITHM, BLANK.getProvider()); 
+      return Mac.getInstance(ALGORITHM, PROTOTYPE.getProvider());
     }
   }
 
-  private static Mac blank() {
+  private static Mac createPrototype() {
     try {
       return Mac.getInstance(ALGORITHM, Mac.getInstance(ALGORITHM).getProvider());
     } catch (GeneralSecurityException e) {
@@ -44,7 +44,7 @@ public final class Macs {
   }
 
   /// Returns whether `mac` is valid for the data. The comparison takes constant time.
-  public static boolean valid(byte[] key, byte[] data, byte[] mac) {
+  public static boolean verify(byte[] key, byte[] data, byte[] mac) {
     return MessageDigest.isEqual(sign(key, data), mac);
   }
 

@@ -11,14 +11,14 @@ public record Name(String value) implements Comparable<Name> {
   public static final int MAX_BYTES = 255;
 
   public Name {
-    Optional<ErrorCode> problem = problem(value);
+    Optional<ErrorCode> problem = validate(value);
     if (problem.isPresent()) {
       throw new IllegalArgumentException(problem.get() + ": \"" + value + '"');
     }
   }
 
   /// Returns the error for an invalid name, or empty if the name is valid.
-  public static Optional<ErrorCode> problem(String value) {
+  public static Optional<ErrorCode> validate(String value) {
     if (value.isEmpty() || value.equals(".") || value.equals("..")) {
       return Optional.of(ErrorCode.INVALID_ARGUMENT);
     }
@@ -43,12 +43,12 @@ public record Name(String value) implements Comparable<Name> {
     if (ascii) {
       return value.length();
     }
-    return encodable(value) ? value.getBytes(StandardCharsets.UTF_8).length : -1;
+    return isEncodable(value) ? value.getBytes(StandardCharsets.UTF_8).length : -1;
   }
 
   /// Only unpaired surrogates are unencodable, so the costly encoder is created only if there is a
   /// surrogate.
-  private static boolean encodable(String value) {
+  private static boolean isEncodable(String value) {
     for (int i = 0; i < value.length(); i++) {
       if (Character.isSurrogate(value.charAt(i))) {
         return StandardCharsets.UTF_8.newEncoder().canEncode(value);

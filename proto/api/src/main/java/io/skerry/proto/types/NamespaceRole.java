@@ -30,8 +30,8 @@ public enum NamespaceRole {
     return Arrays.stream(values()).filter(role -> role.number == number).findFirst();
   }
 
-  public static Optional<NamespaceRole> ofWord(String word) {
-    return Arrays.stream(values()).filter(role -> role.toString().equals(word)).findFirst();
+  public static Optional<NamespaceRole> parse(String text) {
+    return Arrays.stream(values()).filter(role -> role.toString().equals(text)).findFirst();
   }
 
   public boolean includes(NamespaceRole other) {

@@ -28,19 +28,19 @@ public enum Role {
   }
 
   /// Returns the lower-case name used in certificates and on the command line.
-  public String word() {
+  public String label() {
     return name().toLowerCase(Locale.ROOT);
   }
 
   /// Returns whether the holder is a server process.
-  public boolean server() {
+  public boolean isServer() {
     return this == METADATA || this == STORAGE || this == WORKER;
   }
 
   /// Returns the role with this [#label], if any.
-  public static Optional<Role> ofWord(String word) {
+  public static Optional<Role> parse(String label) {
     for (Role role : values()) {
-      if (role.word().equals(word)) {
+      if (role.label().equals(label)) {
         return Optional.of(role);
       }
     }

@@ -11,13 +11,13 @@ import java.util.stream.Collectors;
 /// text form is `berlin=2,paris=1`. Immutable.
 ///
 /// @param replicaSites one site name per replica, sorted; empty if placement is unconstrained
-public record SiteReplicas(List<String> ofReplicas) {
+public record SiteReplicas(List<String> replicaSites) {
   public static final SiteReplicas ANYWHERE = new SiteReplicas(List.of());
 
   private static final Pattern PART = Pattern.compile("([^=,\\s]+)=([1-9])");
 
   public SiteReplicas {
-    ofReplicas = ofReplicas.stream().sorted().toList();
+    replicaSites = replicaSites.stream().sorted().toList();
   }
 
   /// Parses the text form. Each site must appear once, with 1 to 9 replicas.
@@ -26,44 +26,49 @@ public record SiteReplicas(List<String> ofReplicas) {
   public static SiteReplicas parse(String text) {
     List<String> sites = new ArrayList<>();
     for (String part : text.split(",", -1)) {
-      Matcher found = PART.matcher(part);
-      if (!found.matches() || sites.contains(found.group(1))) {
+      Matcher matcher = PART.matcher(part);
+      if (!matcher.matches() || sites.contains(matcher.group(1))) {
         throw new IllegalArgumentException(
-            "invalid sites: \"" + text + "\"; list each site once with its replica count, as in berlin=2,paris=1");
+            "invalid sites: \""
+                + text
+                + "\"; list each site once with its replica count, as in berlin=2,paris=1");
       }
-      sites.addAll(Collections.nCopies(Integer.parseInt(found.group(2)), found.group(1)));
+      sites.addAll(Collections.nCopies(Integer.parseInt(matcher.group(2)), matcher.group(1)));
     }
     return new SiteReplicas(sites);
   }
 
-  public boolean anywhere() {
-    return ofReplicas.isEmpty();
+  public boolean isUnconstrained() {
+    return replicaSites.isEmpty();
   }
 
   /// Returns the distinct site names, sorted.
   public List<String> names() {
-    return ofReplicas.stream().distinct().toList();
+    return replicaSites.stream().distinct().toList();
   }
 
   /// Returns the number of replicas assigned to the site.
-  public int at(String site) {
-    return Collections.frequency(ofReplicas, site);
+  public int replicasAt(String site) {
+    return Collections.frequency(replicaSites, site);
   }
 
   /// Returns whether every site has at least as many replicas as in `required`.
-  public boolean covers(SiteReplicas wanted) {
-    return wanted.names().stream().allMatch(site -> at(site) >= wanted.at(site));
+  public boolean covers(SiteReplicas required) {
+    return required.names().stream()
+        .allMatch(site -> replicasAt(site) >= required.replicasAt(site));
   }
 
   /// Returns whether the site may store a replica.
   public boolean allows(String site) {
-    return anywhere() || ofReplicas.contains(site);
+    return isUnconstrained() || replicaSites.contains(site);
   }
 
   @Override
   public String toString() {
-    return anywhere()
+    return isUnconstrained()
         ? "anywhere"
-        : names().stream().map(site -> site + "=" + at(site)).collect(Collectors.joining(","));
+        : names().stream()
+            .map(site -> site + "=" + replicasAt(site))
+            .collect(Collectors.joining(","));
   }
 }

@@ -13,17 +13,17 @@ public final class StripeRow {
   static final int LENGTH_BYTES = 4;
 
   private final int data;
-  private final int wanted;
+  private final int target;
   private final int[] present;
-  private final int[] factors;
+  private final int[] coefficients;
 
   /// @param target index of the shard to compute
   /// @param present indexes of exactly `scheme.data()` distinct source shards
-  public StripeRow(ErasureScheme coding, int wanted, int... present) {
-    this.data = coding.data();
-    this.wanted = wanted;
+  public StripeRow(ErasureScheme scheme, int target, int... present) {
+    this.data = scheme.data();
+    this.target = target;
     this.present = present.clone();
-    this.factors = new ErasureCode(data, coding.parity()).factors(wanted, present);
+    this.coefficients = new ErasureCode(data, scheme.parity()).coefficients(target, present);
   }
 
   /// Computes the target shard's block.
@@ -33,45 +33,48 @@ public final class StripeRow {
   /// @return the block, or empty if the target shard has no block in this row
   /// @throws IllegalArgumentException if the lengths show that the blocks are not from the same row
   public Optional<byte[]> block(ByteBuffer... blocks) {
-    int bytes = bytes(blocks);
+    int bytes = parityLength(blocks);
     byte[] sum = new byte[bytes];
     for (int i = 0; i < present.length; i++) {
       ByteBuffer block = blocks[i];
       if (present[i] >= data) {
-        ErasureCode.add(factors[i], block, sum, 0);
+        ErasureCode.multiplyAdd(coefficients[i], block, sum, 0);
       } else if (block.hasRemaining()) {
         ByteBuffer length = ByteBuffer.allocate(LENGTH_BYTES).putInt(block.remaining()).flip();
-        ErasureCode.add(factors[i], length, sum, 0);
-        ErasureCode.add(factors[i], block, sum, LENGTH_BYTES);
+        ErasureCode.multiplyAdd(coefficients[i], length, sum, 0);
+        ErasureCode.multiplyAdd(coefficients[i], block, sum, LENGTH_BYTES);
       }
     }
-    return wanted < data ? withoutLength(sum) : Optional.of(sum);
+    return target < data ? stripLengthPrefix(sum) : Optional.of(sum);
   }
 
   /// Returns the length of this row's parity blocks: the longest data block plus its prefix.
-  private int bytes(ByteBuffer... blocks) {
+  private int parityLength(ByteBuffer... blocks) {
     int longest = 0;
-    int ofSums = -1;
+    int parityBytes = -1;
     for (int i = 0; i < present.length; i++) {
       int count = blocks[i].remaining();
       if (present[i] < data) {
         longest = Math.max(longest, count + LENGTH_BYTES);
-      } else if (ofSums >= 0 && ofSums != count) {
-        throw new IllegalArgumentException("parity blocks differ in length: " + ofSums + " and " + count + " bytes");
+      } else if (parityBytes >= 0 && parityBytes != count) {
+        throw new IllegalArgumentException(
+            "parity blocks differ in length: " + parityBytes + " and " + count + " bytes");
       } else {
-        ofSums = count;
+        parityBytes = count;
       }
     }
-    if (ofSums >= 0 && longest > ofSums) {
-      throw new IllegalArgumentException("data block is longer than its parity block of " + ofSums + " bytes");
+    if (parityBytes >= 0 && longest > parityBytes) {
+      throw new IllegalArgumentException(
+          "data block is longer than its parity block of " + parityBytes + " bytes");
     }
-    return ofSums >= 0 ? ofSums : longest;
+    return parityBytes >= 0 ? parityBytes : longest;
   }
 
-  private static Optional<byte[]> withoutLength(byte[] sum) {
+  private static Optional<byte[]> stripLengthPrefix(byte[] sum) {
     int length = sum.length < LENGTH_BYTES ? -1 : ByteBuffer.wrap(sum).getInt();
     if (length < 0 || length > sum.length - LENGTH_BYTES) {
-      throw new IllegalArgumentException("invalid reconstructed block length: " + length + " bytes in a row of " + sum.length);
+      throw new IllegalArgumentException(
+          "invalid reconstructed block length: " + length + " bytes in a row of " + sum.length);
     }
     byte[] block = new byte[length];
     System.arraycopy(sum, LENGTH_BYTES, block, 0, length);

@@ -62,9 +62,9 @@ class ContractVectorsTest {
     byte[] mac =
         HexFormat.of().parseHex("5bdcc146bf60754e6a042426089575c75a003f089d2739839dec58b964ec3843");
     assertArrayEquals(mac, Macs.sign(key, data));
-    assertTrue(Macs.valid(key, data, mac));
+    assertTrue(Macs.verify(key, data, mac));
     mac[3] ^= 1;
-    assertFalse(Macs.valid(key, data, mac));
+    assertFalse(Macs.verify(key, data, mac));
   }
 
   @Test
@@ -103,10 +103,10 @@ class ContractVectorsTest {
 
   @Test
   void namesAreCheckedAndSortByBytes() {
-    assertEquals(ErrorCode.NAME_TOO_LONG, Name.problem("ä".repeat(128)).orElseThrow());
-    assertTrue(Name.problem("ä".repeat(127)).isEmpty());
+    assertEquals(ErrorCode.NAME_TOO_LONG, Name.validate("ä".repeat(128)).orElseThrow());
+    assertTrue(Name.validate("ä".repeat(127)).isEmpty());
     for (String bad : new String[] {"", ".", "..", "a/b", "a\0b", "\ud800"}) {
-      assertEquals(ErrorCode.INVALID_ARGUMENT, Name.problem(bad).orElseThrow(), bad);
+      assertEquals(ErrorCode.INVALID_ARGUMENT, Name.validate(bad).orElseThrow(), bad);
     }
     assertTrue(new Name("Z").compareTo(new Name("a")) < 0);
     assertTrue(new Name("\uffff").compareTo(new Name("\ud83d\ude00")) < 0);

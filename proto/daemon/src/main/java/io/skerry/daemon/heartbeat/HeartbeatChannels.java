@@ -6,23 +6,23 @@ import java.util.concurrent.TimeUnit;
 
 /// Keepalive settings for heartbeat channels and for channels between metadata servers.
 public final class HeartbeatChannels {
-  private static final int CONNECT_MILLIS = 2_000;
+  private static final int CONNECT_TIMEOUT_MILLIS = 2_000;
 
   /// The minimum that gRPC allows.
-  private static final int PING_AFTER_SECONDS = 10;
+  private static final int KEEPALIVE_SECONDS = 10;
 
   /// Timeout for a ping response. gRPC also uses it as `TCP_USER_TIMEOUT` on Linux, so it bounds
   /// how long any byte may remain unacknowledged.
-  private static final int SILENCE_SECONDS = 4;
+  private static final int KEEPALIVE_TIMEOUT_SECONDS = 4;
 
   private HeartbeatChannels() {}
 
   /// Configures the builder so that a silently dropped connection is replaced within one node lease
-  /// (ADR 0131).
-  public static NettyChannelBuilder watched(NettyChannelBuilder channel) {
+  /// (ADR 0011).
+  public static NettyChannelBuilder withKeepAlive(NettyChannelBuilder channel) {
     return channel
-        .keepAliveTime(PING_AFTER_SECONDS, TimeUnit.SECONDS)
-        .keepAliveTimeout(SILENCE_SECONDS, TimeUnit.SECONDS)
-        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_MILLIS);
+        .keepAliveTime(KEEPALIVE_SECONDS, TimeUnit.SECONDS)
+        .keepAliveTimeout(KEEPALIVE_TIMEOUT_SECONDS, TimeUnit.SECONDS)
+        .withOption(ChannelOption.CONNECT_TIMEOUT_MILLIS, CONNECT_TIMEOUT_MILLIS);
   }
 }

@@ -103,7 +103,7 @@ public final class HeartbeatClient implements AutoCloseable {
   }
 
   /// Whether the cluster has neither accepted nor rejected this node yet.
-  public boolean starting() {
+  public boolean isStarting() {
     return !registration.isDone();
   }
 
@@ -141,7 +141,7 @@ public final class HeartbeatClient implements AutoCloseable {
       HeartbeatReply response = send(/* stopping= */ false, sentAtNanos);
       handler.accept(response, sentAtNanos.get());
       successes.increment();
-      if (!connected || starting()) {
+      if (!connected || isStarting()) {
         LOG.atInfo()
             .addKeyValue("node", response.getNode())
             .addKeyValue("leader", leader.address())
@@ -172,7 +172,7 @@ public final class HeartbeatClient implements AutoCloseable {
   private HeartbeatReply send(boolean stopping, AtomicLong sentAtNanos) throws IOException {
     HeartbeatRequest report = handler.report();
     HeartbeatRequest.Builder request =
-        source.newRequest().mergeFrom(report).setStopping(stopping).setStarting(starting());
+        source.newRequest().mergeFrom(report).setStopping(stopping).setStarting(isStarting());
     HeartbeatReply response =
         leader.call(
             stub -> {
@@ -186,7 +186,7 @@ public final class HeartbeatClient implements AutoCloseable {
       throw ErrorTrailer.exception(ErrorCode.ROLE_REFUSED, incompatible.get());
     }
     handler.validate(response);
-    servers.learn(response.getServers());
+    servers.update(response.getServers());
     source.renewCertificate(response);
     return response;
   }

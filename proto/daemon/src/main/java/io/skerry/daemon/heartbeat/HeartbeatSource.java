@@ -31,16 +31,16 @@ public final class HeartbeatSource {
   public HeartbeatRequest.Builder newRequest() {
     return HeartbeatRequest.newBuilder()
         .setFormatLevel(FormatLevel.supported())
-        .setProcess(process)
+        .setInstanceId(process)
         .setCluster(profile.cluster())
         .setName(profile.name())
-        .setRole(profile.role().word())
+        .setRole(profile.role().label())
         .setSite(profile.site())
         .setRack(profile.rack())
         .setAddress(profile.address())
         .setClockMillis(clockMillis())
-        .setCertificateEndsMillis(certificate.ends().toEpochMilli())
-        .setCertificate(certificate.offer());
+        .setCertificateExpiresAtMillis(certificate.expiresAt().toEpochMilli())
+        .setCertificate(certificate.requestIfDue());
   }
 
   long clockMillis() {
@@ -50,8 +50,8 @@ public final class HeartbeatSource {
   /// Installs the certificate in the response, if any. On failure, logs and keeps the current one.
   public void renewCertificate(HeartbeatReply response) {
     try {
-      if (certificate.take(response.getCertificateChain())) {
-        LOG.atInfo().addKeyValue("expires", certificate.ends()).log("certificate renewed");
+      if (certificate.install(response.getCertificateChain())) {
+        LOG.atInfo().addKeyValue("expires", certificate.expiresAt()).log("certificate renewed");
       }
     } catch (GeneralSecurityException | IOException e) {
       LOG.atError().addKeyValue("error", e.toString()).log("certificate renewal failed");

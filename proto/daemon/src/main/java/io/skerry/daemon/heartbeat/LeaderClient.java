@@ -52,7 +52,7 @@ public final class LeaderClient {
         if (attempts == 0 || !retryable(detail)) {
           throw e;
         }
-        detail.ifPresent(it -> servers.learn(it.getServers()));
+        detail.ifPresent(it -> servers.update(it.getServers()));
         switchServer(detail.map(ErrorDetail::getLeaderAddress).orElse(""));
       }
     }

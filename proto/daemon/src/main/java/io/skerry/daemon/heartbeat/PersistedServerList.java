@@ -49,35 +49,38 @@ public final class PersistedServerList {
   }
 
   /// Applies a list received from a metadata server unless it is stale, and persists any change.
-  public synchronized void learn(ServerList list) {
-    List<String> before = known.told().addresses();
-    if (known.learn(list) && !known.told().addresses().equals(before)) {
-      LOG.atInfo().addKeyValue("servers", known.told().addresses()).log("metadata servers changed");
-      writer.execute(() -> write(known.told()));
+  public synchronized void update(ServerList list) {
+    List<String> before = known.snapshot().addresses();
+    if (known.update(list) && !known.snapshot().addresses().equals(before)) {
+      LOG.atInfo()
+          .addKeyValue("servers", known.snapshot().addresses())
+          .log("metadata servers changed");
+      writer.execute(() -> write(known.snapshot()));
     }
-    ChannelResolver.lookAhead(known.told().addresses());
+    ChannelResolver.prefetch(known.snapshot().addresses());
   }
 
-  private KnownServers.Told read() {
+  private KnownServers.Snapshot read() {
     try {
       List<String> lines = Files.exists(file) ? Files.readAllLines(file) : List.of();
       String first = lines.isEmpty() ? "" : lines.get(0);
       long version = first.matches("[0-9]{1,18}") ? Long.parseLong(first) : 0;
-      return new KnownServers.Told(version, lines);
+      return new KnownServers.Snapshot(version, lines);
     } catch (IOException e) {
       LOG.atWarn().addKeyValue("error", e.toString()).log("cannot read the metadata server list");
-      return new KnownServers.Told(0, List.of());
+      return new KnownServers.Snapshot(0, List.of());
     }
   }
 
-  private void write(KnownServers.Told told) {
+  private void write(KnownServers.Snapshot snapshot) {
     List<String> lines = new ArrayList<>();
-    lines.add(Long.toString(told.version()));
-    lines.addAll(told.addresses());
+    lines.add(Long.toString(snapshot.version()));
+    lines.addAll(snapshot.addresses());
     try {
-      Path fresh = file.resolveSibling(FILE + ".next");
-      Files.write(fresh, lines);
-      Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+      Path temporary = file.resolveSibling(FILE + ".next");
+      Files.write(temporary, lines);
+      Files.move(
+          temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     } catch (IOException e) {
       LOG.atWarn().addKeyValue("error", e.toString()).log("cannot save the metadata server list");
     }

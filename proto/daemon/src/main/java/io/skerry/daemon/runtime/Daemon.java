@@ -37,7 +37,8 @@ public final class Daemon {
   public static void prepareProcess() {
     SLF4JBridgeHandler.removeHandlersForRootLogger();
     SLF4JBridgeHandler.install();
-    ResourceExhaustion.endWithoutThreads((_, failure) -> LOG.error("uncaught exception", failure));
+    ResourceExhaustion.haltOnThreadExhaustion(
+        (_, failure) -> LOG.error("uncaught exception", failure));
   }
 
   /// Parses `--config FILE`, runs `starter` and blocks until the process exits. The exit code is 1
@@ -45,7 +46,7 @@ public final class Daemon {
   public static void run(Role role, String[] arguments, Starter starter)
       throws InterruptedException {
     if (arguments.length != 2 || !arguments[0].equals("--config")) {
-      halt(2, "usage: skerry server " + role.word() + " --config FILE");
+      halt(2, "usage: skerry server " + role.label() + " --config FILE");
     }
     prepareProcess();
     LOG.atInfo().addKeyValue("formatLevel", FormatLevel.supported()).log("starting");
@@ -79,7 +80,7 @@ public final class Daemon {
 
   /// Prints one line to standard error and exits with 1, without running shutdown hooks.
   public static void fail(Role role, String reason) {
-    halt(1, "skerry " + role.word() + ": " + reason.replace('\n', ' '));
+    halt(1, "skerry " + role.label() + ": " + reason.replace('\n', ' '));
   }
 
   private static void halt(int code, String line) {

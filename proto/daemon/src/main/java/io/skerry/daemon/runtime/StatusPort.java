@@ -18,15 +18,15 @@ import java.util.function.Supplier;
 /// returns JSON and `GET /metrics` returns the Prometheus text format.
 public final class StatusPort implements AutoCloseable {
   private static final int MAX_CONNECTIONS = 32;
-  private static final String REQUEST_SECONDS = "5";
-  private static final String RESPONSE_SECONDS = "30";
+  private static final String REQUEST_TIMEOUT_SECONDS = "5";
+  private static final String RESPONSE_TIMEOUT_SECONDS = "30";
 
   static {
     // The JDK reads these properties once per process and has no limits by default.
-    Properties all = System.getProperties();
-    all.putIfAbsent("jdk.httpserver.maxConnections", Integer.toString(MAX_CONNECTIONS));
-    all.putIfAbsent("sun.net.httpserver.maxReqTime", REQUEST_SECONDS);
-    all.putIfAbsent("sun.net.httpserver.maxRspTime", RESPONSE_SECONDS);
+    Properties properties = System.getProperties();
+    properties.putIfAbsent("jdk.httpserver.maxConnections", Integer.toString(MAX_CONNECTIONS));
+    properties.putIfAbsent("sun.net.httpserver.maxReqTime", REQUEST_TIMEOUT_SECONDS);
+    properties.putIfAbsent("sun.net.httpserver.maxRspTime", RESPONSE_TIMEOUT_SECONDS);
   }
 
   private final HttpServer http;
@@ -50,41 +50,41 @@ public final class StatusPort implements AutoCloseable {
           "cannot listen on " + listen + " (statusListen): " + e.getMessage(), e);
     }
     JsonMapper json = new JsonMapper();
-    page(
+    route(
         "/health",
         exchange -> {
           Map<String, Object> fields = health.get();
           int code = "failed".equals(fields.get("status")) ? 503 : 200;
-          answer(exchange, code, "application/json", json.writeValueAsString(fields) + "\n");
+          respond(exchange, code, "application/json", json.writeValueAsString(fields) + "\n");
         });
-    page(
+    route(
         "/metrics",
         exchange ->
-            answer(exchange, 200, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
+            respond(exchange, 200, "text/plain; version=0.0.4; charset=utf-8", metrics.get()));
     http.setExecutor(threads);
     http.start();
   }
 
-  private void page(String path, HttpHandler get) {
+  private void route(String path, HttpHandler handler) {
     http.createContext(
         path,
         exchange -> {
           try (exchange) {
             if (exchange.getRequestMethod().equals("GET")) {
-              get.handle(exchange);
+              handler.handle(exchange);
             } else {
-              answer(exchange, 405, "text/plain", "only GET is supported\n");
+              respond(exchange, 405, "text/plain", "only GET is supported\n");
             }
           }
         });
   }
 
-  private static void answer(HttpExchange exchange, int code, String type, String text)
+  private static void respond(HttpExchange exchange, int code, String type, String text)
       throws IOException {
     byte[] body = text.getBytes(StandardCharsets.UTF_8);
     exchange.getResponseHeaders().set("Content-Type", type);
     // idle connections would use up the limit
-    exchange.getResponseHeaders().set("Connection", "close"); 
+    exchange.getResponseHeaders().set("Connection", "close");
     exchange.sendResponseHeaders(code, body.length);
     exchange.getResponseBody().write(body);
   }

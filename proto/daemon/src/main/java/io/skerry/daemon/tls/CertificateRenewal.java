@@ -17,20 +17,20 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 
-/// Renews a running server's certificate (ADR 0048). In the last third of its lifetime, the
+/// Renews a running server's certificate (ADR 0006). In the last third of its lifetime, the
 /// certificate is sent with a heartbeat and the response carries its replacement, which all new
 /// connections then use. Thread-safe.
 public final class CertificateRenewal {
   /// Renewal starts when the lifetime divided by this value remains.
-  private static final int PART = 3;
+  private static final int RENEWAL_DIVISOR = 3;
 
   /// Delay before retrying a renewal that was not granted or could not be saved.
-  private static final Duration PAUSE = Duration.ofMinutes(10);
+  private static final Duration RETRY_DELAY = Duration.ofMinutes(10);
 
   private final MutualTls tls;
   private final Path file;
   private final InstantSource clock;
-  private Optional<Instant> asked = Optional.empty();
+  private Optional<Instant> lastRequest = Optional.empty();
 
   /// @param file the certificate file that the server loads at startup; replaced on renewal
   public CertificateRenewal(MutualTls tls, Path file, InstantSource clock) {
@@ -40,36 +40,40 @@ public final class CertificateRenewal {
   }
 
   /// Returns the expiry time of the current certificate.
-  public Instant ends() {
-    return own().getNotAfter().toInstant();
+  public Instant expiresAt() {
+    return current().getNotAfter().toInstant();
   }
 
   /// Returns the time until expiry; negative if the certificate has expired.
-  public Duration left() {
-    return Duration.between(clock.instant(), ends());
+  public Duration remainingLifetime() {
+    return Duration.between(clock.instant(), expiresAt());
   }
 
   /// Returns whether a renewal should be requested now.
-  public synchronized boolean due() {
+  public synchronized boolean isDue() {
     Instant now = clock.instant();
-    boolean lately =
-        asked.filter(at -> Duration.between(at, now).abs().compareTo(PAUSE) < 0).isPresent();
-    return !lately && old(own().getNotBefore().toInstant(), ends(), now);
+    boolean recentlyRequested =
+        lastRequest
+            .filter(at -> Duration.between(at, now).abs().compareTo(RETRY_DELAY) < 0)
+            .isPresent();
+    return !recentlyRequested
+        && isInRenewalWindow(current().getNotBefore().toInstant(), expiresAt(), now);
   }
 
   /// Returns whether a certificate is in the last third of its lifetime.
-  public static boolean old(Instant since, Instant until, Instant now) {
-    return now.isAfter(until.minus(Duration.between(since, until).dividedBy(PART)));
+  public static boolean isInRenewalWindow(Instant notBefore, Instant notAfter, Instant now) {
+    return now.isAfter(
+        notAfter.minus(Duration.between(notBefore, notAfter).dividedBy(RENEWAL_DIVISOR)));
   }
 
   /// If renewal is due, records the attempt and returns the current certificate as PEM, to send
   /// with the next heartbeat. Otherwise returns an empty string.
-  public synchronized String offer() {
-    if (!due()) {
+  public synchronized String requestIfDue() {
+    if (!isDue()) {
       return "";
     }
-    asked = Optional.of(clock.instant());
-    return encoded(own());
+    lastRequest = Optional.of(clock.instant());
+    return encoded(current());
   }
 
   /// Installs the certificate from a heartbeat response. Saves it first, so that a restart does not
@@ -80,38 +84,40 @@ public final class CertificateRenewal {
   /// @throws GeneralSecurityException if the chain is not a valid renewal of the current
   ///   certificate
   /// @throws IOException if the file cannot be written
-  public synchronized boolean take(String chain) throws GeneralSecurityException, IOException {
+  public synchronized boolean install(String chain) throws GeneralSecurityException, IOException {
     if (chain.isEmpty()) {
       return false;
     }
     List<X509Certificate> next = Pem.certificates(chain);
     check(next.get(0));
-    Path fresh = file.resolveSibling(file.getFileName() + ".next");
+    Path temporary = file.resolveSibling(file.getFileName() + ".next");
     // Sync before the rename: a server with an empty certificate file cannot start.
     Files.writeString(
-        fresh,
+        temporary,
         chain,
         StandardCharsets.US_ASCII,
         StandardOpenOption.CREATE,
         StandardOpenOption.TRUNCATE_EXISTING,
         StandardOpenOption.WRITE,
         StandardOpenOption.DSYNC);
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    tls.show(next);
+    Files.move(
+        temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    tls.replaceChain(next);
     return true;
   }
 
   private void check(X509Certificate next) throws GeneralSecurityException {
-    next.verify(tls.authority().getPublicKey());
-    if (!next.getPublicKey().equals(own().getPublicKey())
-        || !PeerIdentity.of(next).equals(PeerIdentity.of(own()))
+    next.verify(tls.ca().getPublicKey());
+    if (!next.getPublicKey().equals(current().getPublicKey())
+        || !PeerIdentity.of(next).equals(PeerIdentity.of(current()))
         || clock.instant().isBefore(next.getNotBefore().toInstant())
-        || !next.getNotAfter().toInstant().isAfter(ends())) {
-      throw new GeneralSecurityException("the received certificate is not a valid renewal of the current one");
+        || !next.getNotAfter().toInstant().isAfter(expiresAt())) {
+      throw new GeneralSecurityException(
+          "the received certificate is not a valid renewal of the current one");
     }
   }
 
-  private X509Certificate own() {
+  private X509Certificate current() {
     return tls.chain().get(0);
   }
 

@@ -9,9 +9,10 @@ import java.util.Set;
 
 /// Checks the permissions of files that contain keys or tokens.
 public final class SecretFilePermissions {
-  private static final Set<PosixFilePermission> OF_OWNER =
+  private static final Set<PosixFilePermission> OWNER_ONLY =
       PosixFilePermissions.fromString("rwx------");
-  private static final Set<PosixFilePermission> LENT = PosixFilePermissions.fromString("r--r-----");
+  private static final Set<PosixFilePermission> MOUNTED_SECRET =
+      PosixFilePermissions.fromString("r--r-----");
 
   private SecretFilePermissions() {}
 
@@ -20,9 +21,9 @@ public final class SecretFilePermissions {
   /// be changed.
   ///
   /// @throws IOException if the file's attributes cannot be read
-  public static boolean openToOthers(Path file) throws IOException {
+  public static boolean isAccessibleToOthers(Path file) throws IOException {
     Set<PosixFilePermission> mode = Files.getPosixFilePermissions(file);
-    return !OF_OWNER.containsAll(mode)
-        && !(mode.equals(LENT) && Files.getAttribute(file, "unix:uid").equals(0));
+    return !OWNER_ONLY.containsAll(mode)
+        && !(mode.equals(MOUNTED_SECRET) && Files.getAttribute(file, "unix:uid").equals(0));
   }
 }

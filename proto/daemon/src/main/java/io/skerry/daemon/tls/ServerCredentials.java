@@ -36,15 +36,15 @@ public final class ServerCredentials {
   public static MutualTls load(TlsFiles files, PeerIdentity expected, Instant now)
       throws StartRefusedException {
     List<X509Certificate> chain = certificates(files.certificate());
-    X509Certificate authority = certificates(files.ca()).getFirst();
-    X509Certificate own = chain.getFirst();
+    X509Certificate ca = certificates(files.ca()).getFirst();
+    X509Certificate leaf = chain.getFirst();
     PrivateKey key = key(files.key());
-    checkTime(files.certificate(), own, now, expected.role());
-    checkTime(files.ca(), authority, now, expected.role());
-    checkSigner(files, own, authority);
-    checkIdentity(files.certificate(), own, expected);
-    checkPair(files, own.getPublicKey(), key);
-    return new MutualTls(key, chain, authority);
+    checkTime(files.certificate(), leaf, now, expected.role());
+    checkTime(files.ca(), ca, now, expected.role());
+    checkSigner(files, leaf, ca);
+    checkIdentity(files.certificate(), leaf, expected);
+    checkPair(files, leaf.getPublicKey(), key);
+    return new MutualTls(key, chain, ca);
   }
 
   private static List<X509Certificate> certificates(Path file) throws StartRefusedException {
@@ -58,7 +58,7 @@ public final class ServerCredentials {
 
   private static PrivateKey key(Path file) throws StartRefusedException {
     String text = text(file);
-    refuseOpenToOthers(file);
+    checkPermissions(file);
     try {
       return Pem.privateKey(text);
     } catch (GeneralSecurityException e) {
@@ -66,9 +66,9 @@ public final class ServerCredentials {
     }
   }
 
-  private static void refuseOpenToOthers(Path file) throws StartRefusedException {
+  private static void checkPermissions(Path file) throws StartRefusedException {
     try {
-      if (SecretFilePermissions.openToOthers(file)) {
+      if (SecretFilePermissions.isAccessibleToOthers(file)) {
         throw new StartRefusedException(
             "key " + file + " is accessible to other users; run: chmod 600 " + file);
       }
@@ -117,19 +117,19 @@ public final class ServerCredentials {
     }
   }
 
-  private static void checkSigner(TlsFiles files, X509Certificate own, X509Certificate authority)
+  private static void checkSigner(TlsFiles files, X509Certificate leaf, X509Certificate ca)
       throws StartRefusedException {
     try {
-      own.verify(authority.getPublicKey());
+      leaf.verify(ca.getPublicKey());
     } catch (GeneralSecurityException e) {
       throw new StartRefusedException(
           "certificate " + files.certificate() + " was not issued by " + files.ca(), e);
     }
   }
 
-  private static void checkIdentity(Path file, X509Certificate own, PeerIdentity expected)
+  private static void checkIdentity(Path file, X509Certificate leaf, PeerIdentity expected)
       throws StartRefusedException {
-    Optional<PeerIdentity> found = PeerIdentity.of(own);
+    Optional<PeerIdentity> found = PeerIdentity.of(leaf);
     if (!found.equals(Optional.of(expected))) {
       throw new StartRefusedException(
           "certificate "

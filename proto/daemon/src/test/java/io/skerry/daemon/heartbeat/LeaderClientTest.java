@@ -17,7 +17,8 @@ final class LeaderClientTest {
   /// gRPC throws this when it schedules a deadline on an event loop that has been shut down.
   @Test
   void rejectedExecutionDuringShutdownIsUnavailable(@TempDir Path directory) {
-    ManagedChannel channel = ChannelResolver.to("127.0.0.1:1", "metadata").usePlaintext().build();
+    ManagedChannel channel =
+        ChannelResolver.builderFor("127.0.0.1:1", "metadata").usePlaintext().build();
     try {
       var leader =
           new LeaderClient(

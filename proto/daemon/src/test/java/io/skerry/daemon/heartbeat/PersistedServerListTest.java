@@ -54,20 +54,20 @@ class PersistedServerListTest {
   void whatIsToldComesFirstAndSurvivesARestart() {
     PersistedServerList servers = started();
     assertEquals(CONFIGURED, servers.all());
-    servers.learn(list(4, "h:3", "h:2"));
+    servers.update(list(4, "h:3", "h:2"));
     assertEquals(List.of("h:3", "h:2", "h:1"), servers.all());
     PersistedServerList later = started();
     assertEquals(List.of("h:3", "h:2", "h:1"), later.all());
-    later.learn(list(3, "h:1", "h:2")); // of a server that has just started
+    later.update(list(3, "h:1", "h:2")); // of a server that has just started
     assertEquals(List.of("h:3", "h:2", "h:1"), later.all());
   }
 
   @Test
   void whoKnowsNothingIsNotBelieved() {
     PersistedServerList servers = started();
-    servers.learn(ServerList.getDefaultInstance());
-    servers.learn(list(0, "h:9"));
-    servers.learn(list(5, "no address", "h:port"));
+    servers.update(ServerList.getDefaultInstance());
+    servers.update(list(0, "h:9"));
+    servers.update(list(5, "no address", "h:port"));
     assertEquals(CONFIGURED, servers.all());
     assertEquals(0, warnings());
   }
@@ -77,7 +77,7 @@ class PersistedServerListTest {
     Files.writeString(directory.resolve("metadata-servers"), "???\n\nnonsense\nh:7\n");
     PersistedServerList servers = started();
     assertEquals(List.of("h:7", "h:1", "h:2"), servers.all());
-    servers.learn(list(1, "h:8"));
+    servers.update(list(1, "h:8"));
     assertEquals(List.of("h:8", "h:1", "h:2"), servers.all());
   }
 
@@ -85,7 +85,7 @@ class PersistedServerListTest {
   void aFolderThatIsGoneCostsOnlyTheMemory() throws IOException {
     PersistedServerList servers = started();
     Files.delete(directory);
-    servers.learn(list(2, "h:3"));
+    servers.update(list(2, "h:3"));
     assertEquals(List.of("h:3", "h:1", "h:2"), servers.all());
     assertEquals(1, warnings());
     Files.createDirectory(directory);

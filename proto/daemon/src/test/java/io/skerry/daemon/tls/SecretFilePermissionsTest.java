@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 final class SecretFilePermissionsTest {
   private static boolean open(Path file, String mode) throws IOException {
-    return SecretFilePermissions.openToOthers(
+    return SecretFilePermissions.isAccessibleToOthers(
         Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(mode)));
   }
 

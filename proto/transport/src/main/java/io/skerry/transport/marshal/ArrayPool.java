@@ -9,12 +9,12 @@ import java.util.Deque;
 /// Only one array size is pooled. It changes after a run of requests for other sizes, so that a
 /// single unusual message does not flush the pool.
 public final class ArrayPool {
-  private static final int MAX_OTHERS = 16;
+  private static final int MAX_MISMATCHES = 16;
 
   private final long maxIdleBytes;
   private final Deque<byte[]> idle = new ArrayDeque<>();
   private int size;
-  private int others;
+  private int mismatches;
 
   /// @param maxIdleBytes maximum total size of the pooled arrays
   public ArrayPool(long maxIdleBytes) {
@@ -22,9 +22,9 @@ public final class ArrayPool {
   }
 
   /// Returns an array of exactly this length, with undefined contents.
-  public byte[] take(int length) {
+  public byte[] acquire(int length) {
     synchronized (this) {
-      follow(length);
+      adaptSize(length);
       if (length == size && !idle.isEmpty()) {
         return idle.pop();
       }
@@ -32,17 +32,17 @@ public final class ArrayPool {
     return new byte[length];
   }
 
-  private void follow(int length) {
-    others = length == size ? 0 : others + 1;
-    if (size == 0 || others > MAX_OTHERS) {
+  private void adaptSize(int length) {
+    mismatches = length == size ? 0 : mismatches + 1;
+    if (size == 0 || mismatches > MAX_MISMATCHES) {
       size = length;
-      others = 0;
+      mismatches = 0;
       idle.clear();
     }
   }
 
   /// Returns an array to the pool. No reference to it may be used afterwards.
-  public synchronized void giveBack(byte[] array) {
+  public synchronized void release(byte[] array) {
     if (array.length == size && (idle.size() + 1L) * size <= maxIdleBytes) {
       idle.push(array);
     }

@@ -10,12 +10,12 @@ import java.util.Arrays;
 /// A zero-copy view of consecutive encrypted blocks in an array, wire-compatible with the chunk
 /// service's `blocks` fields. The array must not be modified once the run has been passed on.
 public final class BlockRun {
-  private static final int NUMBER_BYTES = 4;
+  private static final int FIXED32_BYTES = 4;
   private static final int FIRST_BLOCK_FIELD = 1;
   private static final int CHECKSUMS_FIELD = 2;
   private static final int PAYLOAD_FIELD = 3;
   private static final int LENGTHS_FIELD = 4;
-  private static final int[] FULL = {};
+  private static final int[] NO_LENGTHS = {};
 
   private final int firstBlock;
   private final int[] checksums;
@@ -33,11 +33,16 @@ public final class BlockRun {
   public BlockRun(int firstBlock, int[] checksums, byte[] bytes, int offset, int length) {
     if (offset < 0 || length < 0 || offset > bytes.length - length) {
       throw new IllegalArgumentException(
-          length + " bytes at offset " + offset + " do not fit in an array of " + bytes.length + " bytes");
+          length
+              + " bytes at offset "
+              + offset
+              + " do not fit in an array of "
+              + bytes.length
+              + " bytes");
     }
     this.firstBlock = firstBlock;
     this.checksums = checksums.clone();
-    this.lengths = FULL;
+    this.lengths = NO_LENGTHS;
     this.bytes = bytes;
     this.offset = offset;
     this.length = length;
@@ -56,11 +61,12 @@ public final class BlockRun {
   ///
   /// @param blockLengths encrypted length of each block, in bytes
   /// @throws IllegalArgumentException unless there is exactly one length per block
-  public BlockRun withLengths(int[] each) {
-    if (each.length != checksums.length) {
-      throw new IllegalArgumentException(each.length + " block lengths, expected " + checksums.length);
+  public BlockRun withLengths(int[] blockLengths) {
+    if (blockLengths.length != checksums.length) {
+      throw new IllegalArgumentException(
+          blockLengths.length + " block lengths, expected " + checksums.length);
     }
-    return new BlockRun(this, each);
+    return new BlockRun(this, blockLengths);
   }
 
   public int firstBlock() {
@@ -76,7 +82,7 @@ public final class BlockRun {
   }
 
   /// Returns whether the run has explicit block lengths.
-  public boolean measured() {
+  public boolean hasLengths() {
     return lengths.length > 0;
   }
 
@@ -101,29 +107,29 @@ public final class BlockRun {
 
   /// Returns the serialized size in bytes.
   int encodedBytes() {
-    return headBytes() + length;
+    return headerBytes() + length;
   }
 
-  private int headBytes() {
+  private int headerBytes() {
     return CodedOutputStream.computeUInt32Size(FIRST_BLOCK_FIELD, firstBlock)
         + packedBytes(CHECKSUMS_FIELD, checksums)
-        + (measured() ? packedBytes(LENGTHS_FIELD, lengths) : 0)
+        + (hasLengths() ? packedBytes(LENGTHS_FIELD, lengths) : 0)
         + CodedOutputStream.computeTagSize(PAYLOAD_FIELD)
         + CodedOutputStream.computeUInt32SizeNoTag(length);
   }
 
   private static int packedBytes(int field, int[] numbers) {
-    int packed = numbers.length * NUMBER_BYTES;
+    int packed = numbers.length * FIXED32_BYTES;
     return CodedOutputStream.computeTagSize(field)
         + CodedOutputStream.computeUInt32SizeNoTag(packed)
         + packed;
   }
 
   /// Writes everything before the payload. The caller must write the payload next.
-  void writeHead(CodedOutputStream out) throws IOException {
+  void writeHeader(CodedOutputStream out) throws IOException {
     out.writeUInt32(FIRST_BLOCK_FIELD, firstBlock);
     writePacked(out, CHECKSUMS_FIELD, checksums);
-    if (measured()) {
+    if (hasLengths()) {
       writePacked(out, LENGTHS_FIELD, lengths);
     }
     out.writeTag(PAYLOAD_FIELD, WireFormat.WIRETYPE_LENGTH_DELIMITED);
@@ -133,7 +139,7 @@ public final class BlockRun {
   private static void writePacked(CodedOutputStream out, int field, int[] numbers)
       throws IOException {
     out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-    out.writeUInt32NoTag(numbers.length * NUMBER_BYTES);
+    out.writeUInt32NoTag(numbers.length * FIXED32_BYTES);
     for (int number : numbers) {
       out.writeFixed32NoTag(number);
     }
@@ -144,20 +150,20 @@ public final class BlockRun {
     CodedInputStream in = CodedInputStream.newInstance(array, from, count);
     int firstBlock = 0;
     int[] checksums = {};
-    int[] lengths = FULL;
+    int[] lengths = NO_LENGTHS;
     int offset = from;
     int length = 0;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       switch (tag) {
         case FIRST_BLOCK_FIELD << 3 | WireFormat.WIRETYPE_VARINT -> firstBlock = in.readUInt32();
         case CHECKSUMS_FIELD << 3 | WireFormat.WIRETYPE_FIXED32 ->
-            checksums = appended(checksums, in, NUMBER_BYTES);
+            checksums = appendFixed32(checksums, in, FIXED32_BYTES);
         case CHECKSUMS_FIELD << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED ->
-            checksums = appended(checksums, in, in.readRawVarint32());
+            checksums = appendFixed32(checksums, in, in.readRawVarint32());
         case LENGTHS_FIELD << 3 | WireFormat.WIRETYPE_FIXED32 ->
-            lengths = appended(lengths, in, NUMBER_BYTES);
+            lengths = appendFixed32(lengths, in, FIXED32_BYTES);
         case LENGTHS_FIELD << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED ->
-            lengths = appended(lengths, in, in.readRawVarint32());
+            lengths = appendFixed32(lengths, in, in.readRawVarint32());
         case PAYLOAD_FIELD << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED -> {
           length = in.readRawVarint32();
           offset = from + in.getTotalBytesRead();
@@ -174,17 +180,18 @@ public final class BlockRun {
     return lengths.length == 0 ? run : run.withLengths(lengths);
   }
 
-  private static int[] appended(int[] known, CodedInputStream in, int packedBytes)
+  private static int[] appendFixed32(int[] existing, CodedInputStream in, int packedBytes)
       throws IOException {
     if (packedBytes < 0
-        || packedBytes % NUMBER_BYTES != 0
+        || packedBytes % FIXED32_BYTES != 0
         || (in.getBytesUntilLimit() >= 0 && packedBytes > in.getBytesUntilLimit())) {
-      throw new InvalidProtocolBufferException(packedBytes + " is not a valid length for a packed fixed32 field");
+      throw new InvalidProtocolBufferException(
+          packedBytes + " is not a valid length for a packed fixed32 field");
     }
-    int at = known.length;
-    int[] all = Arrays.copyOf(known, at + packedBytes / NUMBER_BYTES);
-    while (at < all.length) {
-      all[at++] = in.readFixed32();
+    int position = existing.length;
+    int[] all = Arrays.copyOf(existing, position + packedBytes / FIXED32_BYTES);
+    while (position < all.length) {
+      all[position++] = in.readFixed32();
     }
     return all;
   }

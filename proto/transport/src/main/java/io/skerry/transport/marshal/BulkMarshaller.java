@@ -23,8 +23,8 @@ final class BulkMarshaller<M extends MessageLite>
   /// decoded form can be many times larger.
   static final int MAX_ENVELOPE_BYTES = 16 << 10;
 
-  private static final int POOLED_FROM = 1 << 16;
-  private static final int STEP = 4096;
+  private static final int MIN_ROUNDED_BYTES = 1 << 16;
+  private static final int ROUNDING_BYTES = 4096;
 
   private final M prototype;
   private final int blocksTag;
@@ -42,25 +42,25 @@ final class BulkMarshaller<M extends MessageLite>
   public InputStream stream(BulkMessage<M> message) {
     M envelope = message.envelope();
     int envelopeBytes = envelope.getSerializedSize();
-    int headBytes = envelopeBytes + message.run().map(this::headBytes).orElse(0);
-    byte[] head = new byte[headBytes];
-    CodedOutputStream out = CodedOutputStream.newInstance(head);
+    int headerBytes = envelopeBytes + message.run().map(this::headerBytes).orElse(0);
+    byte[] header = new byte[headerBytes];
+    CodedOutputStream out = CodedOutputStream.newInstance(header);
     try {
       envelope.writeTo(out);
       if (message.run().isPresent()) {
         BlockRun run = message.run().get();
         out.writeUInt32NoTag(blocksTag);
         out.writeUInt32NoTag(run.encodedBytes());
-        run.writeHead(out);
+        run.writeHeader(out);
       }
       out.checkNoSpaceLeft();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    return new BulkStream(head, message.run());
+    return new BulkStream(header, message.run());
   }
 
-  private int headBytes(BlockRun run) {
+  private int headerBytes(BlockRun run) {
     return CodedOutputStream.computeUInt32SizeNoTag(blocksTag)
         + CodedOutputStream.computeUInt32SizeNoTag(run.encodedBytes())
         + run.encodedBytes()
@@ -75,7 +75,7 @@ final class BulkMarshaller<M extends MessageLite>
         return parse(bytes, bytes.length);
       }
       int length = stream.available();
-      byte[] bytes = arrays.take(roundedUp(length));
+      byte[] bytes = arrays.acquire(roundedUp(length));
       if (stream.readNBytes(bytes, 0, length) != length) {
         throw new EOFException("truncated message");
       }
@@ -90,14 +90,16 @@ final class BulkMarshaller<M extends MessageLite>
 
   /// Rounds large lengths up, so that frames differing by a few bytes share one pooled array size.
   private static int roundedUp(int length) {
-    return length < POOLED_FROM ? length : (length + STEP - 1) / STEP * STEP;
+    return length < MIN_ROUNDED_BYTES
+        ? length
+        : (length + ROUNDING_BYTES - 1) / ROUNDING_BYTES * ROUNDING_BYTES;
   }
 
   private BulkMessage<M> parse(byte[] bytes, int length) throws IOException {
     CodedInputStream in = CodedInputStream.newInstance(bytes, 0, length);
     Optional<BlockRun> run = Optional.empty();
-    ByteArrayOutputStream others = new ByteArrayOutputStream(0);
-    int at = 0;
+    ByteArrayOutputStream otherFields = new ByteArrayOutputStream(0);
+    int fieldStart = 0;
     for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
       if (tag == blocksTag) {
         if (run.isPresent()) {
@@ -111,17 +113,18 @@ final class BulkMarshaller<M extends MessageLite>
         if (!in.skipField(tag)) {
           throw new InvalidProtocolBufferException("unexpected end-group tag");
         }
-        others.write(bytes, at, in.getTotalBytesRead() - at);
+        otherFields.write(bytes, fieldStart, in.getTotalBytesRead() - fieldStart);
       }
-      at = in.getTotalBytesRead();
+      fieldStart = in.getTotalBytesRead();
     }
-    return new BulkMessage<>(envelope(others.toByteArray()), run);
+    return new BulkMessage<>(envelope(otherFields.toByteArray()), run);
   }
 
   @SuppressWarnings("unchecked")
   private M envelope(byte[] bytes) throws IOException {
     if (bytes.length > MAX_ENVELOPE_BYTES) {
-      throw new InvalidProtocolBufferException(bytes.length + " bytes of non-block fields exceed the limit");
+      throw new InvalidProtocolBufferException(
+          bytes.length + " bytes of non-block fields exceed the limit");
     }
     return bytes.length == 0 ? prototype : (M) prototype.getParserForType().parseFrom(bytes);
   }

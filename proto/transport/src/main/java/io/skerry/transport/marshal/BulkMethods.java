@@ -2,11 +2,11 @@ package io.skerry.transport.marshal;
 
 import io.grpc.MethodDescriptor;
 import io.skerry.proto.rpc.ChunkServiceGrpc;
-import io.skerry.proto.rpc.MemberAnswer;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.ReadFrame;
 import io.skerry.proto.rpc.ReadRequest;
 import io.skerry.proto.rpc.Receipt;
+import io.skerry.proto.rpc.RelayReply;
 import io.skerry.proto.rpc.WriteFrame;
 
 /// Descriptors for the chunk service methods that carry blocks, with marshallers that avoid copying
@@ -26,7 +26,7 @@ public final class BulkMethods {
               ChunkServiceGrpc.getWriteMethod().getResponseMarshaller())
           .build();
 
-  private static final MethodDescriptor<BulkMessage<WriteFrame>, MemberAnswer> RELAY =
+  private static final MethodDescriptor<BulkMessage<WriteFrame>, RelayReply> RELAY =
       ChunkServiceGrpc.getRelayMethod().toBuilder(
               new BulkMarshaller<>(
                   WriteFrame.getDefaultInstance(), WriteFrame.BLOCKS_FIELD_NUMBER, ARRAYS),
@@ -53,7 +53,7 @@ public final class BulkMethods {
     return WRITE;
   }
 
-  public static MethodDescriptor<BulkMessage<WriteFrame>, MemberAnswer> relay() {
+  public static MethodDescriptor<BulkMessage<WriteFrame>, RelayReply> relay() {
     return RELAY;
   }
 
@@ -68,6 +68,6 @@ public final class BulkMethods {
   /// Recycles the buffer of a received run. No block from the same message may be accessed
   /// afterwards.
   public static void release(BlockRun received) {
-    ARRAYS.giveBack(received.bytes());
+    ARRAYS.release(received.bytes());
   }
 }

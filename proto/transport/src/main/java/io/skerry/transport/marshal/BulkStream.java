@@ -11,42 +11,42 @@ import java.util.Optional;
 /// Streams one serialized message to the transport: a short header, then the blocks directly from
 /// their array.
 final class BulkStream extends InputStream implements KnownLength, Drainable {
-  private static final byte[] NOTHING = new byte[0];
+  private static final byte[] EMPTY = new byte[0];
 
-  private final byte[] head;
+  private final byte[] header;
   private final byte[] body;
   private final int bodyEnd;
-  private int headAt;
-  private int bodyAt;
+  private int headerPosition;
+  private int bodyPosition;
 
-  BulkStream(byte[] head, Optional<BlockRun> run) {
-    this.head = head;
-    this.body = run.map(BlockRun::bytes).orElse(NOTHING);
-    this.bodyAt = run.map(BlockRun::offset).orElse(0);
-    this.bodyEnd = bodyAt + run.map(BlockRun::length).orElse(0);
+  BulkStream(byte[] header, Optional<BlockRun> run) {
+    this.header = header;
+    this.body = run.map(BlockRun::bytes).orElse(EMPTY);
+    this.bodyPosition = run.map(BlockRun::offset).orElse(0);
+    this.bodyEnd = bodyPosition + run.map(BlockRun::length).orElse(0);
   }
 
   @Override
   public int available() {
-    return head.length - headAt + bodyEnd - bodyAt;
+    return header.length - headerPosition + bodyEnd - bodyPosition;
   }
 
   @Override
   public int drainTo(OutputStream target) throws IOException {
     int count = available();
-    target.write(head, headAt, head.length - headAt);
-    target.write(body, bodyAt, bodyEnd - bodyAt);
-    headAt = head.length;
-    bodyAt = bodyEnd;
+    target.write(header, headerPosition, header.length - headerPosition);
+    target.write(body, bodyPosition, bodyEnd - bodyPosition);
+    headerPosition = header.length;
+    bodyPosition = bodyEnd;
     return count;
   }
 
   @Override
   public int read() {
-    if (headAt < head.length) {
-      return head[headAt++] & 0xff;
+    if (headerPosition < header.length) {
+      return header[headerPosition++] & 0xff;
     }
-    return bodyAt < bodyEnd ? body[bodyAt++] & 0xff : -1;
+    return bodyPosition < bodyEnd ? body[bodyPosition++] & 0xff : -1;
   }
 
   @Override
@@ -58,13 +58,15 @@ final class BulkStream extends InputStream implements KnownLength, Drainable {
     if (available() == 0) {
       return -1;
     }
-    boolean inHead = headAt < head.length;
-    int count = Math.min(length, inHead ? head.length - headAt : bodyEnd - bodyAt);
-    System.arraycopy(inHead ? head : body, inHead ? headAt : bodyAt, target, offset, count);
-    if (inHead) {
-      headAt += count;
+    boolean inHeader = headerPosition < header.length;
+    int count =
+        Math.min(length, inHeader ? header.length - headerPosition : bodyEnd - bodyPosition);
+    System.arraycopy(
+        inHeader ? header : body, inHeader ? headerPosition : bodyPosition, target, offset, count);
+    if (inHeader) {
+      headerPosition += count;
     } else {
-      bodyAt += count;
+      bodyPosition += count;
     }
     return count;
   }

@@ -8,11 +8,11 @@ import java.io.InputStream;
 
 /// Rejects oversized messages before decoding. Used for messages without blocks on a port whose
 /// size limit is set for bulk data.
-record SizeLimitedMessages<M>(MethodDescriptor.Marshaller<M> plain)
+record SizeLimitedMessages<M>(MethodDescriptor.Marshaller<M> delegate)
     implements MethodDescriptor.Marshaller<M> {
   @Override
   public InputStream stream(M message) {
-    return plain.stream(message);
+    return delegate.stream(message);
   }
 
   @Override
@@ -24,7 +24,7 @@ record SizeLimitedMessages<M>(MethodDescriptor.Marshaller<M> plain)
             .withDescription("message is too large or is compressed")
             .asRuntimeException();
       }
-      return plain.parse(stream);
+      return delegate.parse(stream);
     } catch (IOException e) {
       throw Status.INTERNAL.withDescription(e.getMessage()).withCause(e).asRuntimeException();
     }

@@ -17,13 +17,13 @@ final class BatchingSslEngine extends SslContext {
   }
 
   @Override
-  public SSLEngine newEngine(ByteBufAllocator memory) {
-    return context.newHandler(memory).engine();
+  public SSLEngine newEngine(ByteBufAllocator allocator) {
+    return context.newHandler(allocator).engine();
   }
 
   @Override
-  public SSLEngine newEngine(ByteBufAllocator memory, String host, int port) {
-    return context.newHandler(memory, host, port).engine();
+  public SSLEngine newEngine(ByteBufAllocator allocator, String host, int port) {
+    return context.newHandler(allocator, host, port).engine();
   }
 
   @Override

@@ -22,59 +22,59 @@ final class CongestionMeter extends ChannelInboundHandlerAdapter {
   private static final int MAX_TYPE = 23;
 
   private final LongSupplier clock;
-  private final LongConsumer lost;
-  private int inHeader;
+  private final LongConsumer onDelay;
+  private int headerBytesRead;
   private int length;
-  private int missing;
+  private int remainingInRecord;
   private long arrivedAt;
-  private long late;
+  private long delayNanos;
 
   /// @param onDelay receives the delay in nanoseconds when the late bytes arrive
-  CongestionMeter(LongSupplier nanoClock, LongConsumer lost) {
+  CongestionMeter(LongSupplier nanoClock, LongConsumer onDelay) {
     this.clock = nanoClock;
-    this.lost = lost;
+    this.onDelay = onDelay;
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     if (message instanceof ByteBuf bytes) {
-      arrived(bytes.readableBytes());
-      follow(bytes);
+      recordArrival(bytes.readableBytes());
+      trackRecords(bytes);
     }
     context.fireChannelRead(message);
   }
 
-  private void arrived(int bytes) {
+  private void recordArrival(int bytes) {
     long now = clock.getAsLong();
-    long waited = missing > 0 || inHeader > 0 ? now - arrivedAt : 0;
+    long waited = remainingInRecord > 0 || headerBytesRead > 0 ? now - arrivedAt : 0;
     arrivedAt = now;
-    late = Math.max(-SLACK_NANOS, late + waited - bytes * NANOS_PER_BYTE);
-    if (late >= SLACK_NANOS) {
-      lost.accept(late);
-      late = 0;
+    delayNanos = Math.max(-SLACK_NANOS, delayNanos + waited - bytes * NANOS_PER_BYTE);
+    if (delayNanos >= SLACK_NANOS) {
+      onDelay.accept(delayNanos);
+      delayNanos = 0;
     }
   }
 
-  private void follow(ByteBuf bytes) {
-    for (int at = bytes.readerIndex(); at < bytes.writerIndex(); ) {
-      if (missing == 0) {
-        header(bytes.getUnsignedByte(at++));
+  private void trackRecords(ByteBuf bytes) {
+    for (int position = bytes.readerIndex(); position < bytes.writerIndex(); ) {
+      if (remainingInRecord == 0) {
+        readHeaderByte(bytes.getUnsignedByte(position++));
       } else {
-        int passed = Math.min(missing, bytes.writerIndex() - at);
-        missing -= passed;
-        at += passed;
+        int skipped = Math.min(remainingInRecord, bytes.writerIndex() - position);
+        remainingInRecord -= skipped;
+        position += skipped;
       }
     }
   }
 
-  private void header(int next) {
-    if (inHeader == 0 && (next < MIN_TYPE || next > MAX_TYPE)) {
+  private void readHeaderByte(int next) {
+    if (headerBytesRead == 0 && (next < MIN_TYPE || next > MAX_TYPE)) {
       return; // skip an HTTP proxy's response before the first record
     }
     length = (length << Byte.SIZE | next) & 0xffff;
-    if (++inHeader == HEADER_BYTES) {
-      inHeader = 0;
-      missing = length;
+    if (++headerBytesRead == HEADER_BYTES) {
+      headerBytesRead = 0;
+      remainingInRecord = length;
     }
   }
 }

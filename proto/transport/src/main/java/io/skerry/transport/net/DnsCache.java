@@ -32,24 +32,24 @@ final class DnsCache {
   }
 
   private final Lookup lookup;
-  private final Map<String, Known> known = new LinkedHashMap<>(16, 0.75f, true);
-  private final Map<String, CompletableFuture<List<InetAddress>>> asked = new HashMap<>();
+  private final Map<String, CacheEntry> cache = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<String, CompletableFuture<List<InetAddress>>> inFlight = new HashMap<>();
 
   /// Callers wait for first lookups, so these must not queue behind hung refreshes.
-  private final Executor firstLookups = threads();
+  private final Executor firstLookups = newExecutor();
 
-  private final Executor renewals = threads();
+  private final Executor refreshes = newExecutor();
 
   /// @param addresses empty if the name has never been resolved
   /// @param lookedUpNanos when the last lookup finished, successfully or not
-  private record Known(List<InetAddress> addresses, long askedNanos) {}
+  private record CacheEntry(List<InetAddress> addresses, long lookedUpNanos) {}
 
   DnsCache(Lookup lookup) {
     this.lookup = lookup;
   }
 
-  private static Executor threads() {
-    ThreadPoolExecutor threads =
+  private static Executor newExecutor() {
+    ThreadPoolExecutor executor =
         new ThreadPoolExecutor(
             THREADS,
             THREADS,
@@ -57,48 +57,48 @@ final class DnsCache {
             TimeUnit.SECONDS,
             new LinkedBlockingQueue<>(MAX_NAMES),
             new DefaultThreadFactory("skerry-dns", true));
-    threads.allowCoreThreadTimeOut(true);
-    return threads;
+    executor.allowCoreThreadTimeOut(true);
+    return executor;
   }
 
   /// Resolves a name without blocking. The future fails only if the name has never been resolved.
   ///
   /// @param preferStale whether to return a stale result if the lookup is slow
-  synchronized CompletableFuture<List<InetAddress>> addresses(String name, boolean hurried) {
-    List<InetAddress> last = last(name);
+  synchronized CompletableFuture<List<InetAddress>> addresses(String name, boolean preferStale) {
+    List<InetAddress> last = cached(name);
     if (last.isEmpty()) {
-      return asking(name, firstLookups);
+      return startLookup(name, firstLookups);
     }
     CompletableFuture<List<InetAddress>> response =
-        asking(name, renewals).exceptionally(failure -> last);
-    return hurried
+        startLookup(name, refreshes).exceptionally(failure -> last);
+    return preferStale
         ? response.completeOnTimeout(last, TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
         : response;
   }
 
   /// Starts a background lookup unless one finished recently.
   synchronized void prefetch(String name) {
-    Known last = known.get(name);
-    if (last == null || System.nanoTime() - last.askedNanos() > PREFETCH_NANOS) {
+    CacheEntry last = cache.get(name);
+    if (last == null || System.nanoTime() - last.lookedUpNanos() > PREFETCH_NANOS) {
       CompletableFuture<?> unused = addresses(name, /* preferStale= */ false);
     }
   }
 
-  private List<InetAddress> last(String name) {
-    return Optional.ofNullable(known.get(name)).map(Known::addresses).orElse(List.of());
+  private List<InetAddress> cached(String name) {
+    return Optional.ofNullable(cache.get(name)).map(CacheEntry::addresses).orElse(List.of());
   }
 
-  private CompletableFuture<List<InetAddress>> asking(String name, Executor threads) {
+  private CompletableFuture<List<InetAddress>> startLookup(String name, Executor executor) {
     try {
-      return asked.computeIfAbsent(
-          name, any -> CompletableFuture.supplyAsync(() -> ask(name), threads));
-    // throwing would permanently fail the gRPC channel
-    } catch (RejectedExecutionException | OutOfMemoryError e) { 
+      return inFlight.computeIfAbsent(
+          name, any -> CompletableFuture.supplyAsync(() -> runLookup(name), executor));
+      // throwing would permanently fail the gRPC channel
+    } catch (RejectedExecutionException | OutOfMemoryError e) {
       return CompletableFuture.failedFuture(e);
     }
   }
 
-  private List<InetAddress> ask(String name) {
+  private List<InetAddress> runLookup(String name) {
     List<InetAddress> found = List.of();
     try {
       found = List.of(lookup.addresses(name));
@@ -106,15 +106,15 @@ final class DnsCache {
     } catch (UnknownHostException e) {
       throw new CompletionException(e);
     } finally {
-      answered(name, found);
+      recordResult(name, found);
     }
   }
 
-  private synchronized void answered(String name, List<InetAddress> found) {
-    asked.remove(name);
-    known.put(name, new Known(found.isEmpty() ? last(name) : found, System.nanoTime()));
-    if (known.size() > MAX_NAMES) {
-      known.remove(known.keySet().iterator().next());
+  private synchronized void recordResult(String name, List<InetAddress> found) {
+    inFlight.remove(name);
+    cache.put(name, new CacheEntry(found.isEmpty() ? cached(name) : found, System.nanoTime()));
+    if (cache.size() > MAX_NAMES) {
+      cache.remove(cache.keySet().iterator().next());
     }
   }
 }

@@ -24,7 +24,7 @@ public record HostPort(String host, int port) {
     if (colon < 1) {
       throw new IllegalArgumentException("\"" + text + "\" is not host:port");
     }
-    String host = bare(text.substring(0, colon));
+    String host = stripBrackets(text.substring(0, colon));
     if (host.indexOf(':') >= 0 && !NetUtil.isValidIpV6Address(host)) {
       throw new IllegalArgumentException("\"" + text + "\" is not [IPv6 address]:port");
     }
@@ -45,7 +45,7 @@ public record HostPort(String host, int port) {
   }
 
   /// Removes the brackets around an IPv6 address, if present.
-  public static String bare(String host) {
+  public static String stripBrackets(String host) {
     return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
   }
 

@@ -12,7 +12,7 @@ public final class KnownServers {
   private static final int MAX_SERVERS = 64;
 
   private final List<String> configured;
-  private volatile List<String> told;
+  private volatile List<String> advertised;
 
   /// Lists with a lower version are ignored. At least 1, because version 0 means that the sender
   /// has no list.
@@ -22,24 +22,24 @@ public final class KnownServers {
   ///
   /// @param version cluster map version
   /// @param addresses `host:port` of each server
-  public record Told(long version, List<String> addresses) {
-    public Told {
+  public record Snapshot(long version, List<String> addresses) {
+    public Snapshot {
       addresses = List.copyOf(addresses);
     }
   }
 
   /// @param configured `host:port` addresses from the configuration
   /// @param last the last persisted list; may be empty, and malformed addresses are dropped
-  public KnownServers(List<String> configured, Told last) {
+  public KnownServers(List<String> configured, Snapshot last) {
     this.configured = List.copyOf(configured);
-    this.told = usable(last.addresses());
+    this.advertised = usable(last.addresses());
     this.version = Math.max(1, last.version());
   }
 
   /// Returns the addresses at which to look for a leader. Configured addresses come last, as a
   /// fallback.
   public List<String> all() {
-    Set<String> ordered = new LinkedHashSet<>(told);
+    Set<String> ordered = new LinkedHashSet<>(advertised);
     ordered.addAll(configured);
     return new ArrayList<>(ordered);
   }
@@ -48,27 +48,27 @@ public final class KnownServers {
   /// server may advertise a stale list.
   ///
   /// @return whether the list was accepted
-  public synchronized boolean learn(ServerList list) {
+  public synchronized boolean update(ServerList list) {
     List<String> usable = usable(list.getAddressesList());
     if (list.getVersion() < version || usable.isEmpty() || usable.size() > MAX_SERVERS) {
       return false;
     }
     version = list.getVersion();
-    told = usable;
+    advertised = usable;
     return true;
   }
 
   /// Returns the last accepted list.
-  public synchronized Told told() {
-    return new Told(version, told);
+  public synchronized Snapshot snapshot() {
+    return new Snapshot(version, advertised);
   }
 
   private static List<String> usable(List<String> addresses) {
-    return addresses.stream().filter(KnownServers::wellFormed).toList();
+    return addresses.stream().filter(KnownServers::isWellFormed).toList();
   }
 
   /// Returns whether the address has the form `host:port`.
-  public static boolean wellFormed(String address) {
+  public static boolean isWellFormed(String address) {
     return HostPort.tryParse(address).isPresent();
   }
 }

@@ -20,25 +20,25 @@ import org.jspecify.annotations.Nullable;
 /// Resolves the host name of one channel. Keeps polling even while connected: after a restart, the
 /// old address may belong to a different server that keeps the connection open.
 final class PollingNameResolver extends NameResolver.Factory {
-  private static final long MIN_PAUSE_MILLIS = 1_000;
-  private static final long MAX_PAUSE_MILLIS = 300_000;
+  private static final long MIN_INTERVAL_MILLIS = 1_000;
+  private static final long MAX_INTERVAL_MILLIS = 300_000;
 
   /// The polling interval grows by the time since the last connection failure, divided by this
   /// value.
-  private static final int PAUSE_PART = 4;
+  private static final int INTERVAL_DIVISOR = 4;
 
   private final HostPort target;
-  private final DnsCache names;
-  private volatile Set<SocketAddress> told = Set.of();
+  private final DnsCache dnsCache;
+  private volatile Set<SocketAddress> published = Set.of();
 
-  PollingNameResolver(HostPort target, DnsCache names) {
+  PollingNameResolver(HostPort target, DnsCache dnsCache) {
     this.target = target;
-    this.names = names;
+    this.dnsCache = dnsCache;
   }
 
   /// Returns whether the address is in the latest result.
-  boolean leadsTo(SocketAddress address) {
-    return told.contains(address);
+  boolean resolvesTo(SocketAddress address) {
+    return published.contains(address);
   }
 
   @Override
@@ -56,8 +56,8 @@ final class PollingNameResolver extends NameResolver.Factory {
     private final Args channel;
     private Optional<Listener2> listener = Optional.empty();
     private Optional<ScheduledHandle> next = Optional.empty();
-    private long troubleNanos;
-    private boolean asking;
+    private long lastFailureNanos;
+    private boolean resolving;
     private boolean first = true;
 
     Resolver(Args channel) {
@@ -79,65 +79,67 @@ final class PollingNameResolver extends NameResolver.Factory {
     public void refresh() {
       long now = System.nanoTime();
       // Rate-limit lookups: callers make a failed channel reconnect on every call.
-      if (next.isEmpty() || now - troubleNanos > TimeUnit.MILLISECONDS.toNanos(MIN_PAUSE_MILLIS)) {
-        troubleNanos = now;
-        ask();
+      if (next.isEmpty()
+          || now - lastFailureNanos > TimeUnit.MILLISECONDS.toNanos(MIN_INTERVAL_MILLIS)) {
+        lastFailureNanos = now;
+        resolve();
       }
     }
 
-    private void ask() {
-      if (asking) {
+    private void resolve() {
+      if (resolving) {
         return;
       }
-      asking = true;
+      resolving = true;
       next.ifPresent(ScheduledHandle::cancel);
       CompletableFuture<?> unused =
-          names
+          dnsCache
               .addresses(target.host(), /* preferStale= */ first)
               .handle(this::outcome)
-              .thenAcceptAsync(this::answered, channel.getSynchronizationContext());
+              .thenAcceptAsync(this::onResolved, channel.getSynchronizationContext());
     }
 
     private Consumer<Listener2> outcome(
         @Nullable List<InetAddress> found, @Nullable Throwable failure) {
       if (found != null) {
-        return to -> tell(to, found);
+        return receiver -> publish(receiver, found);
       }
-      String words = "cannot resolve host " + target.host();
-      return to -> {
+      String message = "cannot resolve host " + target.host();
+      return receiver -> {
         first = true; // the channel drops its addresses, so publish even unchanged ones
-        to.onError(Status.UNAVAILABLE.withDescription(words).withCause(failure));
+        receiver.onError(Status.UNAVAILABLE.withDescription(message).withCause(failure));
       };
     }
 
-    private void answered(Consumer<Listener2> outcome) {
-      asking = false;
+    private void onResolved(Consumer<Listener2> outcome) {
+      resolving = false;
       if (listener.isEmpty()) {
         return;
       }
-      long calm = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - troubleNanos);
-      long pause = Math.min(MAX_PAUSE_MILLIS, MIN_PAUSE_MILLIS + calm / PAUSE_PART);
+      long stableMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastFailureNanos);
+      long intervalMillis =
+          Math.min(MAX_INTERVAL_MILLIS, MIN_INTERVAL_MILLIS + stableMillis / INTERVAL_DIVISOR);
       next =
           Optional.of(
               channel
                   .getSynchronizationContext()
                   .schedule(
-                      this::ask,
-                      pause,
+                      this::resolve,
+                      intervalMillis,
                       TimeUnit.MILLISECONDS,
                       channel.getScheduledExecutorService()));
       outcome.accept(listener.get());
     }
 
-    private void tell(Listener2 to, List<InetAddress> found) {
+    private void publish(Listener2 receiver, List<InetAddress> found) {
       List<SocketAddress> addresses =
           found.stream()
               .<SocketAddress>map(it -> new InetSocketAddress(it, target.port()))
               .toList();
-      if (first || !told.equals(Set.copyOf(addresses))) {
+      if (first || !published.equals(Set.copyOf(addresses))) {
         first = false;
-        told = Set.copyOf(addresses);
-        to.onResult(
+        published = Set.copyOf(addresses);
+        receiver.onResult(
             ResolutionResult.newBuilder()
                 .setAddressesOrError(
                     StatusOr.fromValue(List.of(new EquivalentAddressGroup(addresses))))

@@ -35,34 +35,34 @@ import java.util.function.Consumer;
 
 /// Creates Netty channels tuned for bulk transfer. Thread-safe.
 ///
-/// Uses epoll where available, because NIO wakes each event loop twice (ADR 0069). Assembles HTTP/2
+/// Uses epoll where available, because NIO wakes each event loop twice (ADR 0023). Assembles HTTP/2
 /// frames as composite buffers instead of copying, because nearly every data frame spans two TLS
 /// output buffers.
 public final class Sockets {
-  /// Large enough for a message of blocks to fit in one frame and need few system calls (ADR 0080).
+  /// Large enough for a message of blocks to fit in one frame and need few system calls (ADR 0022).
   private static final int FRAME_BYTES = 512 << 10;
 
   /// gRPC sizes the connection window like a single stream's, which limits throughput on
   /// high-latency links. Enlarging it is safe: it is refilled as bytes arrive, and only the stream
   /// windows bound memory.
-  private static final int MORE_WINDOW_BYTES = 64 << 20;
+  private static final int EXTRA_WINDOW_BYTES = 64 << 20;
 
-  private static final WriteBufferWaterMark UNWRITTEN =
+  private static final WriteBufferWaterMark WRITE_WATER_MARK =
       new WriteBufferWaterMark(FRAME_BYTES / 2, FRAME_BYTES);
 
   /// Allocator chunk size, as log2 of the page count. With gRPC's 2 MiB chunks, a frame would fill
   /// a quarter of a chunk, and chunks would constantly be freed and reallocated.
-  private static final int MEMORY_ORDER = 10;
+  private static final int ALLOCATOR_MAX_ORDER = 10;
 
   private static final int MAX_ARENAS = 8;
 
-  private static final ByteBufAllocator MEMORY =
+  private static final ByteBufAllocator ALLOCATOR =
       new PooledByteBufAllocator(
           /* preferDirect= */ true,
           arenas(PooledByteBufAllocator.defaultNumHeapArena()),
           arenas(PooledByteBufAllocator.defaultNumDirectArena()),
           PooledByteBufAllocator.defaultPageSize(),
-          MEMORY_ORDER,
+          ALLOCATOR_MAX_ORDER,
           PooledByteBufAllocator.defaultSmallCacheSize(),
           PooledByteBufAllocator.defaultNormalCacheSize(),
           PooledByteBufAllocator.defaultUseCacheForAllThreads());
@@ -79,8 +79,8 @@ public final class Sockets {
   private Sockets() {}
 
   /// Halves Netty's default, which assumes chunks of half this size. Each arena retains one chunk.
-  private static int arenas(int ofNetty) {
-    return Math.min(MAX_ARENAS, (ofNetty + 1) / 2);
+  private static int arenas(int nettyDefault) {
+    return Math.min(MAX_ARENAS, (nettyDefault + 1) / 2);
   }
 
   /// Adapts a TLS context for [#client] and [#server] channels. Do not use the result with other
@@ -90,12 +90,12 @@ public final class Sockets {
   }
 
   /// Returns the shared buffer allocator for these channels.
-  public static ByteBufAllocator memory() {
-    return MEMORY;
+  public static ByteBufAllocator allocator() {
+    return ALLOCATOR;
   }
 
   /// Returns the I/O handler factory that the event loops of these channels must use.
-  public static IoHandlerFactory loops() {
+  public static IoHandlerFactory ioHandlerFactory() {
     return Epoll.isAvailable() ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
   }
 
@@ -104,49 +104,48 @@ public final class Sockets {
   /// @param congestion receives the congestion delays of both directions
   public static Channel client(Congestion congestion) {
     Channel connection = Epoll.isAvailable() ? new EpollSocketChannel() : new NioSocketChannel();
-    gather(connection, congestion, opened -> {});
+    configureForBulk(connection, congestion, opened -> {});
     return connection;
   }
 
   /// A connection that has completed its handshake.
-  public record Opened(Channel channel, Http2ConnectionHandler frames, Congestion congestion) {}
+  public record Opened(Channel channel, Http2ConnectionHandler http2, Congestion congestion) {}
 
   /// Creates an unbound server channel for bulk transfer.
   ///
   /// @param opened called on each connection's event loop after its handshake
   public static ServerChannel server(Consumer<Opened> opened) {
-    return port(accepted -> gather(accepted, new Congestion(), opened));
+    return newServerChannel(accepted -> configureForBulk(accepted, new Congestion(), opened));
   }
 
   /// Creates an unbound server channel for small messages. Uses gRPC's defaults, plus the limit on
   /// unauthenticated connections.
   public static ServerChannel plainServer() {
-    return port(accepted -> {});
+    return newServerChannel(accepted -> {});
   }
 
-  private static ServerChannel port(Consumer<Channel> prepare) {
-    ServerChannel port =
+  private static ServerChannel newServerChannel(Consumer<Channel> prepare) {
+    ServerChannel serverChannel =
         Epoll.isAvailable() ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-    port.pipeline().addFirst(new Accepting(prepare));
-    return port;
+    serverChannel.pipeline().addFirst(new AcceptHandler(prepare));
+    return serverChannel;
   }
 
-  private static void gather(Channel connection, Congestion congestion, Consumer<Opened> opened) {
+  private static void configureForBulk(
+      Channel connection, Congestion congestion, Consumer<Opened> opened) {
     connection
         .config()
-        .setWriteBufferWaterMark(UNWRITTEN)
+        .setWriteBufferWaterMark(WRITE_WATER_MARK)
         .setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(64, 2 << 10, FRAME_BYTES / 2));
-    Gathering gathering = new Gathering(congestion, opened);
-    connection
-        .pipeline()
-        .addLast(new CongestionMeter(System::nanoTime, gathering::lost), gathering);
+    ConnectionTuner tuner = new ConnectionTuner(congestion, opened);
+    connection.pipeline().addLast(new CongestionMeter(System::nanoTime, tuner::onDelay), tuner);
   }
 
-  private static final class Accepting extends ChannelInboundHandlerAdapter {
+  private static final class AcceptHandler extends ChannelInboundHandlerAdapter {
 
     private final Consumer<Channel> prepare;
 
-    Accepting(Consumer<Channel> prepare) {
+    AcceptHandler(Consumer<Channel> prepare) {
 
       this.prepare = prepare;
     }
@@ -157,7 +156,7 @@ public final class Sockets {
       if (connection.remoteAddress() instanceof InetSocketAddress from) {
         connection
             .pipeline()
-            .addLast(UnauthenticatedConnectionLimiter.OF_PROCESS.watch(from.getAddress()));
+            .addLast(UnauthenticatedConnectionLimiter.SHARED.newHandler(from.getAddress()));
       }
       prepare.accept(connection);
       context.fireChannelRead(accepted);
@@ -165,85 +164,89 @@ public final class Sockets {
   }
 
   /// Tunes the connection once gRPC adds its HTTP/2 handler after the handshake.
-  private static final class Gathering extends ChannelInboundHandlerAdapter {
+  private static final class ConnectionTuner extends ChannelInboundHandlerAdapter {
     private final Consumer<Opened> opened;
     private final Congestion congestion;
-    private Optional<CongestionFeedback> notes = Optional.empty();
+    private Optional<CongestionFeedback> feedback = Optional.empty();
 
-    Gathering(Congestion congestion, Consumer<Opened> opened) {
+    ConnectionTuner(Congestion congestion, Consumer<Opened> opened) {
       this.congestion = congestion;
       this.opened = opened;
     }
 
-    void lost(long nanos) {
-      congestion.lose(nanos);
-      notes.ifPresent(it -> it.lost(nanos));
+    void onDelay(long nanos) {
+      congestion.recordDelay(nanos);
+      feedback.ifPresent(it -> it.onDelay(nanos));
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws Http2Exception {
-      Http2ConnectionHandler frames = context.pipeline().get(Http2ConnectionHandler.class);
+      Http2ConnectionHandler http2 = context.pipeline().get(Http2ConnectionHandler.class);
       SslHandler tls = context.pipeline().get(SslHandler.class);
       if (tls != null && tls.engine() instanceof ReferenceCountedOpenSslEngine) {
         // Merge buffers until the peer is authenticated: with a composite buffer, a record sent
         // byte by byte takes quadratic time.
         tls.setCumulator(
-            frames == null
+            http2 == null
                 ? ByteToMessageDecoder.MERGE_CUMULATOR
                 : ByteToMessageDecoder.COMPOSITE_CUMULATOR);
       }
-      if (frames != null) {
-        frames.setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR);
+      if (http2 != null) {
+        http2.setCumulator(ByteToMessageDecoder.COMPOSITE_CUMULATOR);
         context.pipeline().remove(this);
-        ChannelHandlerContext own = context.pipeline().context(frames);
+        ChannelHandlerContext http2Context = context.pipeline().context(http2);
         if (tls != null) {
-          context.pipeline().addBefore(own.name(), null, new Wrapping(tls));
+          context.pipeline().addBefore(http2Context.name(), null, new WrapSizeHandler(tls));
         }
-        widen(frames, own);
-        notes = Optional.of(new CongestionFeedback(frames, own, congestion));
-        frames.decoder().frameListener(notes.get());
-        opened.accept(new Opened(context.channel(), frames, congestion));
+        raiseHttp2Limits(http2, http2Context);
+        feedback = Optional.of(new CongestionFeedback(http2, http2Context, congestion));
+        http2.decoder().frameListener(feedback.get());
+        opened.accept(new Opened(context.channel(), http2, congestion));
       }
       context.fireChannelRead(message);
     }
 
-    private static void widen(Http2ConnectionHandler frames, ChannelHandlerContext own)
-        throws Http2Exception {
-      frames
+    private static void raiseHttp2Limits(
+        Http2ConnectionHandler http2, ChannelHandlerContext http2Context) throws Http2Exception {
+      http2
           .encoder()
-          .writeSettings(own, new Http2Settings().maxFrameSize(FRAME_BYTES), own.newPromise())
+          .writeSettings(
+              http2Context,
+              new Http2Settings().maxFrameSize(FRAME_BYTES),
+              http2Context.newPromise())
           .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-      frames
+      http2
           .decoder()
           .flowController()
-          .incrementWindowSize(frames.connection().connectionStream(), MORE_WINDOW_BYTES);
+          .incrementWindowSize(http2.connection().connectionStream(), EXTRA_WINDOW_BYTES);
     }
   }
 
   /// Passes large writes to TLS unsplit. By default Netty splits writes into records, each with its
   /// own buffer and promise, which helps to coalesce small messages but is wasteful for blocks.
-  private static final class Wrapping extends ChannelOutboundHandlerAdapter {
+  private static final class WrapSizeHandler extends ChannelOutboundHandlerAdapter {
     private static final int RECORD_BYTES = 16 << 10;
-    private static final int UNCUT = 0;
-    private static final int UNCUT_FROM_BYTES = 64 << 10;
+    private static final int NO_SPLIT = 0;
+    private static final int LARGE_WRITE_BYTES = 64 << 10;
 
     private final SslHandler tls;
-    private boolean blocks;
+    private boolean hasLargeWrite;
 
-    Wrapping(SslHandler tls) {
+    WrapSizeHandler(SslHandler tls) {
       this.tls = tls;
     }
 
     @Override
     public void write(ChannelHandlerContext context, Object message, ChannelPromise promise) {
-      blocks |= message instanceof ByteBuf bytes && bytes.readableBytes() >= UNCUT_FROM_BYTES;
+      hasLargeWrite |=
+          message instanceof ByteBuf bytes && bytes.readableBytes() >= LARGE_WRITE_BYTES;
       ChannelFuture unused = context.write(message, promise);
     }
 
     @Override
     public void flush(ChannelHandlerContext context) {
-      tls.setWrapDataSize(blocks ? UNCUT : RECORD_BYTES);
-      blocks = false;
+      tls.setWrapDataSize(hasLargeWrite ? NO_SPLIT : RECORD_BYTES);
+      hasLargeWrite = false;
       context.flush();
     }
   }

@@ -15,19 +15,19 @@ import java.util.Optional;
 /// Cancels a stream on its next send if the server's host name no longer resolves to the connected
 /// address. gRPC uses new addresses only for new calls, but multiplexed-call and Raft streams stay
 /// open indefinitely.
-record StaleAddressInterceptor(PollingNameResolver name) implements ClientInterceptor {
+record StaleAddressInterceptor(PollingNameResolver resolver) implements ClientInterceptor {
   @Override
   public <Q, R> ClientCall<Q, R> interceptCall(
       MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
     ClientCall<Q, R> call = next.newCall(method, options);
-    return method.getType().clientSendsOneMessage() ? call : new Watched<>(call);
+    return method.getType().clientSendsOneMessage() ? call : new AddressCheckingCall<>(call);
   }
 
-  private final class Watched<Q, R> extends SimpleForwardingClientCall<Q, R> {
+  private final class AddressCheckingCall<Q, R> extends SimpleForwardingClientCall<Q, R> {
     private volatile Optional<SocketAddress> remote = Optional.empty();
     private boolean cancelled;
 
-    Watched(ClientCall<Q, R> call) {
+    AddressCheckingCall(ClientCall<Q, R> call) {
       super(call);
     }
 
@@ -36,9 +36,9 @@ record StaleAddressInterceptor(PollingNameResolver name) implements ClientInterc
       super.start(
           new SimpleForwardingClientCallListener<>(listener) {
             @Override
-            public void onHeaders(Metadata answered) {
+            public void onHeaders(Metadata responseHeaders) {
               remote = Optional.ofNullable(getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR));
-              super.onHeaders(answered);
+              super.onHeaders(responseHeaders);
             }
           },
           headers);
@@ -46,7 +46,7 @@ record StaleAddressInterceptor(PollingNameResolver name) implements ClientInterc
 
     @Override
     public void sendMessage(Q message) {
-      cancelled |= !remote.map(name::leadsTo).orElse(true);
+      cancelled |= !remote.map(resolver::resolvesTo).orElse(true);
       if (cancelled) {
         cancel("the server's address has changed", null);
       } else {

@@ -10,10 +10,10 @@ import java.util.concurrent.TimeUnit;
 /// (tcp(7)), as it does while a proxy drains its buffer into a low-bandwidth link. Confined to the
 /// connection's event loop.
 final class TcpUserTimeout {
-  private static final int NONE = 0;
+  private static final int DISABLED = 0;
 
   private final Channel connection;
-  private long movedNanos;
+  private long lastProgressNanos;
 
   TcpUserTimeout(Channel connection) {
     this.connection = connection;
@@ -21,23 +21,26 @@ final class TcpUserTimeout {
 
   /// Called when the peer confirms progress. Disables the timeout until one timeout period passes
   /// without another confirmation.
-  void moved() {
-    movedNanos = System.nanoTime();
+  void onProgress() {
+    lastProgressNanos = System.nanoTime();
     Integer millis =
         connection.isOpen()
             ? connection.config().getOption(EpollChannelOption.TCP_USER_TIMEOUT)
             : null;
-    if (millis != null && millis != NONE) {
-      set(NONE);
+    if (millis != null && millis != DISABLED) {
+      set(DISABLED);
       restoreWhenDue(millis);
     }
   }
 
   private void restoreWhenDue(int millis) {
-    long left = TimeUnit.MILLISECONDS.toNanos(millis) - (System.nanoTime() - movedNanos);
-    if (left > 0) {
+    long remainingNanos =
+        TimeUnit.MILLISECONDS.toNanos(millis) - (System.nanoTime() - lastProgressNanos);
+    if (remainingNanos > 0) {
       Future<?> unused =
-          connection.eventLoop().schedule(() -> restoreWhenDue(millis), left, TimeUnit.NANOSECONDS);
+          connection
+              .eventLoop()
+              .schedule(() -> restoreWhenDue(millis), remainingNanos, TimeUnit.NANOSECONDS);
     } else if (connection.isOpen()) {
       set(millis);
     }

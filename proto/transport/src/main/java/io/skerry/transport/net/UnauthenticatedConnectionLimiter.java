@@ -22,20 +22,20 @@ import java.util.function.LongSupplier;
 
 /// Limits the number of connections that have not presented a client certificate. Above the limit,
 /// closes the oldest connection of the address with the most connections, so that new clients still
-/// have time to complete a handshake (ADR 0135). Thread-safe.
+/// have time to complete a handshake (ADR 0027). Thread-safe.
 final class UnauthenticatedConnectionLimiter {
   /// Allowed without querying the file descriptor limit, which is slow the first time.
-  private static final int FEW = 64;
+  private static final int MIN_LIMIT = 64;
 
   /// Bounds the memory used by handshakes.
-  private static final int MOST = 16_384;
+  private static final int MAX_LIMIT = 16_384;
 
-  static final UnauthenticatedConnectionLimiter OF_PROCESS =
-      new UnauthenticatedConnectionLimiter(UnauthenticatedConnectionLimiter::shareOfDescriptors);
+  static final UnauthenticatedConnectionLimiter SHARED =
+      new UnauthenticatedConnectionLimiter(UnauthenticatedConnectionLimiter::defaultLimit);
 
-  private final LongSupplier allowed;
+  private final LongSupplier limit;
   private final Map<InetAddress, Origin> origins = new HashMap<>();
-  private final NavigableSet<Origin> greediest =
+  private final NavigableSet<Origin> byConnectionCount =
       new TreeSet<>(
           Comparator.<Origin>comparingInt(it -> -it.connections().size())
               .thenComparingLong(Origin::arrival));
@@ -45,23 +45,23 @@ final class UnauthenticatedConnectionLimiter {
   /// @param connections oldest first
   private record Origin(InetAddress address, long arrival, Set<Channel> connections) {}
 
-  UnauthenticatedConnectionLimiter(LongSupplier allowed) {
-    this.allowed = allowed;
+  UnauthenticatedConnectionLimiter(LongSupplier limit) {
+    this.limit = limit;
   }
 
-  private static long shareOfDescriptors() {
+  private static long defaultLimit() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-        ? Math.min(MOST, unix.getMaxFileDescriptorCount() / 4)
-        : MOST;
+        ? Math.min(MAX_LIMIT, unix.getMaxFileDescriptorCount() / 4)
+        : MAX_LIMIT;
   }
 
   /// Returns a handler for one connection. Install it before the TLS handler.
-  ChannelHandler watch(InetAddress from) {
+  ChannelHandler newHandler(InetAddress from) {
     return new ChannelInboundHandlerAdapter() {
       @Override
       public void channelActive(ChannelHandlerContext context) {
         context.fireChannelActive();
-        add(from, context.channel()).ifPresent(UnauthenticatedConnectionLimiter::dismiss);
+        add(from, context.channel()).ifPresent(UnauthenticatedConnectionLimiter::forceClose);
       }
 
       @Override
@@ -83,7 +83,7 @@ final class UnauthenticatedConnectionLimiter {
   }
 
   /// Bypasses the TLS and HTTP/2 handlers, whose graceful close would wait for the peer.
-  private static void dismiss(Channel connection) {
+  private static void forceClose(Channel connection) {
     ChannelHandlerContext first = connection.pipeline().firstContext();
     if (first != null) {
       ChannelFuture unused = first.close();
@@ -92,31 +92,31 @@ final class UnauthenticatedConnectionLimiter {
 
   /// Registers a connection and returns the one to evict, if any.
   private synchronized Optional<Channel> add(InetAddress from, Channel connection) {
-    change(from, all -> all.add(connection));
-    if (count <= FEW || count <= allowed.getAsLong()) {
+    update(from, all -> all.add(connection));
+    if (count <= MIN_LIMIT || count <= limit.getAsLong()) {
       return Optional.empty();
     }
-    Origin origin = greediest.first();
+    Origin origin = byConnectionCount.first();
     Channel oldest = origin.connections().iterator().next();
     remove(origin.address(), oldest);
     return Optional.of(oldest);
   }
 
   private void remove(InetAddress from, Channel connection) {
-    change(from, all -> all.remove(connection));
+    update(from, all -> all.remove(connection));
   }
 
-  private synchronized void change(InetAddress from, Consumer<Set<Channel>> how) {
+  private synchronized void update(InetAddress from, Consumer<Set<Channel>> mutation) {
     Origin origin =
         origins.computeIfAbsent(from, any -> new Origin(from, arrivals++, new LinkedHashSet<>()));
-    greediest.remove(origin);
+    byConnectionCount.remove(origin);
     count -= origin.connections().size();
-    how.accept(origin.connections());
+    mutation.accept(origin.connections());
     count += origin.connections().size();
     if (origin.connections().isEmpty()) {
       origins.remove(from);
     } else {
-      greediest.add(origin);
+      byConnectionCount.add(origin);
     }
   }
 }

@@ -8,7 +8,7 @@ import java.util.Base64;
 /// with the payload of a [JoinToken]. Immutable.
 ///
 /// @param joinToken the cluster, CA fingerprint, join addresses and secret
-public record AccessToken(String user, JoinToken place) {
+public record AccessToken(String user, JoinToken joinToken) {
   private static final String PREFIX = "ska1.";
 
   public String text() {
@@ -16,11 +16,11 @@ public record AccessToken(String user, JoinToken place) {
         Base64.getUrlEncoder()
             .withoutPadding()
             .encodeToString(user.getBytes(StandardCharsets.UTF_8));
-    return PREFIX + name + '.' + place.text().substring(JoinToken.PREFIX.length());
+    return PREFIX + name + '.' + joinToken.text().substring(JoinToken.PREFIX.length());
   }
 
   /// Returns whether the text starts with the access token prefix. Does not validate the rest.
-  public static boolean claimed(String text) {
+  public static boolean hasPrefix(String text) {
     return text.strip().startsWith(PREFIX);
   }
 
@@ -28,7 +28,7 @@ public record AccessToken(String user, JoinToken place) {
   ///
   /// @throws IllegalArgumentException if the text is malformed; the message is suitable for users
   public static AccessToken parse(String text) {
-    if (!claimed(text)) {
+    if (!hasPrefix(text)) {
       throw new IllegalArgumentException("not an access token: it must begin with " + PREFIX);
     }
     String[] parts = text.strip().split("\\.", -1);
@@ -46,6 +46,6 @@ public record AccessToken(String user, JoinToken place) {
   /// Omits the secret.
   @Override
   public String toString() {
-    return "AccessToken[" + user + " at " + place.cluster() + ']';
+    return "AccessToken[" + user + " at " + joinToken.cluster() + ']';
   }
 }

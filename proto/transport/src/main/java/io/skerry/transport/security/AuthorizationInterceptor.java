@@ -24,7 +24,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
 
   private static final Set<Role> ADMINS = Set.of(Role.ADMIN);
 
-  private static final Set<Role> PEOPLE = Set.of(Role.USER, Role.ADMIN);
+  private static final Set<Role> USERS = Set.of(Role.USER, Role.ADMIN);
 
   /// Workers have no direct file access; they see only what their tasks contain.
   private static final Set<Role> CLIENTS = Set.of(Role.USER, Role.ADMIN, Role.WORKER);
@@ -32,15 +32,15 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
   private static final Map<String, Set<Role>> ROLES =
       Map.ofEntries(
           Map.entry(RAFT_SERVICE, Set.of(Role.METADATA)),
-          Map.entry("skerry.rpc.v1.CallService", PEOPLE),
-          Map.entry("skerry.rpc.v1.NamespaceService", PEOPLE),
-          Map.entry("skerry.rpc.v1.AttributeService", PEOPLE),
-          Map.entry("skerry.rpc.v1.LockService", PEOPLE),
-          Map.entry("skerry.rpc.v1.FeedService", PEOPLE),
-          Map.entry("skerry.rpc.v1.TrashService", PEOPLE),
+          Map.entry("skerry.rpc.v1.CallService", USERS),
+          Map.entry("skerry.rpc.v1.NamespaceService", USERS),
+          Map.entry("skerry.rpc.v1.AttributeService", USERS),
+          Map.entry("skerry.rpc.v1.LockService", USERS),
+          Map.entry("skerry.rpc.v1.FeedService", USERS),
+          Map.entry("skerry.rpc.v1.TrashService", USERS),
           Map.entry("skerry.rpc.v1.SessionService", CLIENTS),
           Map.entry("skerry.rpc.v1.ClusterService", CLIENTS),
-          Map.entry("skerry.rpc.v1.AccessTokenService", PEOPLE),
+          Map.entry("skerry.rpc.v1.AccessTokenService", USERS),
           Map.entry("skerry.rpc.v1.BackupService", ADMINS),
           Map.entry("skerry.rpc.v1.KeyService", ADMINS),
           Map.entry("skerry.rpc.v1.TaskService", Set.of(Role.WORKER)),
@@ -67,7 +67,7 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
           call, ErrorCode.UNAUTHENTICATED, "no valid client certificate for cluster " + cluster);
     }
     PeerIdentity caller = identity.get();
-    if (certificate.get().lapsed(Instant.now())) {
+    if (certificate.get().isExpiredForUser(Instant.now())) {
       return ErrorTrailer.refuse(
           call, ErrorCode.UNAUTHENTICATED, "the certificate of " + caller.name() + " has expired");
     }
@@ -78,13 +78,13 @@ public final class AuthorizationInterceptor implements ServerInterceptor {
           allowed.equals(ADMINS)
               ? caller.principal() + " is not an administrator of this cluster"
               : "role %s may not call %s"
-                  .formatted(caller.role().word(), call.getMethodDescriptor().getFullMethodName());
+                  .formatted(caller.role().label(), call.getMethodDescriptor().getFullMethodName());
       return ErrorTrailer.refuse(call, ErrorCode.ROLE_REFUSED, reason);
     }
     Context context =
         Context.current()
             .withValue(PeerIdentity.CALLER, caller)
-            .withValue(PeerCertificate.SHOWN, certificate.get());
+            .withValue(PeerCertificate.CURRENT, certificate.get());
     return Contexts.interceptCall(context, call, headers, next);
   }
 }

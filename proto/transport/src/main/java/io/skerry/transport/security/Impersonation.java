@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The POSIX credentials of the user that a caller asks to impersonate. The metadata server
-/// authorizes the impersonation on every call (ADR 0031). IDs must not be negative. Immutable.
+/// authorizes the impersonation on every call (ADR 0007). IDs must not be negative. Immutable.
 ///
 /// @param groups supplementary group IDs; at most [#MAX_GROUPS]
 public record Impersonation(int uid, int gid, List<Integer> groups) {
@@ -24,12 +24,13 @@ public record Impersonation(int uid, int gid, List<Integer> groups) {
   public Impersonation {
     groups = List.copyOf(groups);
     if (uid < 0 || gid < 0 || groups.size() > MAX_GROUPS || groups.stream().anyMatch(g -> g < 0)) {
-      throw new IllegalArgumentException("invalid impersonation (negative ID or too many groups): " + uid + ':' + gid);
+      throw new IllegalArgumentException(
+          "invalid impersonation (negative ID or too many groups): " + uid + ':' + gid);
     }
   }
 
   public byte[] bytes() {
-    return io.skerry.proto.rpc.Behalf.newBuilder()
+    return io.skerry.proto.rpc.ImpersonatedIdentity.newBuilder()
         .setUid(uid)
         .setGid(gid)
         .addAllGroups(groups)
@@ -40,7 +41,8 @@ public record Impersonation(int uid, int gid, List<Integer> groups) {
   /// Parses a header value. Returns empty if it is malformed.
   public static Optional<Impersonation> parse(byte[] bytes) {
     try {
-      io.skerry.proto.rpc.Behalf message = io.skerry.proto.rpc.Behalf.parseFrom(bytes);
+      io.skerry.proto.rpc.ImpersonatedIdentity message =
+          io.skerry.proto.rpc.ImpersonatedIdentity.parseFrom(bytes);
       return Optional.of(
           new Impersonation(message.getUid(), message.getGid(), message.getGroupsList()));
     } catch (InvalidProtocolBufferException | IllegalArgumentException e) {

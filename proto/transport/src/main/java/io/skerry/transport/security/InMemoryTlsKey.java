@@ -34,18 +34,18 @@ final class InMemoryTlsKey extends X509ExtendedKeyManager {
     return null;
   }
 
-  private String @Nullable [] all(String type) {
+  private String @Nullable [] aliases(String type) {
     return choose(type) == null ? null : new String[] {ALIAS};
   }
 
   @Override
   public String @Nullable [] getClientAliases(String type, Principal @Nullable [] issuers) {
-    return all(type);
+    return aliases(type);
   }
 
   @Override
   public String @Nullable [] getServerAliases(String type, Principal @Nullable [] issuers) {
-    return all(type);
+    return aliases(type);
   }
 
   @Override

@@ -13,8 +13,7 @@ import java.util.List;
 /// @param caFingerprint SHA-256 of the CA certificate, in lower-case hex
 /// @param servers join addresses, as `host:port`
 /// @param secret the base64url-encoded secret
-public record JoinToken(
-    String cluster, String authorityFingerprint, List<String> servers, String secret) {
+public record JoinToken(String cluster, String caFingerprint, List<String> servers, String secret) {
   static final String PREFIX = "skj1.";
 
   public JoinToken {
@@ -22,8 +21,7 @@ public record JoinToken(
   }
 
   public String text() {
-    String plain =
-        String.join("\n", cluster, authorityFingerprint, String.join(",", servers), secret);
+    String plain = String.join("\n", cluster, caFingerprint, String.join(",", servers), secret);
     return PREFIX
         + Base64.getUrlEncoder()
             .withoutPadding()
@@ -52,8 +50,8 @@ public record JoinToken(
   }
 
   /// Returns the fingerprint of a CA certificate in the format of [#caFingerprint].
-  public static String fingerprint(X509Certificate authority) throws GeneralSecurityException {
-    byte[] digest = MessageDigest.getInstance("SHA-256").digest(authority.getEncoded());
+  public static String fingerprint(X509Certificate ca) throws GeneralSecurityException {
+    byte[] digest = MessageDigest.getInstance("SHA-256").digest(ca.getEncoded());
     StringBuilder hex = new StringBuilder();
     for (byte b : digest) {
       hex.append(String.format("%02x", b));

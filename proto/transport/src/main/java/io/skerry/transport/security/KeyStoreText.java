@@ -13,8 +13,8 @@ import java.util.TreeMap;
 /// The contents of a master key file: one key per line, newest last. One key is active; the others
 /// are being introduced or retired by a rotation. Lines that start with `#` are comments.
 public record KeyStoreText(List<Entry> entries) {
-  private static final String LOCAL = "skerry-master-key-v1:";
-  private static final String TRANSIT = "skerry-transit-key-v1:";
+  private static final String LOCAL_PREFIX = "skerry-master-key-v1:";
+  private static final String TRANSIT_PREFIX = "skerry-transit-key-v1:";
   private static final int KEY_BYTES = 32;
   private static final int NAME_BYTES = 6;
 
@@ -48,7 +48,7 @@ public record KeyStoreText(List<Entry> entries) {
 
     @Override
     public String line() {
-      return LOCAL + Base64.getEncoder().encodeToString(key);
+      return LOCAL_PREFIX + Base64.getEncoder().encodeToString(key);
     }
 
     @Override
@@ -76,20 +76,15 @@ public record KeyStoreText(List<Entry> entries) {
   /// @param tokenFile file containing the Vault token; read for every request
   /// @param caFile PEM certificates that verify the service; empty to use the JVM's trust store
   public record Transit(
-      String address,
-      String mount,
-      String key,
-      String namespace,
-      String tokenFile,
-      String authorityFile)
+      String address, String mount, String key, String namespace, String tokenFile, String caFile)
       implements Entry {
     public Transit {
       if (!address.startsWith("https://")) {
         throw new IllegalArgumentException("address must begin with https://, not " + address);
       }
-      for (String word : List.of(address, mount, key, namespace, tokenFile, authorityFile)) {
-        if (word.chars().anyMatch(Character::isWhitespace)) {
-          throw new IllegalArgumentException("\"" + word + "\" must not contain whitespace");
+      for (String field : List.of(address, mount, key, namespace, tokenFile, caFile)) {
+        if (field.chars().anyMatch(Character::isWhitespace)) {
+          throw new IllegalArgumentException("\"" + field + "\" must not contain whitespace");
         }
       }
       if (mount.isEmpty() || key.isEmpty() || tokenFile.isEmpty()) {
@@ -99,24 +94,24 @@ public record KeyStoreText(List<Entry> entries) {
 
     @Override
     public String name() {
-      String where = namespace.isEmpty() ? mount : namespace + '/' + mount;
-      return address.substring("https://".length()) + '/' + where + '/' + key;
+      String path = namespace.isEmpty() ? mount : namespace + '/' + mount;
+      return address.substring("https://".length()) + '/' + path + '/' + key;
     }
 
     @Override
     public String line() {
-      Map<String, String> words = new TreeMap<>();
-      words.put("address", address);
-      words.put("mount", mount);
-      words.put("key", key);
-      words.put("namespace", namespace);
-      words.put("token", tokenFile);
-      words.put("authority", authorityFile);
-      StringBuilder line = new StringBuilder(TRANSIT);
-      words.forEach(
-          (word, value) -> {
+      Map<String, String> fields = new TreeMap<>();
+      fields.put("address", address);
+      fields.put("mount", mount);
+      fields.put("key", key);
+      fields.put("namespace", namespace);
+      fields.put("token", tokenFile);
+      fields.put("authority", caFile);
+      StringBuilder line = new StringBuilder(TRANSIT_PREFIX);
+      fields.forEach(
+          (field, value) -> {
             if (!value.isEmpty()) {
-              line.append(' ').append(word).append('=').append(value);
+              line.append(' ').append(field).append('=').append(value);
             }
           });
       return line.toString();
@@ -129,12 +124,12 @@ public record KeyStoreText(List<Entry> entries) {
   ///   the line number but no key material
   public static KeyStoreText parse(String text) {
     List<Entry> entries = new ArrayList<>();
-    int number = 0;
+    int lineNumber = 0;
     for (String line : text.split("\n", -1)) {
-      number++;
-      String plain = line.strip();
-      if (!plain.isEmpty() && !plain.startsWith("#")) {
-        entries.add(entry(plain, number));
+      lineNumber++;
+      String stripped = line.strip();
+      if (!stripped.isEmpty() && !stripped.startsWith("#")) {
+        entries.add(parseEntry(stripped, lineNumber));
       }
     }
     if (entries.isEmpty()) {
@@ -143,48 +138,53 @@ public record KeyStoreText(List<Entry> entries) {
     return new KeyStoreText(entries);
   }
 
-  private static Entry entry(String line, int number) {
+  private static Entry parseEntry(String line, int lineNumber) {
     try {
-      if (line.startsWith(LOCAL)) {
-        return new Local(Base64.getDecoder().decode(line.substring(LOCAL.length())));
+      if (line.startsWith(LOCAL_PREFIX)) {
+        return new Local(Base64.getDecoder().decode(line.substring(LOCAL_PREFIX.length())));
       }
-      if (line.startsWith(TRANSIT)) {
-        return transit(line.substring(TRANSIT.length()).strip());
+      if (line.startsWith(TRANSIT_PREFIX)) {
+        return parseTransit(line.substring(TRANSIT_PREFIX.length()).strip());
       }
     } catch (IllegalArgumentException e) {
-      boolean secret = line.startsWith(LOCAL);
+      boolean secret = line.startsWith(LOCAL_PREFIX);
       throw new IllegalArgumentException(
-          "line " + number + " is malformed" + (secret ? "" : ": " + e.getMessage()), e);
+          "line " + lineNumber + " is malformed" + (secret ? "" : ": " + e.getMessage()), e);
     }
     throw new IllegalArgumentException(
-        "line " + number + " is not a master key: it must begin with " + LOCAL + " or " + TRANSIT);
+        "line "
+            + lineNumber
+            + " is not a master key: it must begin with "
+            + LOCAL_PREFIX
+            + " or "
+            + TRANSIT_PREFIX);
   }
 
-  private static Transit transit(String words) {
-    Map<String, String> given = new TreeMap<>();
-    for (String word : words.split("\\s+", -1)) {
-      int at = word.indexOf('=');
-      if (at < 1) {
-        throw new IllegalArgumentException("\"" + word + "\" is not of the form NAME=VALUE");
+  private static Transit parseTransit(String fields) {
+    Map<String, String> options = new TreeMap<>();
+    for (String field : fields.split("\\s+", -1)) {
+      int separator = field.indexOf('=');
+      if (separator < 1) {
+        throw new IllegalArgumentException("\"" + field + "\" is not of the form NAME=VALUE");
       }
-      given.put(word.substring(0, at), word.substring(at + 1));
+      options.put(field.substring(0, separator), field.substring(separator + 1));
     }
-    Transit made =
+    Transit entry =
         new Transit(
-            taken(given, "address", ""),
-            taken(given, "mount", "transit"),
-            taken(given, "key", ""),
-            taken(given, "namespace", ""),
-            taken(given, "token", ""),
-            taken(given, "authority", ""));
-    if (!given.isEmpty()) {
-      throw new IllegalArgumentException("unknown options: " + String.join(", ", given.keySet()));
+            removeOrDefault(options, "address", ""),
+            removeOrDefault(options, "mount", "transit"),
+            removeOrDefault(options, "key", ""),
+            removeOrDefault(options, "namespace", ""),
+            removeOrDefault(options, "token", ""),
+            removeOrDefault(options, "authority", ""));
+    if (!options.isEmpty()) {
+      throw new IllegalArgumentException("unknown options: " + String.join(", ", options.keySet()));
     }
-    return made;
+    return entry;
   }
 
-  private static String taken(Map<String, String> given, String name, String fallback) {
-    String value = given.remove(name);
+  private static String removeOrDefault(Map<String, String> options, String name, String fallback) {
+    String value = options.remove(name);
     return value == null ? fallback : value;
   }
 
@@ -197,8 +197,8 @@ public record KeyStoreText(List<Entry> entries) {
 
   /// Returns a copy with the entry appended as the newest key.
   public KeyStoreText with(Entry entry) {
-    List<Entry> more = new ArrayList<>(entries);
-    more.add(entry);
-    return new KeyStoreText(more);
+    List<Entry> extended = new ArrayList<>(entries);
+    extended.add(entry);
+    return new KeyStoreText(extended);
   }
 }

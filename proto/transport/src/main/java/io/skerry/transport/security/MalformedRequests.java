@@ -23,47 +23,50 @@ public final class MalformedRequests {
   private MalformedRequests() {}
 
   /// Wraps all methods of a service so that they reject malformed requests.
-  public static ServerServiceDefinition refused(ServerServiceDefinition service) {
-    ServerServiceDefinition.Builder same =
+  public static ServerServiceDefinition guard(ServerServiceDefinition service) {
+    ServerServiceDefinition.Builder builder =
         ServerServiceDefinition.builder(service.getServiceDescriptor().getName());
-    service.getMethods().forEach(method -> same.addMethod(refused(method)));
-    return same.build();
+    service.getMethods().forEach(method -> builder.addMethod(guard(method)));
+    return builder.build();
   }
 
   /// Wraps one method so that it rejects malformed requests.
-  public static <Q, R> ServerMethodDefinition<?, R> refused(ServerMethodDefinition<Q, R> method) {
-    MethodDescriptor<Q, R> plain = method.getMethodDescriptor();
-    MethodDescriptor<Request<Q>, R> own =
-        plain.toBuilder(new Reader<>(plain.getRequestMarshaller()), plain.getResponseMarshaller())
+  public static <Q, R> ServerMethodDefinition<?, R> guard(ServerMethodDefinition<Q, R> method) {
+    MethodDescriptor<Q, R> original = method.getMethodDescriptor();
+    MethodDescriptor<Request<Q>, R> guarded =
+        original.toBuilder(
+                new RequestMarshaller<>(original.getRequestMarshaller()),
+                original.getResponseMarshaller())
             .build();
     return ServerMethodDefinition.create(
-        own,
+        guarded,
         (call, headers) -> {
-          OneClose<Q, R> once = new OneClose<>(call, plain);
-          return new Requests<>(once, method.getServerCallHandler().startCall(once, headers));
+          CloseOnceCall<Q, R> guardedCall = new CloseOnceCall<>(call, original);
+          return new RequestListener<>(
+              guardedCall, method.getServerCallHandler().startCall(guardedCall, headers));
         });
   }
 
   /// Extracts the request from a message seen by a server interceptor. Returns empty if it was
   /// malformed.
-  public static Optional<?> request(Object arrived) {
-    return arrived instanceof Request<?> wrapped ? wrapped.message() : Optional.of(arrived);
+  public static Optional<?> unwrap(Object message) {
+    return message instanceof Request<?> wrapped ? wrapped.message() : Optional.of(message);
   }
 
   /// A parsed request or its parse error.
   private record Request<Q>(Optional<Q> message, String failure) {}
 
-  private record Reader<Q>(MethodDescriptor.Marshaller<Q> plain)
+  private record RequestMarshaller<Q>(MethodDescriptor.Marshaller<Q> original)
       implements MethodDescriptor.Marshaller<Request<Q>> {
     @Override
     public InputStream stream(Request<Q> request) {
-      return plain.stream(request.message().orElseThrow());
+      return original.stream(request.message().orElseThrow());
     }
 
     @Override
     public Request<Q> parse(InputStream stream) {
       try {
-        return new Request<>(Optional.of(plain.parse(stream)), "");
+        return new Request<>(Optional.of(original.parse(stream)), "");
       } catch (StatusRuntimeException e) {
         return new Request<>(
             Optional.empty(), Objects.requireNonNullElse(e.getStatus().getDescription(), ""));
@@ -71,17 +74,17 @@ public final class MalformedRequests {
     }
   }
 
-  private static final class Requests<Q, R>
+  private static final class RequestListener<Q, R>
       extends ForwardingServerCallListener.SimpleForwardingServerCallListener<Request<Q>> {
-    private final OneClose<Q, R> call;
+    private final CloseOnceCall<Q, R> call;
     private final ServerCall.Listener<Q> listener;
 
     /// Once set, the response has been sent and interceptors consider the call finished, so no more
     /// work may be done for it.
-    private boolean refused;
+    private boolean rejected;
 
     @SuppressWarnings("unchecked") // only onMessage is typed, and it is overridden
-    Requests(OneClose<Q, R> call, ServerCall.Listener<Q> listener) {
+    RequestListener(CloseOnceCall<Q, R> call, ServerCall.Listener<Q> listener) {
       super((ServerCall.Listener<Request<Q>>) (ServerCall.Listener<?>) listener);
       this.call = call;
       this.listener = listener;
@@ -89,21 +92,21 @@ public final class MalformedRequests {
 
     @Override
     public void onHalfClose() {
-      if (!refused) {
+      if (!rejected) {
         super.onHalfClose();
       }
     }
 
     @Override
     public void onMessage(Request<Q> request) {
-      if (refused) {
+      if (rejected) {
         return;
       }
       if (request.message().isPresent()) {
         listener.onMessage(request.message().get());
         return;
       }
-      refused = true;
+      rejected = true;
       StatusRuntimeException response =
           ErrorTrailer.exception(
               ErrorCode.INVALID_ARGUMENT, "malformed request: " + request.failure());
@@ -115,13 +118,13 @@ public final class MalformedRequests {
 
   /// The call as seen by its handler. Either the handler or the listener may close it; later
   /// messages and closes are dropped, as after a cancellation.
-  private static final class OneClose<Q, R>
+  private static final class CloseOnceCall<Q, R>
       extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> {
     private final MethodDescriptor<Q, R> method;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     @SuppressWarnings("unchecked") // ServerCall never handles request messages
-    OneClose(ServerCall<Request<Q>, R> call, MethodDescriptor<Q, R> method) {
+    CloseOnceCall(ServerCall<Request<Q>, R> call, MethodDescriptor<Q, R> method) {
       super((ServerCall<Q, R>) (ServerCall<?, R>) call);
       this.method = method;
     }

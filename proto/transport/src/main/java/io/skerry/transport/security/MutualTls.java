@@ -27,15 +27,15 @@ public final class MutualTls {
       List.of("TLS_AES_256_GCM_SHA384", "TLS_AES_128_GCM_SHA256");
 
   private final PrivateKey key;
-  private final X509Certificate authority;
+  private final X509Certificate ca;
   private volatile List<X509Certificate> chain;
 
   /// @param chain certificate chain, leaf first
   /// @param ca the only trust anchor for peer certificates
-  public MutualTls(PrivateKey key, List<X509Certificate> chain, X509Certificate authority) {
+  public MutualTls(PrivateKey key, List<X509Certificate> chain, X509Certificate ca) {
     this.key = key;
     this.chain = List.copyOf(chain);
-    this.authority = authority;
+    this.ca = ca;
   }
 
   public PrivateKey key() {
@@ -47,13 +47,13 @@ public final class MutualTls {
     return chain;
   }
 
-  public X509Certificate authority() {
-    return authority;
+  public X509Certificate ca() {
+    return ca;
   }
 
   /// Replaces the certificate chain for future handshakes. It must certify the same key. Open
   /// connections are unaffected.
-  public void show(List<X509Certificate> next) {
+  public void replaceChain(List<X509Certificate> next) {
     chain = List.copyOf(next);
   }
 
@@ -61,16 +61,16 @@ public final class MutualTls {
   public SslContext serverContext() throws SSLException {
     return finish(
         SslContextBuilder.forServer(new InMemoryTlsKey(key, this::chain))
-            .trustManager(authority)
+            .trustManager(ca)
             .clientAuth(ClientAuth.REQUIRE));
   }
 
   /// Builds the context for the join port, where only the server authenticates. The CA certificate
   /// is appended to the chain, because a joining client knows only its fingerprint.
   public SslContext joinContext() throws SSLException {
-    InMemoryTlsKey own =
-        new InMemoryTlsKey(key, () -> Stream.concat(chain.stream(), Stream.of(authority)).toList());
-    return finish(SslContextBuilder.forServer(own).clientAuth(ClientAuth.NONE));
+    InMemoryTlsKey keyManager =
+        new InMemoryTlsKey(key, () -> Stream.concat(chain.stream(), Stream.of(ca)).toList());
+    return finish(SslContextBuilder.forServer(keyManager).clientAuth(ClientAuth.NONE));
   }
 
   /// Builds a client context for connections to the cluster's servers.
@@ -78,7 +78,7 @@ public final class MutualTls {
     return finish(
         GrpcSslContexts.forClient()
             .keyManager(new InMemoryTlsKey(key, this::chain))
-            .trustManager(authority));
+            .trustManager(ca));
   }
 
   private static SslContext finish(SslContextBuilder builder) throws SSLException {

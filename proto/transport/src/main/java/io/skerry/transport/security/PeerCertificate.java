@@ -18,12 +18,15 @@ import org.jspecify.annotations.Nullable;
 /// @param notAfter end of the validity period
 /// @param token the access token for which the certificate was issued, if any
 public record PeerCertificate(
-    Optional<PeerIdentity> identity, Instant since, Instant until, Optional<PresentedToken> token) {
+    Optional<PeerIdentity> identity,
+    Instant notBefore,
+    Instant notAfter,
+    Optional<PresentedToken> token) {
   /// The caller's certificate. Set in every server call that passed {@link
   /// AuthorizationInterceptor}.
-  public static final Context.Key<PeerCertificate> SHOWN = Context.key("skerry-certificate");
+  public static final Context.Key<PeerCertificate> CURRENT = Context.key("skerry-certificate");
 
-  private static final String KEPT = PeerCertificate.class.getName();
+  private static final String SESSION_CACHE_KEY = PeerCertificate.class.getName();
 
   /// Returns the peer certificate from a call's attributes, or empty if the peer presented none.
   public static Optional<PeerCertificate> of(Attributes attributes) {
@@ -31,29 +34,29 @@ public record PeerCertificate(
     if (session == null) {
       return Optional.empty();
     }
-    if (session.getValue(KEPT) instanceof PeerCertificate known) {
-      return Optional.of(known);
+    if (session.getValue(SESSION_CACHE_KEY) instanceof PeerCertificate cached) {
+      return Optional.of(cached);
     }
     Optional<PeerCertificate> read = read(session);
-    read.ifPresent(certificate -> session.putValue(KEPT, certificate));
+    read.ifPresent(certificate -> session.putValue(SESSION_CACHE_KEY, certificate));
     return read;
   }
 
   /// Returns whether the certificate has expired; always false for server roles. Connections and
   /// multiplexed calls can outlive the certificate with which they were opened.
-  public boolean lapsed(Instant now) {
-    return until.isBefore(now) && identity.filter(own -> own.role().server()).isEmpty();
+  public boolean isExpiredForUser(Instant now) {
+    return notAfter.isBefore(now) && identity.filter(peer -> peer.role().isServer()).isEmpty();
   }
 
   private static Optional<PeerCertificate> read(SSLSession session) {
     try {
-      if (session.getPeerCertificates()[0] instanceof X509Certificate own) {
+      if (session.getPeerCertificates()[0] instanceof X509Certificate leaf) {
         return Optional.of(
             new PeerCertificate(
-                PeerIdentity.of(own),
-                own.getNotBefore().toInstant(),
-                own.getNotAfter().toInstant(),
-                PeerIdentity.token(own)));
+                PeerIdentity.of(leaf),
+                leaf.getNotBefore().toInstant(),
+                leaf.getNotAfter().toInstant(),
+                PeerIdentity.token(leaf)));
       }
       return Optional.empty();
     } catch (SSLPeerUnverifiedException e) {

@@ -16,17 +16,17 @@ public record PeerIdentity(String cluster, Role role, String name) {
   /// The identity of the caller, in every server call that passed {@link AuthorizationInterceptor}.
   public static final Context.Key<PeerIdentity> CALLER = Context.key("skerry-caller");
 
-  private static final int URI_NAME = 6;
+  private static final int SAN_TYPE_URI = 6;
   private static final String TOKEN = "token";
 
   /// Returns the URI used in certificates.
   public String uri() {
-    return "skerry://" + cluster + '/' + role.word() + '/' + name;
+    return "skerry://" + cluster + '/' + role.label() + '/' + name;
   }
 
   /// Returns the form used in capabilities and audit records, such as `user/alice`.
   public String principal() {
-    return role.word() + '/' + name;
+    return role.label() + '/' + name;
   }
 
   /// Returns the URI that binds a certificate to the ID and scope of an access token.
@@ -57,7 +57,7 @@ public record PeerIdentity(String cluster, Role role, String name) {
       return names == null
           ? List.of()
           : names.stream()
-              .filter(name -> name.get(0).equals(URI_NAME))
+              .filter(name -> name.get(0).equals(SAN_TYPE_URI))
               .map(name -> String.valueOf(name.get(1)))
               .toList();
     } catch (CertificateParsingException e) {
@@ -80,6 +80,6 @@ public record PeerIdentity(String cluster, Role role, String name) {
     if (parts.length != 3 || parts[2].isEmpty()) {
       return Optional.empty();
     }
-    return Role.ofWord(parts[1]).map(role -> new PeerIdentity(uri.getHost(), role, parts[2]));
+    return Role.parse(parts[1]).map(role -> new PeerIdentity(uri.getHost(), role, parts[2]));
   }
 }

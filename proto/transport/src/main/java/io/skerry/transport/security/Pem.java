@@ -17,13 +17,13 @@ import java.util.List;
 
 /// Encodes and parses PEM certificates and keys (RFC 7468). Thread-safe.
 public final class Pem {
-  private static final int LINE = 64;
+  private static final int LINE_LENGTH = 64;
 
   private Pem() {}
 
   /// Encodes one object, for instance with label "CERTIFICATE" or "PRIVATE KEY".
   public static String encode(String label, byte[] der) {
-    String body = Base64.getMimeEncoder(LINE, new byte[] {'\n'}).encodeToString(der);
+    String body = Base64.getMimeEncoder(LINE_LENGTH, new byte[] {'\n'}).encodeToString(der);
     return "-----BEGIN " + label + "-----\n" + body + "\n-----END " + label + "-----\n";
   }
 

@@ -18,7 +18,7 @@ public final class Revocations {
   /// The empty revocation list.
   public static final Revocations NONE = new Revocations(Map.of(), Set.of());
 
-  private static final long SECOND = 1_000;
+  private static final long MILLIS_PER_SECOND = 1_000;
 
   private final Map<String, Long> atMillis;
   private final Set<String> tokens;
@@ -32,28 +32,31 @@ public final class Revocations {
   }
 
   /// Returns whether the certificate's holder or access token has been revoked.
-  public boolean refuse(PeerCertificate certificate) {
+  public boolean isRevoked(PeerCertificate certificate) {
     return certificate.token().map(PresentedToken::id).filter(tokens::contains).isPresent()
         || certificate
             .identity()
-            .map(it -> it.role().server() ? it.principal() : it.name())
-            .filter(holder -> revoked(certificate.since(), atMillis.getOrDefault(holder, 0L)))
+            .map(it -> it.role().isServer() ? it.principal() : it.name())
+            .filter(
+                holder ->
+                    predatesRevocation(certificate.notBefore(), atMillis.getOrDefault(holder, 0L)))
             .isPresent();
   }
 
   /// Returns whether a certificate was issued no later than the second of a revocation.
   ///
   /// @param revokedAtMillis revocation time in epoch milliseconds; 0 if never revoked
-  public static boolean revoked(Instant since, long revokedAtMillis) {
+  public static boolean predatesRevocation(Instant notBefore, long revokedAtMillis) {
     return revokedAtMillis > 0
-        && since.plus(BACKDATING).getEpochSecond() <= Math.floorDiv(revokedAtMillis, SECOND);
+        && notBefore.plus(BACKDATING).getEpochSecond()
+            <= Math.floorDiv(revokedAtMillis, MILLIS_PER_SECOND);
   }
 
   /// Returns the issue time for a new certificate. A request made after a revocation is dated to a
   /// later second, so that the revocation does not cover it.
-  public static Instant issue(long askedAtMillis, long revokedAtMillis) {
-    long next = (Math.floorDiv(revokedAtMillis, SECOND) + 1) * SECOND;
-    boolean after = revokedAtMillis > 0 && askedAtMillis >= revokedAtMillis;
-    return Instant.ofEpochMilli(after ? Math.max(askedAtMillis, next) : askedAtMillis);
+  public static Instant issueTime(long requestedAtMillis, long revokedAtMillis) {
+    long next = (Math.floorDiv(revokedAtMillis, MILLIS_PER_SECOND) + 1) * MILLIS_PER_SECOND;
+    boolean after = revokedAtMillis > 0 && requestedAtMillis >= revokedAtMillis;
+    return Instant.ofEpochMilli(after ? Math.max(requestedAtMillis, next) : requestedAtMillis);
   }
 }

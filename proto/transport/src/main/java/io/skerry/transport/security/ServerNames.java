@@ -9,11 +9,11 @@ public final class ServerNames {
 
   /// Returns the name shared by all servers of a role, such as `metadata.skerry`.
   public static String ofRole(Role role) {
-    return role.word() + ".skerry";
+    return role.label() + ".skerry";
   }
 
   /// Returns the name unique to one node, such as `s1.storage.skerry`.
   public static String ofNode(Role role, String node) {
-    return node + '.' + role.word() + ".skerry";
+    return node + '.' + role.label() + ".skerry";
   }
 }

@@ -9,16 +9,16 @@ final class ArrayPoolTest {
   private final ArrayPool pool = new ArrayPool(1 << 20);
 
   private byte[] returned(int length) {
-    byte[] array = pool.take(length);
-    pool.giveBack(array);
+    byte[] array = pool.acquire(length);
+    pool.release(array);
     return array;
   }
 
   @Test
   void oneLargeMessageSpoilsNothing() {
     byte[] usual = returned(1_000);
-    assertNotSame(returned(500_000), pool.take(500_000));
-    assertSame(usual, pool.take(1_000));
+    assertNotSame(returned(500_000), pool.acquire(500_000));
+    assertSame(usual, pool.acquire(1_000));
   }
 
   @Test
@@ -28,6 +28,6 @@ final class ArrayPoolTest {
     for (int i = 0; i < 20; i++) {
       assertNotSame(large, returned(1_000));
     }
-    assertSame(returned(1_000), pool.take(1_000));
+    assertSame(returned(1_000), pool.acquire(1_000));
   }
 }

@@ -10,9 +10,9 @@ import com.google.protobuf.MessageLite;
 import io.grpc.Drainable;
 import io.grpc.KnownLength;
 import io.grpc.StatusRuntimeException;
+import io.skerry.proto.rpc.EncryptedBlockBatch;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.ReadFrame;
-import io.skerry.proto.rpc.SealedBlocks;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
@@ -44,14 +44,14 @@ final class BulkMarshallerTest {
     return bytes;
   }
 
-  private static SealedBlocks message(BlockRun run) {
-    SealedBlocks.Builder blocks =
-        SealedBlocks.newBuilder()
+  private static EncryptedBlockBatch message(BlockRun run) {
+    EncryptedBlockBatch.Builder blocks =
+        EncryptedBlockBatch.newBuilder()
             .setFirstBlock(run.firstBlock())
             .setPayload(ByteString.copyFrom(run.bytes(), run.offset(), run.length()));
     for (int i = 0; i < run.blocks(); i++) {
       blocks.addChecksums(run.checksum(i));
-      if (run.measured()) {
+      if (run.hasLengths()) {
         blocks.addLengths(run.length(i));
       }
     }
@@ -96,7 +96,7 @@ final class BulkMarshallerTest {
     BulkMessage<ReadFrame> message = BulkMessage.of(ReadFrame.getDefaultInstance(), run);
     byte[] first = marshaller.parse(marshaller.stream(message)).run().orElseThrow().bytes();
     Arrays.fill(first, (byte) 0x12);
-    pool.giveBack(first);
+    pool.release(first);
 
     BlockRun second = marshaller.parse(marshaller.stream(message)).run().orElseThrow();
 

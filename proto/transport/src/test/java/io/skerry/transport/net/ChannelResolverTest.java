@@ -142,7 +142,7 @@ final class ChannelResolverTest {
 
   private ManagedChannel channel(String host) {
     ManagedChannel channel =
-        ChannelResolver.to(new HostPort(host, port), SERVER, names)
+        ChannelResolver.builderFor(new HostPort(host, port), SERVER, names)
             .overrideAuthority(SERVER)
             .usePlaintext()
             .build();

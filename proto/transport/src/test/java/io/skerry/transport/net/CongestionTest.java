@@ -18,7 +18,7 @@ final class CongestionTest {
   private long nanos;
   private final Congestion congestion = new Congestion(() -> nanos);
   private final EmbeddedChannel connection =
-      new EmbeddedChannel(new CongestionMeter(() -> nanos, congestion::lose));
+      new EmbeddedChannel(new CongestionMeter(() -> nanos, congestion::recordDelay));
 
   private void arrive(int records, int pieceBytes, long microsApart) {
     ByteBuf all = Unpooled.buffer();
@@ -33,16 +33,16 @@ final class CongestionTest {
   }
 
   private double lostShare() {
-    return (double) congestion.lostNanos() / nanos;
+    return (double) congestion.delayNanos() / nanos;
   }
 
   @Test
   void aLineOfOneMegabyteASecondLosesNineTenths() {
     arrive(100, 1_448, 1_448);
     assertEquals(0.89, lostShare(), 0.02);
-    assertTrue(congestion.lasts());
+    assertTrue(congestion.isCongested());
     nanos += TimeUnit.SECONDS.toNanos(3);
-    assertFalse(congestion.lasts());
+    assertFalse(congestion.isCongested());
   }
 
   @Test
@@ -52,16 +52,16 @@ final class CongestionTest {
     arrive(3, 2, 0);
     arrive(100, 1_448, 100);
     arrive(100, RECORD, 1_000_000);
-    assertEquals(0, congestion.lostNanos());
-    assertFalse(congestion.lasts());
+    assertEquals(0, congestion.delayNanos());
+    assertFalse(congestion.isCongested());
   }
 
   @Test
   void whateverAPeerSaysEveryWaitEnds() {
     for (int i = 0; i < 100; i++) {
       nanos += TimeUnit.SECONDS.toNanos(1);
-      congestion.lose(TimeUnit.DAYS.toNanos(1));
-      congestion.lose(TimeUnit.DAYS.toNanos(1));
+      congestion.recordDelay(TimeUnit.DAYS.toNanos(1));
+      congestion.recordDelay(TimeUnit.DAYS.toNanos(1));
     }
     assertEquals(0.99, lostShare(), 1e-6);
   }
@@ -70,6 +70,6 @@ final class CongestionTest {
   void onePauseOfThisProcessIsSoonForgotten() {
     arrive(1, RECORD - 1, 2_000_000);
     nanos += TimeUnit.MILLISECONDS.toNanos(400);
-    assertFalse(congestion.lasts());
+    assertFalse(congestion.isCongested());
   }
 }

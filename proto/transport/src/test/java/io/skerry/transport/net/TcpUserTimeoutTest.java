@@ -25,7 +25,7 @@ final class TcpUserTimeoutTest {
   @Test
   void aShutWindowEndsTheConnectionOnlyWhenNothingMovesBehindIt() throws Exception {
     assumeTrue(Epoll.isAvailable(), "needs Linux");
-    EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, Sockets.loops());
+    EventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, Sockets.ioHandlerFactory());
     try (ServerSocket peer = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       Channel connection =
           new Bootstrap()
@@ -37,8 +37,9 @@ final class TcpUserTimeoutTest {
               .sync()
               .channel();
       TcpUserTimeout timeout = new TcpUserTimeout(connection);
-      Future<?> notes = loops.scheduleAtFixedRate(timeout::moved, 0, 50, TimeUnit.MILLISECONDS);
-      loops.submit(timeout::moved).get();
+      Future<?> notes =
+          loops.scheduleAtFixedRate(timeout::onProgress, 0, 50, TimeUnit.MILLISECONDS);
+      loops.submit(timeout::onProgress).get();
 
       ChannelFuture written = connection.writeAndFlush(Unpooled.wrappedBuffer(new byte[16 << 20]));
       assertFalse(connection.closeFuture().await(2, TimeUnit.SECONDS), written::toString);

@@ -17,7 +17,7 @@ final class UnauthenticatedConnectionLimiterTest {
 
   private EmbeddedChannel from(int host) throws UnknownHostException {
     return new EmbeddedChannel(
-        strangers.watch(InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) host})));
+        strangers.newHandler(InetAddress.getByAddress(new byte[] {10, 0, 0, (byte) host})));
   }
 
   @Test

@@ -23,7 +23,8 @@ class ImpersonationTest {
     assertThrows(IllegalArgumentException.class, () -> new Impersonation(0, 0, List.of(-5)));
     List<Integer> many = Collections.nCopies(Impersonation.MAX_GROUPS + 1, 7);
     assertThrows(IllegalArgumentException.class, () -> new Impersonation(0, 0, many));
-    byte[] negative = io.skerry.proto.rpc.Behalf.newBuilder().setUid(-2).build().toByteArray();
+    byte[] negative =
+        io.skerry.proto.rpc.ImpersonatedIdentity.newBuilder().setUid(-2).build().toByteArray();
     assertEquals(Optional.empty(), Impersonation.parse(negative));
   }
 }

@@ -58,7 +58,7 @@ final class MalformedRequestsTest {
 
   /// A handler that refuses every message, and once more when the caller has ended.
   private static ServerMethodDefinition<?, ReadFrame> refusing() {
-    return MalformedRequests.refused(
+    return MalformedRequests.guard(
         ServerMethodDefinition.<ReadRequest, ReadFrame>create(
             ChunkServiceGrpc.getReadMethod(),
             (call, headers) ->
@@ -99,7 +99,7 @@ final class MalformedRequestsTest {
   void p5ACallThatWasRefusedIsNotCarriedOut() {
     List<ReadRequest> done = new ArrayList<>();
     ServerMethodDefinition<?, ReadFrame> method =
-        MalformedRequests.refused(
+        MalformedRequests.guard(
             ServerMethodDefinition.create(
                 ChunkServiceGrpc.getReadMethod(),
                 ServerCalls.<ReadRequest, ReadFrame>asyncServerStreamingCall(

@@ -22,7 +22,8 @@ class RevocationsTest {
   }
 
   private static boolean revoked(long askedAtMillis) {
-    return Revocations.revoked(since(Revocations.issue(askedAtMillis, REVOKED)), REVOKED);
+    return Revocations.predatesRevocation(
+        since(Revocations.issueTime(askedAtMillis, REVOKED)), REVOKED);
   }
 
   @Test
@@ -36,9 +37,9 @@ class RevocationsTest {
 
   @Test
   void withoutARevocationNothingIsRefusedAndTheDateIsAsAsked() {
-    assertFalse(Revocations.revoked(Instant.EPOCH, 0));
-    assertEquals(Instant.ofEpochMilli(1_234), Revocations.issue(1_234, 0));
-    assertEquals(Instant.ofEpochMilli(1_234), Revocations.issue(1_234, 5_000));
+    assertFalse(Revocations.predatesRevocation(Instant.EPOCH, 0));
+    assertEquals(Instant.ofEpochMilli(1_234), Revocations.issueTime(1_234, 0));
+    assertEquals(Instant.ofEpochMilli(1_234), Revocations.issueTime(1_234, 5_000));
   }
 
   private static PeerCertificate certificate(Role role, String name, Optional<String> token) {
@@ -55,19 +56,19 @@ class RevocationsTest {
   void aRevocationIsForThePersonNamed() {
     Revocations revocations = new Revocations(Map.of("alice", REVOKED), Set.of());
 
-    assertTrue(revocations.refuse(certificate(Role.USER, "alice", Optional.empty())));
-    assertTrue(revocations.refuse(certificate(Role.ADMIN, "alice", Optional.empty())));
-    assertFalse(revocations.refuse(certificate(Role.USER, "bob", Optional.empty())));
-    assertFalse(revocations.refuse(certificate(Role.STORAGE, "alice", Optional.empty())));
-    assertFalse(Revocations.NONE.refuse(certificate(Role.USER, "alice", Optional.empty())));
+    assertTrue(revocations.isRevoked(certificate(Role.USER, "alice", Optional.empty())));
+    assertTrue(revocations.isRevoked(certificate(Role.ADMIN, "alice", Optional.empty())));
+    assertFalse(revocations.isRevoked(certificate(Role.USER, "bob", Optional.empty())));
+    assertFalse(revocations.isRevoked(certificate(Role.STORAGE, "alice", Optional.empty())));
+    assertFalse(Revocations.NONE.isRevoked(certificate(Role.USER, "alice", Optional.empty())));
   }
 
   @Test
   void aRevokedTokenTakesItsCertificatesAlongAndNoOthers() {
     Revocations revocations = new Revocations(Map.of(), Set.of("t1"));
 
-    assertTrue(revocations.refuse(certificate(Role.USER, "alice", Optional.of("t1"))));
-    assertFalse(revocations.refuse(certificate(Role.USER, "alice", Optional.of("t2"))));
-    assertFalse(revocations.refuse(certificate(Role.USER, "alice", Optional.empty())));
+    assertTrue(revocations.isRevoked(certificate(Role.USER, "alice", Optional.of("t1"))));
+    assertFalse(revocations.isRevoked(certificate(Role.USER, "alice", Optional.of("t2"))));
+    assertFalse(revocations.isRevoked(certificate(Role.USER, "alice", Optional.empty())));
   }
 }

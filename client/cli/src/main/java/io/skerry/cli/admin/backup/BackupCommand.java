@@ -1,7 +1,7 @@
 package io.skerry.cli.admin.backup;
 
+import io.skerry.cli.setup.BackupRecover;
 import io.skerry.cli.setup.BackupRestore;
-import io.skerry.cli.setup.BackupSalvage;
 import picocli.CommandLine.Command;
 
 /// Parent of the metadata backup commands.
@@ -12,9 +12,9 @@ import picocli.CommandLine.Command;
       BackupCreate.class,
       BackupList.class,
       BackupRelease.class,
-      BackupSalvage.class,
+      BackupRecover.class,
       BackupRestore.class,
-      BackupAccept.class
+      BackupFinalizeRestore.class
     },
     footerHeading = "%nExamples:%n",
     footer = {

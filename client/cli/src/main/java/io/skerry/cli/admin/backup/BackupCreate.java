@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.backup;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
@@ -22,7 +22,9 @@ import picocli.CommandLine.Parameters;
     name = "create",
     header = "Write an online backup of all metadata to a file.",
     description =
-        "The backup contains the directory trees, permissions, users, placement and wrapped keys. File data stays on the storage nodes. The backup is encrypted; restoring it requires the cluster's master key.",
+        "The backup contains the directory trees, permissions, users, placement and wrapped keys."
+            + " File data stays on the storage nodes. The backup is encrypted; restoring it"
+            + " requires the cluster's master key.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin backup create /backups/monday.skerry",
@@ -31,7 +33,9 @@ import picocli.CommandLine.Parameters;
 public final class BackupCreate implements Callable<Integer> {
   private static final int MAX_DAYS = 3_650;
 
-  @Parameters(paramLabel = "FILE", description = "Output file, preferably outside the cluster's machines.")
+  @Parameters(
+      paramLabel = "FILE",
+      description = "Output file, preferably outside the cluster's machines.")
   private String file = "";
 
   @Option(
@@ -43,16 +47,17 @@ public final class BackupCreate implements Callable<Integer> {
       names = "--keep",
       paramLabel = "DAYS",
       description =
-          "Days for which storage nodes retain deleted data that the backup refers to (default: 30).")
+          "Days for which storage nodes retain deleted data that the backup refers to (default:"
+              + " 30).")
   private int days = 30;
 
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public BackupCreate(CommandContext shell) {
-    this.shell = shell;
+  public BackupCreate(CommandContext context) {
+    this.context = context;
   }
 
   @Override
@@ -60,7 +65,7 @@ public final class BackupCreate implements Callable<Integer> {
     if (days < 1 || days > MAX_DAYS) {
       throw CommandException.usage("--keep must be between 1 and " + MAX_DAYS + " days");
     }
-    Path target = shell.local(file);
+    Path target = context.localPath(file);
     if (Files.isDirectory(target)) {
       throw CommandException.of(file + ": is a directory; specify a file name");
     }
@@ -71,12 +76,13 @@ public final class BackupCreate implements Callable<Integer> {
     if (dir == null || !Files.isDirectory(dir)) {
       throw CommandException.of(dir + ": no such directory");
     }
-    return AsAdmin.run(
-        shell, cluster -> report(cluster.backups().create(target, Duration.ofDays(days)), target));
+    return AdminRunner.run(
+        context,
+        cluster -> report(cluster.backups().create(target, Duration.ofDays(days)), target));
   }
 
   private void report(BackupStatus backup, Path target) throws IOException {
-    Terminal terminal = shell.terminal();
+    Terminal terminal = context.terminal();
     long bytes = Files.size(target);
     if (json) {
       Map<String, Object> object = BackupList.json(backup);
@@ -84,7 +90,7 @@ public final class BackupCreate implements Callable<Integer> {
       terminal.line(Json.text(object));
       return;
     }
-    terminal.line("backup %d: %s, %s".formatted(backup.id(), target, Quantity.ofBytes(bytes)));
+    terminal.line("backup %d: %s, %s".formatted(backup.id(), target, Quantity.formatBytes(bytes)));
     terminal.line("data that this backup refers to is retained until " + backup.expires());
   }
 }

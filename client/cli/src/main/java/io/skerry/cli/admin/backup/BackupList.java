@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.backup;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
@@ -24,31 +24,35 @@ public final class BackupList implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public BackupList(CommandContext shell) {
-    this.shell = shell;
+  public BackupList(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
     List<BackupStatus> backups = cluster.backups().list();
-    long held = cluster.backups().heldBytes();
+    long retainedBytes = cluster.backups().retainedBytes();
     if (json) {
       List<?> objects = backups.stream().map(BackupList::json).toList();
-      shell.terminal().line(Json.text(Json.object("backups", objects, "retainedBytes", held)));
+      context
+          .terminal()
+          .line(Json.text(Json.object("backups", objects, "retainedBytes", retainedBytes)));
       return;
     }
     Table table = new Table("ID", "CREATED", "EXPIRES", "CREATED BY", "STATE");
     for (BackupStatus backup : backups) {
-      table.row(backup.id(), backup.taken(), backup.expires(), backup.by(), state(backup));
+      table.row(backup.id(), backup.created(), backup.expires(), backup.createdBy(), state(backup));
     }
-    table.print(shell.terminal());
-    shell.terminal().line("deleted data retained for backups: " + Quantity.ofBytes(held));
+    table.print(context.terminal());
+    context
+        .terminal()
+        .line("deleted data retained for backups: " + Quantity.formatBytes(retainedBytes));
   }
 
   private static String state(BackupStatus backup) {
@@ -58,9 +62,9 @@ public final class BackupList implements Callable<Integer> {
   public static Map<String, Object> json(BackupStatus backup) {
     return Json.object(
         "id", backup.id(),
-        "created", backup.taken().toString(),
+        "created", backup.created().toString(),
         "expires", backup.expires().toString(),
-        "createdBy", backup.by(),
+        "createdBy", backup.createdBy(),
         "complete", backup.complete());
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.backup;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -18,19 +18,19 @@ public final class BackupRelease implements Callable<Integer> {
   @Parameters(paramLabel = "ID", description = "Backup ID, as shown by skerry backup list.")
   private long id;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public BackupRelease(CommandContext shell) {
-    this.shell = shell;
+  public BackupRelease(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
           cluster.backups().release(id);
-          shell.terminal().line("released backup " + id);
+          context.terminal().line("released backup " + id);
         });
   }
 }

@@ -18,7 +18,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "add",
     header = "Add a key to a master key file without activating it.",
-    description = {"Metadata servers reload this file (masterKey in conf/metadata.yaml) automatically. Once all of them have the new key, activate it with skerry key rotate --master.", "With --transit, the file only refers to an existing key in a HashiCorp Vault or OpenBao Transit engine. A missing file is then created, for use with skerry init --master-key FILE."},
+    description = {
+      "Metadata servers reload this file (masterKey in conf/metadata.yaml) automatically. Once all"
+          + " of them have the new key, activate it with skerry key rotate --master.",
+      "With --transit, the file only refers to an existing key in a HashiCorp Vault or OpenBao"
+          + " Transit engine. A missing file is then created, for use with skerry init --master-key"
+          + " FILE."
+    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry key add master.key",
@@ -31,66 +37,78 @@ public final class KeyAdd implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "The master key file of a metadata server.")
   private String file = "";
 
-  @Option(names = "--transit", paramLabel = "URL", description = "URL of the Vault or OpenBao server.")
+  @Option(
+      names = "--transit",
+      paramLabel = "URL",
+      description = "URL of the Vault or OpenBao server.")
   private String address = "";
 
-  @Option(names = "--mount", paramLabel = "PATH", description = "Mount path of the Transit engine (default: transit).")
+  @Option(
+      names = "--mount",
+      paramLabel = "PATH",
+      description = "Mount path of the Transit engine (default: transit).")
   private String mount = "transit";
 
-  @Option(names = "--key", paramLabel = "NAME", description = "Name of the Transit key (default: skerry).")
+  @Option(
+      names = "--key",
+      paramLabel = "NAME",
+      description = "Name of the Transit key (default: skerry).")
   private String key = "skerry";
 
-  @Option(names = "--vault-namespace", paramLabel = "NAME", description = "Vault namespace of the Transit engine.")
+  @Option(
+      names = "--vault-namespace",
+      paramLabel = "NAME",
+      description = "Vault namespace of the Transit engine.")
   private String namespace = "";
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
       description = "File containing the Vault token. Must exist on every metadata server.")
-  private String token = "";
+  private String tokenFile = "";
 
   @Option(
       names = "--ca",
       paramLabel = "FILE",
-      description = "CA certificates for verifying the Vault server (default: the Java trust store).")
-  private String authority = "";
+      description =
+          "CA certificates for verifying the Vault server (default: the Java trust store).")
+  private String caFile = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public KeyAdd(CommandContext shell) {
-    this.shell = shell;
+  public KeyAdd(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    KeyStoreText.Entry entry = address.isEmpty() ? drawn() : kept();
-    KeyStoreFile store = new KeyStoreFile(shell.local(file));
+    KeyStoreText.Entry entry = address.isEmpty() ? generateKey() : transitKey();
+    KeyStoreFile store = new KeyStoreFile(context.localPath(file));
     if (!address.isEmpty() && !Files.exists(store.path())) {
       store.write(new KeyStoreText(List.of(entry)));
-      shell.terminal().line("created " + store.path() + " with master key " + entry.name());
+      context.terminal().line("created " + store.path() + " with master key " + entry.name());
       return ExitCode.DONE;
     }
     KeyStoreText text = store.read();
-    if (text.entries().stream().anyMatch(known -> known.name().equals(entry.name()))) {
+    if (text.entries().stream().anyMatch(existing -> existing.name().equals(entry.name()))) {
       throw CommandException.of(store.path() + " already contains master key " + entry.name());
     }
     store.write(text.with(entry));
-    Terminal terminal = shell.terminal();
+    Terminal terminal = context.terminal();
     terminal.line("added master key " + entry.name());
-    terminal.line(
-        "next: copy " + store.path() + " to the same path on every metadata server and");
+    terminal.line("next: copy " + store.path() + " to the same path on every metadata server and");
     terminal.line("to a safe location outside the cluster, then run: skerry key rotate --master");
     return ExitCode.DONE;
   }
 
-  private static KeyStoreText.Entry drawn() {
-    byte[] fresh = new byte[KEY_BYTES];
-    new SecureRandom().nextBytes(fresh);
-    return new KeyStoreText.Local(fresh);
+  private static KeyStoreText.Entry generateKey() {
+    byte[] material = new byte[KEY_BYTES];
+    new SecureRandom().nextBytes(material);
+    return new KeyStoreText.Local(material);
   }
 
-  private KeyStoreText.Entry kept() {
-    if (token.isEmpty()) {
+  private KeyStoreText.Entry transitKey() {
+    if (tokenFile.isEmpty()) {
       throw CommandException.usage("--transit requires --token-file FILE");
     }
     try {
@@ -99,8 +117,8 @@ public final class KeyAdd implements Callable<Integer> {
           mount,
           key,
           namespace,
-          shell.local(token).toString(),
-          authority.isEmpty() ? "" : shell.local(authority).toString());
+          context.localPath(tokenFile).toString(),
+          caFile.isEmpty() ? "" : context.localPath(caFile).toString());
     } catch (IllegalArgumentException e) {
       throw CommandException.usage("--transit: " + e.getMessage());
     }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.key;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Terminal;
@@ -18,24 +18,26 @@ import picocli.CommandLine.Parameters;
     name = "drop",
     header = "Remove retired keys from a master key file.",
     description =
-        "Restoring a backup requires the master key that was active when it was created, so keep that key as long as you need the backup. skerry key erase becomes final only when every copy of the retired keys is destroyed.",
+        "Restoring a backup requires the master key that was active when it was created, so keep"
+            + " that key as long as you need the backup. skerry key erase becomes final only when"
+            + " every copy of the retired keys is destroyed.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin key drop master.key"})
 public final class KeyDrop implements Callable<Integer> {
   @Parameters(paramLabel = "FILE", description = "The master key file of a metadata server.")
   private String file = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public KeyDrop(CommandContext shell) {
-    this.shell = shell;
+  public KeyDrop(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    KeyStoreFile store = new KeyStoreFile(shell.local(file));
+    KeyStoreFile store = new KeyStoreFile(context.localPath(file));
     KeyStoreText text = store.read();
-    return AsAdmin.run(shell, cluster -> drop(cluster, store, text));
+    return AdminRunner.run(context, cluster -> drop(cluster, store, text));
   }
 
   private void drop(ClusterAdmin cluster, KeyStoreFile store, KeyStoreText text)
@@ -51,23 +53,26 @@ public final class KeyDrop implements Callable<Integer> {
       }
     }
     List<String> names = text.entries().stream().map(KeyStoreText.Entry::name).toList();
-    int used = names.indexOf(master.name());
-    if (used < 0) {
+    int activeIndex = names.indexOf(master.name());
+    if (activeIndex < 0) {
       throw CommandException.of(
-          "%s does not contain the active master key %s"
-              .formatted(store.path(), master.name()));
+          "%s does not contain the active master key %s".formatted(store.path(), master.name()));
     }
-    Terminal terminal = shell.terminal();
-    if (used == 0) {
+    Terminal terminal = context.terminal();
+    if (activeIndex == 0) {
       terminal.line(
-          "%s contains no retired master keys; %s is active".formatted(store.path(), master.name()));
+          "%s contains no retired master keys; %s is active"
+              .formatted(store.path(), master.name()));
       return;
     }
     // Keep the keys after the active one: they are staged for the next rotation.
-    store.write(new KeyStoreText(text.entries().subList(used, names.size())));
-    names.subList(0, used).forEach(name -> terminal.line("dropped master key " + name));
+    store.write(new KeyStoreText(text.entries().subList(activeIndex, names.size())));
+    names.subList(0, activeIndex).forEach(name -> terminal.line("dropped master key " + name));
     master
         .since()
-        .ifPresent(since -> terminal.line("backups created before " + since + " still require the dropped keys"));
+        .ifPresent(
+            since ->
+                terminal.line(
+                    "backups created before " + since + " still require the dropped keys"));
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.key;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.admin.backup.BackupList;
 import io.skerry.cli.admin.namespace.NamespaceShow;
 import io.skerry.cli.shell.CommandContext;
@@ -21,7 +21,9 @@ import picocli.CommandLine.Parameters;
     name = "erase",
     header = "Destroy a namespace key, making all its files unreadable.",
     description =
-        "Cannot be undone. File names remain until you delete them. To store new files afterward, run skerry key rotate NAMESPACE. The output lists the backups that still contain the key.",
+        "Cannot be undone. File names remain until you delete them. To store new files afterward,"
+            + " run skerry key rotate NAMESPACE. The output lists the backups that still contain"
+            + " the key.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin key erase /old-project --confirm old-project"})
 public final class KeyErase implements Callable<Integer> {
@@ -37,16 +39,16 @@ public final class KeyErase implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public KeyErase(CommandContext shell) {
-    this.shell = shell;
+  public KeyErase(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
           String name = NamespaceShow.find(cluster, namespace).name();
           if (!confirmation.equals(name)) {
@@ -59,7 +61,7 @@ public final class KeyErase implements Callable<Integer> {
   }
 
   private void report(String name, ErasedKeys erased) {
-    Terminal terminal = shell.terminal();
+    Terminal terminal = context.terminal();
     if (json) {
       List<?> backups = erased.backups().stream().map(BackupList::json).toList();
       terminal.line(
@@ -70,13 +72,19 @@ public final class KeyErase implements Callable<Integer> {
     terminal.line("destroyed the key of /" + name + "; its files can no longer be read");
     terminal.line("The key still exists, wrapped by the master key active at the time, in:");
     for (BackupStatus backup : erased.backups()) {
-      terminal.line("  backup " + backup.id() + " created " + backup.taken() + ", and any copy of that file");
+      terminal.line(
+          "  backup "
+              + backup.id()
+              + " created "
+              + backup.created()
+              + ", and any copy of that file");
     }
     terminal.line("  older backup files that the cluster no longer tracks");
     terminal.line(
         "  Raft logs and snapshots of metadata servers " + String.join(", ", erased.servers()));
     terminal.line("To complete the erasure, replace the master key (skerry key add, key rotate");
-    terminal.line("--master, key drop), create a new backup, and destroy every copy of the retired");
+    terminal.line(
+        "--master, key drop), create a new backup, and destroy every copy of the retired");
     terminal.line("master key. Alternatively, destroy the backups and disks listed above.");
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.key;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
@@ -23,15 +23,15 @@ public final class KeyList implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public KeyList(CommandContext shell) {
-    this.shell = shell;
+  public KeyList(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
@@ -39,24 +39,28 @@ public final class KeyList implements Callable<Integer> {
     MasterKeyStatus master = cluster.keys().master();
     if (json) {
       List<?> objects = keys.stream().map(KeyList::json).toList();
-      shell.terminal().line(Json.text(Json.object("namespaces", objects, "master", json(master))));
+      context
+          .terminal()
+          .line(Json.text(Json.object("namespaces", objects, "master", json(master))));
       return;
     }
     Table table = new Table("NAMESPACE", "KEY VERSION", "STATE");
     keys.forEach(key -> table.row('/' + key.namespace(), key.version(), state(key)));
-    table.print(shell.terminal());
+    table.print(context.terminal());
     String since = master.since().map(time -> ", since " + time).orElse("");
-    shell.terminal().line("master key: " + master.name() + ", version " + master.version() + since);
+    context
+        .terminal()
+        .line("master key: " + master.name() + ", version " + master.version() + since);
   }
 
-  static String words(KeyStatus key) {
+  static String summary(KeyStatus key) {
     return "/%s: key version %d, %s".formatted(key.namespace(), key.version(), state(key));
   }
 
   private static String state(KeyStatus key) {
     return key.erased()
         ? "erased"
-        : key.formerVersions() == 0
+        : key.retiredVersions() == 0
             ? "active"
             : "active, %d%% of file keys rewrapped".formatted(key.percent());
   }
@@ -82,7 +86,7 @@ public final class KeyList implements Callable<Integer> {
     return Json.object(
         "namespace", key.namespace(),
         "version", key.version(),
-        "retiredVersions", key.formerVersions(),
+        "retiredVersions", key.retiredVersions(),
         "percent", key.percent(),
         "erased", key.erased());
   }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.key;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.admin.namespace.NamespaceShow;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
@@ -18,7 +18,12 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "rotate",
     header = "Rotate a namespace key or the master key.",
-    description = {"Rotation runs online and does not touch file data. New files use the new key immediately. The servers rewrap existing file keys in the background and then delete the retired key.", "Before rotating the master key, add the new key to every metadata server (skerry key add)."},
+    description = {
+      "Rotation runs online and does not touch file data. New files use the new key immediately."
+          + " The servers rewrap existing file keys in the background and then delete the retired"
+          + " key.",
+      "Before rotating the master key, add the new key to every metadata server (skerry key add)."
+    },
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin key rotate /demo",
@@ -26,7 +31,10 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin key rotate --master"
     })
 public final class KeyRotate implements Callable<Integer> {
-  @Parameters(paramLabel = "NAMESPACE", arity = "0..1", description = "Namespace whose key to rotate.")
+  @Parameters(
+      paramLabel = "NAMESPACE",
+      arity = "0..1",
+      description = "Namespace whose key to rotate.")
   private String namespace = "";
 
   @Option(names = "--master", description = "Activate the most recently added master key.")
@@ -35,10 +43,10 @@ public final class KeyRotate implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public KeyRotate(CommandContext shell) {
-    this.shell = shell;
+  public KeyRotate(CommandContext context) {
+    this.context = context;
   }
 
   @Override
@@ -46,31 +54,31 @@ public final class KeyRotate implements Callable<Integer> {
     if (master == !namespace.isEmpty()) {
       throw CommandException.usage("specify either a namespace or --master");
     }
-    return master ? AsAdmin.run(shell, this::rotateMaster) : rotateNamespace();
+    return master ? AdminRunner.run(context, this::rotateMaster) : rotateNamespace();
   }
 
   private void rotateMaster(ClusterAdmin cluster) throws IOException {
     int before = cluster.keys().master().version();
-    MasterKeyStatus now = cluster.keys().rotateMaster();
-    if (now.version() == before) {
+    MasterKeyStatus rotated = cluster.keys().rotateMaster();
+    if (rotated.version() == before) {
       throw CommandException.of(
           "the newest master key, %s, is already active; add a new one with: skerry key add FILE"
-              .formatted(now.name()));
+              .formatted(rotated.name()));
     }
     if (json) {
-      shell.terminal().line(Json.text(KeyList.json(now)));
+      context.terminal().line(Json.text(KeyList.json(rotated)));
       return;
     }
-    shell.terminal().line("master key " + now.name() + " is now active");
-    shell.terminal().line("next, run on every metadata server: skerry --as admin key drop FILE");
+    context.terminal().line("master key " + rotated.name() + " is now active");
+    context.terminal().line("next, run on every metadata server: skerry --as admin key drop FILE");
   }
 
   private int rotateNamespace() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
           KeyStatus key = cluster.keys().rotate(NamespaceShow.find(cluster, namespace).name());
-          shell.terminal().line(json ? Json.text(KeyList.json(key)) : KeyList.words(key));
+          context.terminal().line(json ? Json.text(KeyList.json(key)) : KeyList.summary(key));
         });
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.key;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.admin.namespace.NamespaceShow;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
@@ -26,15 +26,15 @@ public final class KeyShow implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public KeyShow(CommandContext shell) {
-    this.shell = shell;
+  public KeyShow(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
@@ -42,10 +42,10 @@ public final class KeyShow implements Callable<Integer> {
     String name = NamespaceShow.find(cluster, namespace).name();
     KeyStatus key =
         cluster.keys().list().stream()
-            .filter(known -> known.namespace().equals(name))
+            .filter(candidate -> candidate.namespace().equals(name))
             .findFirst()
             .orElseThrow(
                 () -> CommandException.of("/" + name + " has no key yet; try again in a moment"));
-    shell.terminal().line(json ? Json.text(KeyList.json(key)) : KeyList.words(key));
+    context.terminal().line(json ? Json.text(KeyList.json(key)) : KeyList.summary(key));
   }
 }

@@ -29,13 +29,13 @@ record KeyStoreFile(Path path) {
   }
 
   void write(KeyStoreText text) throws IOException {
-    Path fresh = path.resolveSibling(path.getFileName() + ".new");
-    Files.deleteIfExists(fresh);
+    Path temporary = path.resolveSibling(path.getFileName() + ".new");
+    Files.deleteIfExists(temporary);
     Set<StandardOpenOption> options =
         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     try (FileChannel out =
         FileChannel.open(
-            fresh,
+            temporary,
             options,
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
       ByteBuffer bytes = StandardCharsets.US_ASCII.encode(text.text());
@@ -46,10 +46,11 @@ record KeyStoreFile(Path path) {
     }
     if (Files.exists(path)) {
       // Do not follow links: the directory's owner could plant one to make root chown any file.
-      Files.getFileAttributeView(fresh, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+      Files.getFileAttributeView(temporary, FileOwnerAttributeView.class, LinkOption.NOFOLLOW_LINKS)
           .setOwner(Files.getOwner(path));
     }
-    Files.move(fresh, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+    Files.move(
+        temporary, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     try (FileChannel dir = FileChannel.open(path.toAbsolutePath().getParent())) {
       dir.force(true);
     }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
       NamespaceShow.class,
       NamespaceSet.class,
       NamespaceGrant.class,
-      NamespaceRecode.class
+      NamespaceTranscode.class
     },
     footerHeading = "%nExamples:%n",
     footer = {

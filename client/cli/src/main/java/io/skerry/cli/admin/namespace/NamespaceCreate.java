@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.namespace;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
@@ -31,13 +31,22 @@ import picocli.CommandLine.Parameters;
       "  skerry --as admin namespace create patients --owner alice --sites berlin=2,paris=1"
     })
 public final class NamespaceCreate implements Callable<Integer> {
-  @Option(names = "--owner", paramLabel = "USER", description = "Owner (default: the current user).")
+  @Option(
+      names = "--owner",
+      paramLabel = "USER",
+      description = "Owner (default: the current user).")
   private String owner = "";
 
-  @Option(names = "--group", paramLabel = "GROUP", description = "Owning user group (default: the owner's primary group).")
+  @Option(
+      names = "--group",
+      paramLabel = "GROUP",
+      description = "Owning user group (default: the owner's primary group).")
   private String group = "";
 
-  @Option(names = "--mode", paramLabel = "MODE", description = "Octal mode of the root directory (default: 755).")
+  @Option(
+      names = "--mode",
+      paramLabel = "MODE",
+      description = "Octal mode of the root directory (default: 755).")
   private String mode = "0";
 
   @Option(
@@ -46,7 +55,10 @@ public final class NamespaceCreate implements Callable<Integer> {
       description = "Replicas of each chunk (default: 3, or 1 on a standalone server).")
   private Optional<String> replicas = Optional.empty();
 
-  @Option(names = "--min-replicas", paramLabel = "N", description = "Replicas that must be durable before a write is acknowledged.")
+  @Option(
+      names = "--min-replicas",
+      paramLabel = "N",
+      description = "Replicas that must be durable before a write is acknowledged.")
   private Optional<String> minReplicas = Optional.empty();
 
   @Option(
@@ -58,7 +70,8 @@ public final class NamespaceCreate implements Callable<Integer> {
   @Option(
       names = "--inline-threshold",
       paramLabel = "SIZE",
-      description = "Store files up to this size on the metadata servers: a size such as 4K, or disabled.")
+      description =
+          "Store files up to this size on the metadata servers: a size such as 4K, or disabled.")
   private Optional<String> inlineThreshold = Optional.empty();
 
   @Option(
@@ -67,8 +80,11 @@ public final class NamespaceCreate implements Callable<Integer> {
       description = "Data compression: zstd (default) or none.")
   private Optional<String> compression = Optional.empty();
 
-  @Option(names = "--dedicated-group", description = "Create a metadata group (Raft group) for this namespace only. Cannot be changed later.")
-  private boolean ownGroup;
+  @Option(
+      names = "--dedicated-group",
+      description =
+          "Create a metadata group (Raft group) for this namespace only. Cannot be changed later.")
+  private boolean dedicatedGroup;
 
   @Parameters(paramLabel = "NAME", description = "Name of the namespace.")
   private String name = "";
@@ -76,10 +92,10 @@ public final class NamespaceCreate implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public NamespaceCreate(CommandContext shell) {
-    this.shell = shell;
+  public NamespaceCreate(CommandContext context) {
+    this.context = context;
   }
 
   @Override
@@ -88,32 +104,33 @@ public final class NamespaceCreate implements Callable<Integer> {
       throw CommandException.usage("invalid mode: \"" + mode + '"');
     }
     NamespaceUpdate settings = settings();
-    NamespaceSpec plain =
+    NamespaceSpec base =
         NamespaceSpec.of(name.startsWith("/") ? name.substring(1) : name)
             .withOwner(owner)
             .withGroup(group)
             .withMode(Integer.parseInt(mode, 8))
             .withReplicas(settings.replicas().orElse(0), settings.minReplicas().orElse(0))
             .withSites(settings.sites().orElse(SiteReplicas.ANYWHERE))
-            .withOwnGroup(ownGroup);
-    NamespaceSpec sized = settings.inlineThreshold().map(plain::withInline).orElse(plain);
+            .withDedicatedGroup(dedicatedGroup);
+    NamespaceSpec sized = settings.inlineThreshold().map(base::withInline).orElse(base);
     NamespaceSpec spec = settings.compression().map(sized::withCompression).orElse(sized);
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
           boolean single =
               replicas.isEmpty()
                   && spec.minReplicas() <= 1
-                  && spec.sites().anywhere()
-                  && singleNode(cluster);
-          NamespaceStatus made = cluster.createNamespace(single ? spec.withReplicas(1, 1) : spec);
-          String words =
+                  && spec.sites().isUnconstrained()
+                  && isSingleNode(cluster);
+          NamespaceStatus created =
+              cluster.createNamespace(single ? spec.withReplicas(1, 1) : spec);
+          String message =
               "created /"
-                  + made.name()
+                  + created.name()
                   + ", owner "
-                  + made.owner()
+                  + created.owner()
                   + (single ? ", with one replica because the cluster has one storage node" : "");
-          shell.terminal().line(json ? Json.text(NamespaceList.json(made)) : words);
+          context.terminal().line(json ? Json.text(NamespaceList.json(created)) : message);
         });
   }
 
@@ -128,7 +145,7 @@ public final class NamespaceCreate implements Callable<Integer> {
   }
 
   /// Returns whether the cluster has exactly one metadata server and one storage node, up or down.
-  private static boolean singleNode(ClusterAdmin cluster) throws IOException {
+  private static boolean isSingleNode(ClusterAdmin cluster) throws IOException {
     List<String> roles = cluster.describe().nodes().stream().map(node -> node.role()).toList();
     return Collections.frequency(roles, "metadata") == 1
         && Collections.frequency(roles, "storage") == 1;

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.namespace;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
@@ -18,7 +18,8 @@ import picocli.CommandLine.Parameters;
     name = "grant",
     header = "Grant a role to read, write or manage a namespace.",
     description = {
-      "A role is an upper limit on access; file modes and ACLs still apply. Owners can grant roles.",
+      "A role is an upper limit on access; file modes and ACLs still apply. Owners can grant"
+          + " roles.",
       "If several grants match a user, the highest role applies. The grantee \"everybody\" starts",
       "as a writer, so lower its role to restrict access."
     },
@@ -35,41 +36,50 @@ public final class NamespaceGrant implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the namespace.")
   private String name = "";
 
-  @Parameters(index = "1", paramLabel = "GRANTEE", description = "everybody, user:NAME or group:NAME.")
+  @Parameters(
+      index = "1",
+      paramLabel = "GRANTEE",
+      description = "everybody, user:NAME or group:NAME.")
   private String grantee = "";
 
   @Parameters(index = "2", paramLabel = "ROLE", description = "owner, writer, reader or none.")
   private String role = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public NamespaceGrant(CommandContext shell) {
-    this.shell = shell;
+  public NamespaceGrant(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    NamespaceRole wanted =
-        NamespaceRole.ofWord(role)
+    NamespaceRole requested =
+        NamespaceRole.parse(role)
             .orElseThrow(
                 () ->
                     CommandException.usage(
                         "unknown role \"" + role + "\"; expected owner, writer, reader or none"));
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
-          String known = NamespaceShow.find(cluster, name).name();
-          NamespaceStatus changed = cluster.grantRole(known, grantee, wanted);
-          String line = "/" + known + ": " + words(changed);
-          shell.terminal().line(json ? Json.text(NamespaceList.json(changed)) : line);
-          NamespaceRole all = changed.roles().getOrDefault("everybody", NamespaceRole.NONE);
-          if (!wanted.includes(all)) {
-            shell.terminal().error(grantee + " still has the role " + all + " because it is granted to everybody");
+          String namespaceName = NamespaceShow.find(cluster, name).name();
+          NamespaceStatus changed = cluster.grantRole(namespaceName, grantee, requested);
+          String line = "/" + namespaceName + ": " + formatRoles(changed);
+          context.terminal().line(json ? Json.text(NamespaceList.json(changed)) : line);
+          NamespaceRole defaultRole = changed.roles().getOrDefault("everybody", NamespaceRole.NONE);
+          if (!requested.includes(defaultRole)) {
+            context
+                .terminal()
+                .error(
+                    grantee
+                        + " still has the role "
+                        + defaultRole
+                        + " because it is granted to everybody");
           }
         });
   }
 
-  static String words(NamespaceStatus namespace) {
+  static String formatRoles(NamespaceStatus namespace) {
     return namespace.roles().entrySet().stream()
         .map(grant -> grant.getKey() + " " + grant.getValue())
         .collect(Collectors.joining(", "));

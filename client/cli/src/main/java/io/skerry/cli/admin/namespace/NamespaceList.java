@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.namespace;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
@@ -25,34 +25,43 @@ public final class NamespaceList implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public NamespaceList(CommandContext shell) {
-    this.shell = shell;
+  public NamespaceList(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
     List<NamespaceStatus> namespaces = cluster.namespaces();
     if (json) {
-      shell.terminal().line(Json.text(namespaces.stream().map(NamespaceList::json).toList()));
+      context.terminal().line(Json.text(namespaces.stream().map(NamespaceList::json).toList()));
       return;
     }
-    Table table = new Table("NAMESPACE", "OWNER", "USER GROUP", "MODE", "REPLICAS", "MIN REPLICAS", "METADATA GROUP");
+    Table table =
+        new Table(
+            "NAMESPACE",
+            "OWNER",
+            "USER GROUP",
+            "MODE",
+            "REPLICAS",
+            "MIN REPLICAS",
+            "METADATA GROUP");
     for (NamespaceStatus namespace : namespaces) {
       table.row(
           '/' + namespace.name(),
           namespace.owner(),
           namespace.group(),
           octal(namespace),
-          namespace.replicas(), namespace.minReplicas(),
+          namespace.replicas(),
+          namespace.minReplicas(),
           namespace.metadataGroup());
     }
-    table.print(shell.terminal());
+    table.print(context.terminal());
   }
 
   static String octal(NamespaceStatus namespace) {
@@ -88,7 +97,7 @@ public final class NamespaceList implements Callable<Integer> {
         "roles",
         roles,
         "erasureCodedBytes",
-        namespace.codedBytes(),
+        namespace.erasureCodedBytes(),
         "transcodeRemainingBytes",
         namespace.transcodeBytes());
   }

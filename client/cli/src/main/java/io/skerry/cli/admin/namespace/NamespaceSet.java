@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.namespace;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
@@ -44,7 +44,8 @@ public final class NamespaceSet implements Callable<Integer> {
       index = "0",
       paramLabel = "NAME[,NAME]",
       description =
-          "Namespaces to change. Those that share placement groups must change replicas or sites together.")
+          "Namespaces to change. Those that share placement groups must change replicas or sites"
+              + " together.")
   private String names = "";
 
   @Parameters(
@@ -54,10 +55,10 @@ public final class NamespaceSet implements Callable<Integer> {
       description = "The settings to change. Either all are applied or none.")
   private List<String> assignments = new ArrayList<>();
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public NamespaceSet(CommandContext shell) {
-    this.shell = shell;
+  public NamespaceSet(CommandContext context) {
+    this.context = context;
   }
 
   /// Adds the table of keys to the help text.
@@ -90,7 +91,7 @@ public final class NamespaceSet implements Callable<Integer> {
       }
       setting.parse(update, parts[1]);
     }
-    return AsAdmin.run(shell, cluster -> apply(cluster, update.build(), settings));
+    return AdminRunner.run(context, cluster -> apply(cluster, update.build(), settings));
   }
 
   private void apply(ClusterAdmin cluster, NamespaceUpdate update, Set<NamespaceSetting> settings)
@@ -120,7 +121,7 @@ public final class NamespaceSet implements Callable<Integer> {
   private void print(
       NamespaceStatus before, NamespaceStatus after, Set<NamespaceSetting> requested) {
     if (json) {
-      shell.terminal().line(Json.text(NamespaceList.json(after)));
+      context.terminal().line(Json.text(NamespaceList.json(after)));
       return;
     }
     String values =
@@ -128,12 +129,12 @@ public final class NamespaceSet implements Callable<Integer> {
             .filter(it -> requested.contains(it) || !it.format(before).equals(it.format(after)))
             .map(it -> it.key() + '=' + it.format(after))
             .collect(Collectors.joining(" "));
-    shell.terminal().line("/" + after.name() + ": " + values);
+    context.terminal().line("/" + after.name() + ": " + values);
     if (!before.sites().equals(after.sites())) {
-      shell.terminal().line("data moves in the background; see: skerry health");
-      shell.terminal().line("take a new backup: existing backups refer to the old sites");
+      context.terminal().line("data moves in the background; see: skerry health");
+      context.terminal().line("take a new backup: existing backups refer to the old sites");
     } else if (before.replicas() != after.replicas()) {
-      shell.terminal().line("existing data is copied in the background; see: skerry health");
+      context.terminal().line("existing data is copied in the background; see: skerry health");
     }
   }
 }

@@ -47,16 +47,16 @@ public enum NamespaceSetting {
       "Encode chunks of at least 1 MiB into K data and M parity shards, each on a different"
           + " node. To convert existing shards, run: skerry namespace transcode.",
       NamespaceSetting::parseErasureCoding,
-      it -> it.coding().map(ErasureScheme::toString).orElse("none")),
+      it -> it.erasureCoding().map(ErasureScheme::toString).orElse("none")),
   ERASURE_CODING_AFTER(
       "erasure-coding-after",
       "DURATION",
       "Age at which a chunk is encoded (default: 1h). Requires erasure-coding.",
-      (update, text) -> update.erasureCodingAfter(Quantity.duration(text)),
+      (update, text) -> update.erasureCodingAfter(Quantity.parseDuration(text)),
       it ->
-          Quantity.ofDuration(
-              it.coding().isPresent()
-                  ? Duration.ofSeconds(it.codingAfterSeconds())
+          Quantity.formatDuration(
+              it.erasureCoding().isPresent()
+                  ? Duration.ofSeconds(it.erasureCodingAfterSeconds())
                   : NamespaceUpdate.DEFAULT_ERASURE_CODING_AFTER)),
   COMPRESSION(
       "compression",
@@ -71,7 +71,9 @@ public enum NamespaceSetting {
       "Store new files up to this size (at most 64K) on the metadata servers.",
       (update, text) ->
           update.inlineThreshold(
-              text.equals("disabled") ? 0 : Math.clamp(Quantity.bytes(text), 0, Integer.MAX_VALUE)),
+              text.equals("disabled")
+                  ? 0
+                  : Math.clamp(Quantity.parseBytes(text), 0, Integer.MAX_VALUE)),
       it -> it.inlineBytes() == 0 ? "disabled" : exactSize(it.inlineBytes())),
   TRASH(
       "trash",
@@ -79,22 +81,22 @@ public enum NamespaceSetting {
       "How long deleted files can be restored; also applies to files already in the trash."
           + " They count toward the quota, and the oldest are purged when it is reached.",
       (update, text) ->
-          update.trash(text.equals("disabled") ? Duration.ZERO : Quantity.duration(text)),
+          update.trash(text.equals("disabled") ? Duration.ZERO : Quantity.parseDuration(text)),
       it ->
           it.trashSeconds() == 0
               ? "disabled"
-              : Quantity.ofDuration(Duration.ofSeconds(it.trashSeconds()))),
+              : Quantity.formatDuration(Duration.ofSeconds(it.trashSeconds()))),
   QUOTA_BYTES(
       "quota-bytes",
       "SIZE|none",
       "Limit on file data, excluding holes and redundancy.",
-      (update, text) -> update.quotaBytes(Quantity.limit(text)),
+      (update, text) -> update.quotaBytes(Quantity.parseLimit(text)),
       it -> it.quotaBytes() == 0 ? "none" : exactSize(it.quotaBytes())),
   QUOTA_INODES(
       "quota-inodes",
       "N|none",
       "Limit on the number of files, directories and links.",
-      (update, text) -> update.quotaInodes(Quantity.limit(text)),
+      (update, text) -> update.quotaInodes(Quantity.parseLimit(text)),
       it -> it.quotaInodes() == 0 ? "none" : Long.toString(it.quotaInodes())),
   LEADER_SITE(
       "leader-site",
@@ -102,7 +104,7 @@ public enum NamespaceSetting {
       "Preferred site of the metadata leader. A shared metadata group follows the most"
           + " common preference of its namespaces.",
       (update, text) -> update.leaderSite(text.equals("none") ? "" : text),
-      it -> it.homeSite().isEmpty() ? "none" : it.homeSite()),
+      it -> it.leaderSite().isEmpty() ? "none" : it.leaderSite()),
   VOTERS(
       "voters",
       "SERVER,...|default",

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.namespace;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
@@ -28,20 +28,20 @@ public final class NamespaceShow implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the namespace.")
   private String name = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public NamespaceShow(CommandContext shell) {
-    this.shell = shell;
+  public NamespaceShow(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
     NamespaceStatus found = find(cluster, name);
-    Terminal terminal = shell.terminal();
+    Terminal terminal = context.terminal();
     if (json) {
       terminal.line(Json.text(NamespaceList.json(found)));
       return;
@@ -55,25 +55,28 @@ public final class NamespaceShow implements Callable<Integer> {
     terminal.line("name:           " + found.name());
     terminal.line("owner:          " + found.owner() + ':' + found.group());
     terminal.line("mode:           " + NamespaceList.octal(found));
-    terminal.line("roles:          " + NamespaceGrant.words(found));
+    terminal.line("roles:          " + NamespaceGrant.formatRoles(found));
     terminal.line("block, chunk:   " + found.blockBytes() + ", " + found.chunkBytes() + " bytes");
     terminal.line(
         "metadata group: "
             + found.metadataGroup()
             + ", current voters "
             + String.join(",", voters));
-    if (found.codedBytes() != 0) {
-      String left = ", up to " + Quantity.ofBytes(found.transcodeBytes()) + " left to transcode";
+    if (found.erasureCodedBytes() != 0) {
+      String remaining =
+          ", up to " + Quantity.formatBytes(found.transcodeBytes()) + " left to transcode";
       terminal.line(
           "erasure-coded:  "
-              + Quantity.ofBytes(found.codedBytes())
-              + (found.transcodeBytes() == 0 ? "" : left));
+              + Quantity.formatBytes(found.erasureCodedBytes())
+              + (found.transcodeBytes() == 0 ? "" : remaining));
     }
-    int lost = found.minReplicas() - 1;
+    int toleratedFailures = found.minReplicas() - 1;
     terminal.line(
-        lost < 1
+        toleratedFailures < 1
             ? "survives:       no guarantee: writes are acknowledged with one replica"
-            : "survives:       the loss of " + lost + (lost == 1 ? " node" : " nodes"));
+            : "survives:       the loss of "
+                + toleratedFailures
+                + (toleratedFailures == 1 ? " node" : " nodes"));
     terminal.line("settings:");
     for (NamespaceSetting setting : NamespaceSetting.values()) {
       terminal.line("  " + setting.line(found));
@@ -82,10 +85,10 @@ public final class NamespaceShow implements Callable<Integer> {
 
   /// Looks up a namespace by name, with or without a leading slash.
   public static NamespaceStatus find(ClusterAdmin cluster, String name) throws IOException {
-    String plain = name.startsWith("/") ? name.substring(1) : name;
+    String bareName = name.startsWith("/") ? name.substring(1) : name;
     return cluster.namespaces().stream()
-        .filter(namespace -> namespace.name().equals(plain))
+        .filter(namespace -> namespace.name().equals(bareName))
         .findFirst()
-        .orElseThrow(() -> CommandException.of("/" + plain + ": no such namespace"));
+        .orElseThrow(() -> CommandException.of("/" + bareName + ": no such namespace"));
   }
 }

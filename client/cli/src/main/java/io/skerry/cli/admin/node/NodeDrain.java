@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -12,26 +12,27 @@ import picocli.CommandLine.Parameters;
     name = "drain",
     header = "Move all data off a storage node.",
     description =
-        "The node keeps serving requests while it drains; skerry health shows the progress. Once drained, it can be removed.",
+        "The node keeps serving requests while it drains; skerry health shows the progress. Once"
+            + " drained, it can be removed.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin node drain s4", "  skerry explain s4"})
 public final class NodeDrain implements Callable<Integer> {
   @Parameters(paramLabel = "NODE", description = "Name of the storage node.")
   private String name = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public NodeDrain(CommandContext shell) {
-    this.shell = shell;
+  public NodeDrain(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
           int groups = cluster.drainNode(name);
-          shell
+          context
               .terminal()
               .line(
                   "draining "

@@ -8,11 +8,13 @@ import picocli.CommandLine.Command;
     name = "learner",
     header = "Demote a metadata server to a learner (non-voting replica).",
     description =
-        "A learner replicates all metadata and serves local clients that accept stale reads. Writes do not wait for it, which suits sites with high-latency links. Fails if too few voters would remain. To add a new server as a learner, use skerry join --learner.",
+        "A learner replicates all metadata and serves local clients that accept stale reads. Writes"
+            + " do not wait for it, which suits sites with high-latency links. Fails if too few"
+            + " voters would remain. To add a new server as a learner, use skerry join --learner.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin node learner m4"})
 public final class NodeLearner extends NodeVote {
-  public NodeLearner(CommandContext shell) {
-    super(shell, false);
+  public NodeLearner(CommandContext context) {
+    super(context, false);
   }
 }

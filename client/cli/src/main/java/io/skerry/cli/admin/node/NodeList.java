@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Quantity;
@@ -32,15 +32,15 @@ public final class NodeList implements Callable<Integer> {
           .thenComparingInt(node -> node.name().length())
           .thenComparing(ClusterDescription.Node::name);
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public NodeList(CommandContext shell) {
-    this.shell = shell;
+  public NodeList(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
@@ -52,19 +52,19 @@ public final class NodeList implements Callable<Integer> {
       table.row(
           node.name(),
           node.role(),
-          known(node.site()),
-          known(node.rack()),
-          known(node.address()),
-          node.condition(),
-          size(node.capacityBytes()),
-          size(node.freeBytes()),
+          orDash(node.site()),
+          orDash(node.rack()),
+          orDash(node.address()),
+          node.displayState(),
+          formatSize(node.capacityBytes()),
+          formatSize(node.freeBytes()),
           node.usedPercent().isEmpty() ? "-" : node.usedPercent().getAsInt() + "%");
       array.add(json(node));
     }
     if (json) {
-      shell.terminal().line(Json.text(array));
+      context.terminal().line(Json.text(array));
     } else {
-      table.print(shell.terminal());
+      table.print(context.terminal());
     }
   }
 
@@ -80,14 +80,14 @@ public final class NodeList implements Callable<Integer> {
         "capacityBytes", node.capacityBytes(),
         "freeBytes", node.freeBytes(),
         "lastSeenMillisAgo", node.lastSeenAgo().toMillis(),
-        "adminState", node.duty());
+        "adminState", node.adminState());
   }
 
-  static String known(String text) {
+  static String orDash(String text) {
     return text.isEmpty() ? "-" : text;
   }
 
-  static String size(long bytes) {
-    return bytes == 0 ? "-" : Quantity.ofBytes(bytes);
+  static String formatSize(long bytes) {
+    return bytes == 0 ? "-" : Quantity.formatBytes(bytes);
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Quantity;
 import java.io.IOException;
@@ -13,7 +13,9 @@ import picocli.CommandLine.Parameters;
     name = "maintenance",
     header = "Put a storage node into maintenance mode.",
     description =
-        "For DURATION, the node can be offline without its data being re-replicated. Files remain readable and writable, and the node catches up when it returns. Fails if any chunk would be missing more than this node's replica.",
+        "For DURATION, the node can be offline without its data being re-replicated. Files remain"
+            + " readable and writable, and the node catches up when it returns. Fails if any chunk"
+            + " would be missing more than this node's replica.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin node maintenance s4 2h   run before stopping the node",
@@ -23,22 +25,25 @@ public final class NodeMaintenance implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "NODE", description = "Name of the storage node.")
   private String name = "";
 
-  @Parameters(index = "1", paramLabel = "DURATION", description = "Length of the maintenance window, such as 30m or 2h (maximum: 7d).")
-  private String time = "";
+  @Parameters(
+      index = "1",
+      paramLabel = "DURATION",
+      description = "Length of the maintenance window, such as 30m or 2h (maximum: 7d).")
+  private String duration = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public NodeMaintenance(CommandContext shell) {
-    this.shell = shell;
+  public NodeMaintenance(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
-          cluster.maintainNode(name, Quantity.duration(time));
-          shell.terminal().line(name + " is in maintenance for " + time);
+          cluster.startNodeMaintenance(name, Quantity.parseDuration(duration));
+          context.terminal().line(name + " is in maintenance for " + duration);
         });
   }
 }

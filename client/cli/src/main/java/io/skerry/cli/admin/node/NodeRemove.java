@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.client.admin.ClusterAdmin;
@@ -17,7 +17,10 @@ import picocli.CommandLine.Parameters;
     name = "remove",
     header = "Permanently remove a server from the cluster.",
     description =
-        "Drain a storage node first. If it has failed permanently, use --lost, which is rejected if the node has the last replica of any chunk. A metadata server can be removed only if the others keep a quorum; it leaves all metadata groups and then stops. Server names cannot be reused.",
+        "Drain a storage node first. If it has failed permanently, use --lost, which is rejected if"
+            + " the node has the last replica of any chunk. A metadata server can be removed only"
+            + " if the others keep a quorum; it leaves all metadata groups and then stops. Server"
+            + " names cannot be reused.",
     footerHeading = "%nExamples:%n",
     footer = {
       "  skerry --as admin node remove s4",
@@ -26,54 +29,57 @@ import picocli.CommandLine.Parameters;
     })
 public final class NodeRemove implements Callable<Integer> {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final Duration POLL = Duration.ofMillis(200);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
   @Parameters(paramLabel = "NODE", description = "Name of the node.")
   private String name = "";
 
-  @Option(names = "--lost", description = "Remove a node that is permanently down without draining it.")
+  @Option(
+      names = "--lost",
+      description = "Remove a node that is permanently down without draining it.")
   private boolean lost;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public NodeRemove(CommandContext shell) {
-    this.shell = shell;
+  public NodeRemove(CommandContext context) {
+    this.context = context;
   }
 
-  private boolean leaves(ClusterAdmin cluster) throws IOException {
+  private boolean isMetadataMember(ClusterAdmin cluster) throws IOException {
     return cluster.describe().nodes().stream()
-        .anyMatch(node -> node.name().equals(name) && node.role().equals(Role.METADATA.word()));
+        .anyMatch(node -> node.name().equals(name) && node.role().equals(Role.METADATA.label()));
   }
 
   /// Waits until the metadata server has left all metadata groups, which normally takes seconds.
-  private void awaitGone(ClusterAdmin cluster) throws IOException {
-    long end = System.nanoTime() + TIMEOUT.toNanos();
-    while (leaves(cluster)) {
-      if (System.nanoTime() - end > 0) {
+  private void awaitRemoval(ClusterAdmin cluster) throws IOException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (isMetadataMember(cluster)) {
+      if (System.nanoTime() - deadline > 0) {
         throw CommandException.of(
             "removal of %s is still in progress after %d s; see: skerry explain %s"
                 .formatted(name, TIMEOUT.toSeconds(), name));
       }
       try {
-        Thread.sleep(POLL.toMillis());
+        Thread.sleep(POLL_INTERVAL.toMillis());
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
-        throw CommandException.of("interrupted; removal of " + name + " continues in the background");
+        throw CommandException.of(
+            "interrupted; removal of " + name + " continues in the background");
       }
     }
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
-          boolean metadata = leaves(cluster);
+          boolean metadata = isMetadataMember(cluster);
           cluster.removeNode(name, lost);
           if (metadata) {
-            awaitGone(cluster);
+            awaitRemoval(cluster);
           }
-          shell.terminal().line("removed " + name + "; stop its process if it is still running");
+          context.terminal().line("removed " + name + "; stop its process if it is still running");
         });
   }
 }

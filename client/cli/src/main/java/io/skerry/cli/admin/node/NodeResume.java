@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -18,19 +18,19 @@ public final class NodeResume implements Callable<Integer> {
   @Parameters(paramLabel = "NODE", description = "Name of the storage node.")
   private String name = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public NodeResume(CommandContext shell) {
-    this.shell = shell;
+  public NodeResume(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
           cluster.resumeNode(name);
-          shell.terminal().line(name + " is back in service");
+          context.terminal().line(name + " is back in service");
         });
   }
 }

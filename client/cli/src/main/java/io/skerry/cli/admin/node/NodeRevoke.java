@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -12,37 +12,43 @@ import picocli.CommandLine.Parameters;
     name = "revoke",
     header = "Revoke the certificates of a storage node or worker.",
     description =
-        "Use this if a private key may be compromised. The node loses access within a minute but keeps its data, and can rejoin with a new token. For a metadata server, only unused join tokens are revoked; remove the server instead. A server that has never sent a heartbeat loses its join tokens, and is removed if it has used one.",
+        "Use this if a private key may be compromised. The node loses access within a minute but"
+            + " keeps its data, and can rejoin with a new token. For a metadata server, only unused"
+            + " join tokens are revoked; remove the server instead. A server that has never sent a"
+            + " heartbeat loses its join tokens, and is removed if it has used one.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin node revoke s4", "  skerry --as admin token create storage s4"})
 public final class NodeRevoke implements Callable<Integer> {
   @Parameters(paramLabel = "NODE", description = "Name of the storage node or worker.")
   private String name = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public NodeRevoke(CommandContext shell) {
-    this.shell = shell;
+  public NodeRevoke(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
-          String done =
+          String message =
               switch (cluster.revokeNode(name)) {
                 case CERTIFICATES -> "revoked " + name + "; it can rejoin with a new token";
-                case NAME ->
-                    "revoked " + name + "; it never sent a heartbeat, and its name cannot be reused";
+                case REMOVED ->
+                    "revoked "
+                        + name
+                        + "; it never sent a heartbeat, and its name cannot be reused";
                 case TOKENS_ONLY ->
                     "revoked the unused join tokens of "
                         + name
-                        + "; no certificate was revoked (for a metadata server, run: skerry node remove "
+                        + "; no certificate was revoked (for a metadata server, run: skerry node"
+                        + " remove "
                         + name
                         + ")";
               };
-          shell.terminal().line(done);
+          context.terminal().line(message);
         });
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
@@ -26,37 +26,37 @@ public final class NodeShow implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public NodeShow(CommandContext shell) {
-    this.shell = shell;
+  public NodeShow(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
 
     ClusterDescription.Node node =
         cluster.describe().nodes().stream()
-            .filter(known -> known.name().equals(name))
+            .filter(candidate -> candidate.name().equals(name))
             .findFirst()
             .orElseThrow(
                 () -> CommandException.of(name + ": no such server; see: skerry node list"));
     if (json) {
-      shell.terminal().line(Json.text(NodeList.json(node)));
+      context.terminal().line(Json.text(NodeList.json(node)));
       return;
     }
     new Table("node:", node.name())
         .row("role:", node.role())
-        .row("site:", NodeList.known(node.site()))
-        .row("rack:", NodeList.known(node.rack()))
-        .row("address:", NodeList.known(node.address()))
-        .row("state:", node.condition())
-        .row("size:", NodeList.size(node.capacityBytes()))
-        .row("free:", NodeList.size(node.freeBytes()))
-        .print(shell.terminal());
+        .row("site:", NodeList.orDash(node.site()))
+        .row("rack:", NodeList.orDash(node.rack()))
+        .row("address:", NodeList.orDash(node.address()))
+        .row("state:", node.displayState())
+        .row("size:", NodeList.formatSize(node.capacityBytes()))
+        .row("free:", NodeList.formatSize(node.freeBytes()))
+        .print(context.terminal());
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.node;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -11,27 +11,25 @@ abstract class NodeVote implements Callable<Integer> {
   @Parameters(paramLabel = "NODE", description = "Name of the metadata server.")
   private String name = "";
 
-  private final CommandContext shell;
-  private final boolean votes;
+  private final CommandContext context;
+  private final boolean voter;
 
-  NodeVote(CommandContext shell, boolean votes) {
-    this.shell = shell;
-    this.votes = votes;
+  NodeVote(CommandContext context, boolean voter) {
+    this.context = context;
+    this.voter = voter;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
-          cluster.setNodeVote(name, votes);
-          shell
+          cluster.setNodeVote(name, voter);
+          context
               .terminal()
               .line(
                   name
-                      + (votes
-                          ? " becomes a voter once it has caught up"
-                          : " is now a learner")
+                      + (voter ? " becomes a voter once it has caught up" : " is now a learner")
                       + "; see: skerry node list");
         });
   }

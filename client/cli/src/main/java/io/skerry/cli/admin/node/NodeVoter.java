@@ -8,11 +8,12 @@ import picocli.CommandLine.Command;
     name = "voter",
     header = "Promote a metadata server from learner to voter.",
     description =
-        "Writes wait for a majority of the voters. The promotion causes a leader change in each metadata group.",
+        "Writes wait for a majority of the voters. The promotion causes a leader change in each"
+            + " metadata group.",
     footerHeading = "%nExamples:%n",
     footer = {"  skerry --as admin node voter m4"})
 public final class NodeVoter extends NodeVote {
-  public NodeVoter(CommandContext shell) {
-    super(shell, true);
+  public NodeVoter(CommandContext context) {
+    super(context, true);
   }
 }

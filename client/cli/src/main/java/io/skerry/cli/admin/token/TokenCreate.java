@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.token;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
@@ -22,7 +22,10 @@ import picocli.CommandLine.Parameters;
     name = "create",
     header = "Create a join token or an access token.",
     description = {
-      "A join token lets one server or user run skerry join once. The role \"access\" creates a reusable bearer token instead: it authenticates as the user until it expires or is revoked, and needs no certificate or configuration file. Pass it in the SKERRY_TOKEN environment variable."
+      "A join token lets one server or user run skerry join once. The role \"access\" creates a"
+          + " reusable bearer token instead: it authenticates as the user until it expires or is"
+          + " revoked, and needs no certificate or configuration file. Pass it in the SKERRY_TOKEN"
+          + " environment variable."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -34,11 +37,11 @@ import picocli.CommandLine.Parameters;
       "  skerry token create access --read-only --namespace photos --note gallery"
     })
 public final class TokenCreate implements Callable<Integer> {
-  private static final int VALID_MINUTES = 60;
-  private static final int MAX_VALID_MINUTES = 7 * 24 * 60;
+  private static final int JOIN_TTL_MINUTES = 60;
+  private static final int MAX_JOIN_TTL_MINUTES = 7 * 24 * 60;
   private static final String ACCESS = "access";
-  private static final int ACCESS_MINUTES = 24 * 60;
-  private static final int MAX_ACCESS_MINUTES = 30 * 24 * 60;
+  private static final int ACCESS_TTL_MINUTES = 24 * 60;
+  private static final int MAX_ACCESS_TTL_MINUTES = 30 * 24 * 60;
 
   @Parameters(
       index = "0",
@@ -62,7 +65,10 @@ public final class TokenCreate implements Callable<Integer> {
       description = "Token lifetime in minutes (default: 60, or 1440 for access tokens).")
   private Optional<Integer> minutes = Optional.empty();
 
-  @Option(names = "--note", paramLabel = "TEXT", description = "Description to store with the access token.")
+  @Option(
+      names = "--note",
+      paramLabel = "TEXT",
+      description = "Description to store with the access token.")
   private String note = "";
 
   @Option(names = "--read-only", description = "Restrict the access token to reads.")
@@ -77,58 +83,59 @@ public final class TokenCreate implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public TokenCreate(CommandContext shell) {
-    this.shell = shell;
+  public TokenCreate(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
     if (role.equals(ACCESS)) {
-      return access(valid(ACCESS_MINUTES, MAX_ACCESS_MINUTES));
+      return createAccessToken(ttl(ACCESS_TTL_MINUTES, MAX_ACCESS_TTL_MINUTES));
     }
     if (readOnly || !namespace.isEmpty()) {
       throw CommandException.usage("--read-only and --namespace apply only to access tokens");
     }
-    Role wanted =
-        Role.ofWord(role)
+    Role requested =
+        Role.parse(role)
             .orElseThrow(
                 () ->
                     CommandException.usage(
-                        "role must be metadata, storage, worker, user, admin or access, not " + role));
+                        "role must be metadata, storage, worker, user, admin or access, not "
+                            + role));
     if (name.isEmpty()) {
       throw CommandException.usage("missing server or user name");
     }
-    Duration valid = valid(VALID_MINUTES, MAX_VALID_MINUTES);
+    Duration ttl = ttl(JOIN_TTL_MINUTES, MAX_JOIN_TTL_MINUTES);
     // For a server token, --site is the site of the new server, not of this client.
-    String site = wanted.server() ? shell.globals().site().orElse("a") : "";
-    String at = wanted.server() ? rack.orElse("r1") : "";
-    return AsAdmin.run(
-        shell,
+    String site = requested.isServer() ? context.globals().site().orElse("a") : "";
+    String serverRack = requested.isServer() ? rack.orElse("r1") : "";
+    return AdminRunner.run(
+        context,
         cluster -> {
-          String token = cluster.createToken(role, name, site, at, valid);
-          shell.terminal().line(json ? Json.text(Json.object("token", token)) : token);
+          String token = cluster.createJoinToken(role, name, site, serverRack, ttl);
+          context.terminal().line(json ? Json.text(Json.object("token", token)) : token);
         });
   }
 
-  private Duration valid(int preset, int most) {
-    int wanted = minutes.orElse(preset);
-    if (wanted < 1 || wanted > most) {
-      throw CommandException.usage("--ttl must be between 1 and " + most + " minutes");
+  private Duration ttl(int defaultMinutes, int maxMinutes) {
+    int requested = minutes.orElse(defaultMinutes);
+    if (requested < 1 || requested > maxMinutes) {
+      throw CommandException.usage("--ttl must be between 1 and " + maxMinutes + " minutes");
     }
-    return Duration.ofMinutes(wanted);
+    return Duration.ofMinutes(requested);
   }
 
-  private int access(Duration valid) throws IOException {
-    return AsAdmin.run(
-        shell,
+  private int createAccessToken(Duration ttl) throws IOException {
+    return AdminRunner.run(
+        context,
         cluster -> {
           TokenScope scope = new TokenScope(readOnly, namespace);
-          NewAccessToken made = cluster.createAccessToken(name, note, valid, scope);
-          Map<String, Object> shown = new LinkedHashMap<>(TokenList.json(made.status()));
-          shown.put("token", made.text());
-          shell.terminal().line(json ? Json.text(shown) : made.text());
+          NewAccessToken created = cluster.createAccessToken(name, note, ttl, scope);
+          Map<String, Object> fields = new LinkedHashMap<>(TokenList.json(created.status()));
+          fields.put("token", created.text());
+          context.terminal().line(json ? Json.text(fields) : created.text());
         });
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.token;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
@@ -24,27 +24,28 @@ public final class TokenList implements Callable<Integer> {
   @Parameters(
       arity = "0..1",
       paramLabel = "USER",
-      description = "Token owner (default: the current user). Only administrators can specify another user.")
+      description =
+          "Token owner (default: the current user). Only administrators can specify another user.")
   private String user = "";
 
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public TokenList(CommandContext shell) {
-    this.shell = shell;
+  public TokenList(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
     List<AccessTokenStatus> tokens = cluster.accessTokens(user);
     if (json) {
-      shell.terminal().line(Json.text(tokens.stream().map(TokenList::json).toList()));
+      context.terminal().line(Json.text(tokens.stream().map(TokenList::json).toList()));
       return;
     }
     Table table = new Table("TOKEN", "USER", "CREATED", "EXPIRES", "SCOPE", "NOTE");
@@ -52,7 +53,7 @@ public final class TokenList implements Callable<Integer> {
       table.row(
           token.id(), token.user(), token.created(), token.expires(), token.scope(), token.note());
     }
-    table.print(shell.terminal());
+    table.print(context.terminal());
   }
 
   static Map<String, Object> json(AccessTokenStatus token) {

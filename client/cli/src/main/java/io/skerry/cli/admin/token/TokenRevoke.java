@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.token;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import java.io.IOException;
 import java.util.concurrent.Callable;
@@ -24,22 +24,23 @@ public final class TokenRevoke implements Callable<Integer> {
   @Option(
       names = "--user",
       paramLabel = "USER",
-      description = "Token owner (default: the current user). Only administrators can specify another user.")
+      description =
+          "Token owner (default: the current user). Only administrators can specify another user.")
   private String user = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public TokenRevoke(CommandContext shell) {
-    this.shell = shell;
+  public TokenRevoke(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
           cluster.revokeAccessToken(user, token);
-          shell.terminal().line("revoked " + token);
+          context.terminal().line("revoked " + token);
         });
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.token;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
@@ -29,21 +29,22 @@ public final class TokenShow implements Callable<Integer> {
   @Option(
       names = "--user",
       paramLabel = "USER",
-      description = "Token owner (default: the current user). Only administrators can specify another user.")
+      description =
+          "Token owner (default: the current user). Only administrators can specify another user.")
   private String user = "";
 
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public TokenShow(CommandContext shell) {
-    this.shell = shell;
+  public TokenShow(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
@@ -51,14 +52,14 @@ public final class TokenShow implements Callable<Integer> {
     // Do not echo the argument: the user may have passed the secret by mistake.
     AccessTokenStatus token =
         cluster.accessTokens(user).stream()
-            .filter(known -> known.id().equals(id))
+            .filter(candidate -> candidate.id().equals(id))
             .findFirst()
             .orElseThrow(
                 () ->
                     CommandException.of(
                         "this user has no access token with that ID; see: skerry token list"));
     if (json) {
-      shell.terminal().line(Json.text(TokenList.json(token)));
+      context.terminal().line(Json.text(TokenList.json(token)));
       return;
     }
     new Table("token:", token.id())
@@ -67,6 +68,6 @@ public final class TokenShow implements Callable<Integer> {
         .row("expires:", token.expires())
         .row("scope:", token.scope())
         .row("note:", token.note())
-        .print(shell.terminal());
+        .print(context.terminal());
   }
 }

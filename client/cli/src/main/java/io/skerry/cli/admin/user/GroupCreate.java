@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.UserGroup;
@@ -29,20 +29,20 @@ public final class GroupCreate implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public GroupCreate(CommandContext shell) {
-    this.shell = shell;
+  public GroupCreate(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
           UserGroup group = cluster.createGroup(name, gid);
-          String words = "created group " + group.name() + ", gid " + group.gid();
-          shell.terminal().line(json ? Json.text(GroupList.json(group)) : words);
+          String message = "created group " + group.name() + ", gid " + group.gid();
+          context.terminal().line(json ? Json.text(GroupList.json(group)) : message);
         });
   }
 }

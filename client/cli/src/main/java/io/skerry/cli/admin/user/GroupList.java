@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
@@ -24,15 +24,15 @@ public final class GroupList implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public GroupList(CommandContext shell) {
-    this.shell = shell;
+  public GroupList(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
@@ -43,9 +43,9 @@ public final class GroupList implements Callable<Integer> {
       array.add(json(group));
     }
     if (json) {
-      shell.terminal().line(Json.text(array));
+      context.terminal().line(Json.text(array));
     } else {
-      table.print(shell.terminal());
+      table.print(context.terminal());
     }
   }
 

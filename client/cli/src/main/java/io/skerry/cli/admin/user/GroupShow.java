@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
@@ -29,22 +29,22 @@ public final class GroupShow implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public GroupShow(CommandContext shell) {
-    this.shell = shell;
+  public GroupShow(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
 
     UserGroup group =
         cluster.groups().stream()
-            .filter(known -> known.name().equals(name))
+            .filter(candidate -> candidate.name().equals(name))
             .findFirst()
             .orElseThrow(
                 () -> CommandException.of(name + ": no such group; see: skerry group list"));
@@ -57,12 +57,12 @@ public final class GroupShow implements Callable<Integer> {
     if (json) {
       Map<String, Object> object = GroupList.json(group);
       object.put("members", members);
-      shell.terminal().line(Json.text(object));
+      context.terminal().line(Json.text(object));
       return;
     }
     new Table("name:", group.name())
         .row("gid:", group.gid())
         .row("members:", members.isEmpty() ? "none" : String.join(", ", members))
-        .print(shell.terminal());
+        .print(context.terminal());
   }
 }

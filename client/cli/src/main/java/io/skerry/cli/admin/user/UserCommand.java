@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
       UserCreate.class,
       UserGroups.class,
       UserRevoke.class,
-      UserActFor.class
+      UserImpersonate.class
     },
     footerHeading = "%nExamples:%n",
     footer = {"  skerry user list", "  skerry --as admin user create carol"})

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.UserAccount;
@@ -24,7 +24,11 @@ public final class UserCreate implements Callable<Integer> {
   @Option(names = "--uid", paramLabel = "N", description = "User ID (default: the next free one).")
   private int uid;
 
-  @Option(names = "--groups", paramLabel = "GROUP", split = ",", description = "Supplementary groups.")
+  @Option(
+      names = "--groups",
+      paramLabel = "GROUP",
+      split = ",",
+      description = "Supplementary groups.")
   private List<String> groups = List.of();
 
   @Option(names = "--json", description = "Print a JSON object.")
@@ -33,20 +37,20 @@ public final class UserCreate implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public UserCreate(CommandContext shell) {
-    this.shell = shell;
+  public UserCreate(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
           UserAccount user = cluster.createUser(name, uid, groups);
-          String words = "created user " + user.name() + ", uid " + user.uid();
-          shell.terminal().line(json ? Json.text(UserList.json(user)) : words);
+          String message = "created user " + user.name() + ", uid " + user.uid();
+          context.terminal().line(json ? Json.text(UserList.json(user)) : message);
         });
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.UserAccount;
@@ -32,26 +32,31 @@ public final class UserGroups implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
 
-  @Parameters(index = "1", paramLabel = "GROUPS", description = "Comma-separated group names, or none.")
+  @Parameters(
+      index = "1",
+      paramLabel = "GROUPS",
+      description = "Comma-separated group names, or none.")
   private String groups = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public UserGroups(CommandContext shell) {
-    this.shell = shell;
+  public UserGroups(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    List<String> wanted = groups.equals("none") ? List.of() : List.of(groups.split(",", -1));
-    return AsAdmin.run(
-        shell,
+    List<String> requested = groups.equals("none") ? List.of() : List.of(groups.split(",", -1));
+    return AdminRunner.run(
+        context,
         cluster -> {
-          UserAccount user = cluster.setUserGroups(name, wanted);
-          String now =
-              user.groups().isEmpty() ? "no supplementary groups" : String.join(", ", user.groups());
-          String words = user.name() + " is in " + now;
-          shell.terminal().line(json ? Json.text(UserList.json(user)) : words);
+          UserAccount user = cluster.setUserGroups(name, requested);
+          String groupNames =
+              user.groups().isEmpty()
+                  ? "no supplementary groups"
+                  : String.join(", ", user.groups());
+          String message = user.name() + " is in " + groupNames;
+          context.terminal().line(json ? Json.text(UserList.json(user)) : message);
         });
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.cli.shell.Table;
@@ -26,24 +26,25 @@ public final class UserList implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON array.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public UserList(CommandContext shell) {
-    this.shell = shell;
+  public UserList(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
     List<UserAccount> users = cluster.users();
     if (json) {
-      shell.terminal().line(Json.text(users.stream().map(UserList::json).toList()));
+      context.terminal().line(Json.text(users.stream().map(UserList::json).toList()));
       return;
     }
-    Table table = new Table("USER", "UID", "GROUP", "GID", "OTHER GROUPS", "REVOKED", "MAY IMPERSONATE");
+    Table table =
+        new Table("USER", "UID", "GROUP", "GID", "OTHER GROUPS", "REVOKED", "MAY IMPERSONATE");
     for (UserAccount user : users) {
       table.row(
           user.name(),
@@ -51,10 +52,10 @@ public final class UserList implements Callable<Integer> {
           user.group(),
           user.gid(),
           String.join(", ", user.groups()),
-          revoked(user),
-          actsFor(user, ""));
+          formatRevokedAt(user),
+          formatImpersonation(user, ""));
     }
-    table.print(shell.terminal());
+    table.print(context.terminal());
   }
 
   static Map<String, Object> json(UserAccount user) {
@@ -64,19 +65,21 @@ public final class UserList implements Callable<Integer> {
         "group", user.group(),
         "gid", user.gid(),
         "groups", user.groups(),
-        "revokedAt", revoked(user),
-        "mayImpersonate", actsFor(user, ""));
+        "revokedAt", formatRevokedAt(user),
+        "mayImpersonate", formatImpersonation(user, ""));
   }
 
   /// Formats the uid ranges that the user may impersonate.
-  static String actsFor(UserAccount user, String nobody) {
-    return user.actsFor().isEmpty()
-        ? nobody
-        : user.actsFor().stream().map(IdRange::toString).collect(Collectors.joining(","));
+  static String formatImpersonation(UserAccount user, String ifEmpty) {
+    return user.impersonationRanges().isEmpty()
+        ? ifEmpty
+        : user.impersonationRanges().stream()
+            .map(IdRange::toString)
+            .collect(Collectors.joining(","));
   }
 
   /// Returns the time the user's certificates were last revoked, or an empty string if never.
-  static String revoked(UserAccount user) {
+  static String formatRevokedAt(UserAccount user) {
     return user.revokedAt().map(Instant::toString).orElse("");
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.Json;
 import io.skerry.client.admin.UserAccount;
@@ -15,7 +15,8 @@ import picocli.CommandLine.Parameters;
     name = "revoke",
     header = "Revoke all certificates and tokens of a user.",
     description = {
-      "Takes effect within a minute. Files and permissions are unchanged, and the user can rejoin with a new token."
+      "Takes effect within a minute. Files and permissions are unchanged, and the user can rejoin"
+          + " with a new token."
     },
     footerHeading = "%nExamples:%n",
     footer = {
@@ -29,21 +30,24 @@ public final class UserRevoke implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Name of the user.")
   private String name = "";
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public UserRevoke(CommandContext shell) {
-    this.shell = shell;
+  public UserRevoke(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(
-        shell,
+    return AdminRunner.run(
+        context,
         cluster -> {
           UserAccount user = cluster.revokeUser(name);
-          String words =
-              "revoked all credentials issued to " + user.name() + " up to " + UserList.revoked(user);
-          shell.terminal().line(json ? Json.text(UserList.json(user)) : words);
+          String message =
+              "revoked all credentials issued to "
+                  + user.name()
+                  + " up to "
+                  + UserList.formatRevokedAt(user);
+          context.terminal().line(json ? Json.text(UserList.json(user)) : message);
         });
   }
 }

@@ -1,6 +1,6 @@
 package io.skerry.cli.admin.user;
 
-import io.skerry.cli.admin.AsAdmin;
+import io.skerry.cli.admin.AdminRunner;
 import io.skerry.cli.shell.CommandContext;
 import io.skerry.cli.shell.CommandException;
 import io.skerry.cli.shell.Json;
@@ -26,26 +26,26 @@ public final class UserShow implements Callable<Integer> {
   @Option(names = "--json", description = "Print a JSON object.")
   private boolean json;
 
-  private final CommandContext shell;
+  private final CommandContext context;
 
-  public UserShow(CommandContext shell) {
-    this.shell = shell;
+  public UserShow(CommandContext context) {
+    this.context = context;
   }
 
   @Override
   public Integer call() throws IOException {
-    return AsAdmin.run(shell, this::print);
+    return AdminRunner.run(context, this::print);
   }
 
   private void print(ClusterAdmin cluster) throws IOException {
 
     UserAccount user =
         cluster.users().stream()
-            .filter(known -> known.name().equals(name))
+            .filter(candidate -> candidate.name().equals(name))
             .findFirst()
             .orElseThrow(() -> CommandException.of(name + ": no such user; see: skerry user list"));
     if (json) {
-      shell.terminal().line(Json.text(UserList.json(user)));
+      context.terminal().line(Json.text(UserList.json(user)));
       return;
     }
     new Table("name:", user.name())
@@ -55,7 +55,7 @@ public final class UserShow implements Callable<Integer> {
         .row(
             "revoked:",
             user.revokedAt().map(time -> "certificates issued before " + time).orElse("never"))
-        .row("may impersonate:", UserList.actsFor(user, "none"))
-        .print(shell.terminal());
+        .row("may impersonate:", UserList.formatImpersonation(user, "none"))
+        .print(context.terminal());
   }
 }

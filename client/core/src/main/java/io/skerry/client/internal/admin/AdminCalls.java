@@ -44,13 +44,13 @@ import io.skerry.proto.rpc.NamespacePatch;
 import io.skerry.proto.rpc.NodeReply;
 import io.skerry.proto.rpc.NodeRequest;
 import io.skerry.proto.rpc.PauseJobRequest;
-import io.skerry.proto.rpc.RecodeRequest;
 import io.skerry.proto.rpc.RevokeAccessTokenReply;
 import io.skerry.proto.rpc.RevokeAccessTokenRequest;
 import io.skerry.proto.rpc.RevokeUserRequest;
 import io.skerry.proto.rpc.RoleGrant;
-import io.skerry.proto.rpc.SetActingRequest;
+import io.skerry.proto.rpc.SetImpersonationRequest;
 import io.skerry.proto.rpc.SetUserGroupsRequest;
+import io.skerry.proto.rpc.TranscodeRequest;
 import io.skerry.proto.rpc.UpdateNamespaceRequest;
 import io.skerry.proto.rpc.UserGroupInfo;
 import io.skerry.proto.rpc.WhoAmIRequest;
@@ -86,14 +86,14 @@ public final class AdminCalls implements ClusterAdmin {
   }
 
   @Override
-  public long examine(Consumer<FsckFinding> found) throws SkerryException {
-    return backups.check(found);
+  public long fsck(Consumer<FsckFinding> onFinding) throws SkerryException {
+    return backups.check(onFinding);
   }
 
   @Override
-  public long examineContents(List<String> without, Consumer<FsckFinding> found)
+  public long fsckData(List<String> assumedDown, Consumer<FsckFinding> onFinding)
       throws SkerryException {
-    return backups.checkContents(without, found);
+    return backups.checkData(assumedDown, onFinding);
   }
 
   @Override
@@ -119,17 +119,17 @@ public final class AdminCalls implements ClusterAdmin {
             .setOwner(spec.owner())
             .setGroup(spec.group())
             .setMode(spec.mode())
-            .setCopies(spec.replicas())
-            .addAllSites(spec.sites().ofReplicas())
-            .setMinCopies(spec.minReplicas())
+            .setReplicas(spec.replicas())
+            .addAllSites(spec.sites().replicaSites())
+            .setMinReplicas(spec.minReplicas())
             .setBlockBytes(spec.blockBytes())
             .setChunkBytes(spec.chunkBytes());
-    if (spec.ownGroup()) {
+    if (spec.dedicatedGroup()) {
       // Fails on servers so old that they would silently ignore this option.
-      UpgradeStatus unused = upgrade();
+      UpgradeStatus unused = upgradeStatus();
     }
     spec.inlineBytes().ifPresent(namespace::setInlineBytes);
-    spec.compression().ifPresent(wanted -> namespace.setCompression(wanted.number()));
+    spec.compression().ifPresent(compression -> namespace.setCompression(compression.number()));
     return ClusterMapper.namespace(
         calls
             .mutateCluster(
@@ -139,7 +139,7 @@ public final class AdminCalls implements ClusterAdmin {
                     CreateNamespaceRequest.newBuilder()
                         .setId(id)
                         .setNamespace(namespace)
-                        .setOwnGroup(spec.ownGroup())
+                        .setDedicatedGroup(spec.dedicatedGroup())
                         .build())
             .getNamespace());
   }
@@ -166,7 +166,7 @@ public final class AdminCalls implements ClusterAdmin {
     update.minReplicas().ifPresent(patch::setMinReplicas);
     update
         .sites()
-        .ifPresent(it -> patch.setSites(NameList.newBuilder().addAllNames(it.ofReplicas())));
+        .ifPresent(it -> patch.setSites(NameList.newBuilder().addAllNames(it.replicaSites())));
     update.erasureCoding().map(ErasureScheme::toString).ifPresent(patch::setErasureCoding);
     if (update.disableErasureCoding()) {
       patch.setErasureCoding("");
@@ -184,21 +184,21 @@ public final class AdminCalls implements ClusterAdmin {
 
   @Override
   public long startTranscode(String namespace) throws SkerryException {
-    return transcode(RecodeRequest.newBuilder().setNamespace(namespace).build());
+    return transcode(TranscodeRequest.newBuilder().setNamespace(namespace).build());
   }
 
-  private long transcode(RecodeRequest template) throws SkerryException {
+  private long transcode(TranscodeRequest template) throws SkerryException {
     return calls
         .administer(
             template.getNamespace(),
-            ClusterServiceGrpc.getRecodeMethod(),
+            ClusterServiceGrpc.getTranscodeMethod(),
             id -> template.toBuilder().setId(id).build())
         .getBytes();
   }
 
   @Override
   public long stopTranscode(String namespace) throws SkerryException {
-    return transcode(RecodeRequest.newBuilder().setNamespace(namespace).setStop(true).build());
+    return transcode(TranscodeRequest.newBuilder().setNamespace(namespace).setStop(true).build());
   }
 
   @Override
@@ -258,14 +258,15 @@ public final class AdminCalls implements ClusterAdmin {
   }
 
   @Override
-  public UserAccount setActing(String name, List<IdRange> ranges) throws SkerryException {
-    SetActingRequest.Builder template = SetActingRequest.newBuilder().setName(name);
+  public UserAccount setImpersonation(String name, List<IdRange> ranges) throws SkerryException {
+    SetImpersonationRequest.Builder template = SetImpersonationRequest.newBuilder().setName(name);
     ranges.forEach(
         range -> template.addRangesBuilder().setFirst(range.first()).setLast(range.last()));
     return ClusterMapper.user(
         calls
             .administer(
-                ClusterServiceGrpc.getSetActingMethod(), id -> template.clone().setId(id).build())
+                ClusterServiceGrpc.getSetImpersonationMethod(),
+                id -> template.clone().setId(id).build())
             .getUser());
   }
 
@@ -316,16 +317,16 @@ public final class AdminCalls implements ClusterAdmin {
   }
 
   @Override
-  public String createToken(String role, String name, String site, String rack, Duration validFor)
+  public String createJoinToken(String role, String name, String site, String rack, Duration ttl)
       throws SkerryException {
-    int validSeconds = Math.toIntExact(validFor.toSeconds());
+    int ttlSeconds = Math.toIntExact(ttl.toSeconds());
     CreateTokenRequest template =
         CreateTokenRequest.newBuilder()
             .setRole(role)
             .setName(name)
             .setSite(site)
             .setRack(rack)
-            .setValidSeconds(validSeconds)
+            .setTtlSeconds(ttlSeconds)
             .build();
     return calls
         .administer(
@@ -334,14 +335,14 @@ public final class AdminCalls implements ClusterAdmin {
   }
 
   @Override
-  public NewAccessToken createAccessToken(
-      String user, String note, Duration validFor, TokenScope scope) throws SkerryException {
-    int validSeconds = Math.toIntExact(validFor.toSeconds());
+  public NewAccessToken createAccessToken(String user, String note, Duration ttl, TokenScope scope)
+      throws SkerryException {
+    int ttlSeconds = Math.toIntExact(ttl.toSeconds());
     CreateAccessTokenRequest template =
         CreateAccessTokenRequest.newBuilder()
             .setUser(user)
             .setNote(note)
-            .setValidSeconds(validSeconds)
+            .setTtlSeconds(ttlSeconds)
             .setReadOnly(scope.readOnly())
             .setNamespace(scope.namespace())
             .build();
@@ -373,23 +374,25 @@ public final class AdminCalls implements ClusterAdmin {
                 RevokeAccessTokenRequest.newBuilder()
                     .setId(id)
                     .setUser(user)
-                    .setToken(tokenId)
+                    .setTokenId(tokenId)
                     .build());
   }
 
   @Override
   public int drainNode(String name) throws SkerryException {
-    return node(name, ClusterServiceGrpc.getDrainNodeMethod(), false).getPlacementGroups();
+    return sendNodeRequest(name, ClusterServiceGrpc.getDrainNodeMethod(), false)
+        .getPlacementGroups();
   }
 
-  private NodeReply node(String name, MethodDescriptor<NodeRequest, NodeReply> method, boolean lost)
+  private NodeReply sendNodeRequest(
+      String name, MethodDescriptor<NodeRequest, NodeReply> method, boolean lost)
       throws SkerryException {
     return calls.administer(
         method, id -> NodeRequest.newBuilder().setId(id).setName(name).setLost(lost).build());
   }
 
   @Override
-  public void maintainNode(String name, Duration away) throws SkerryException {
+  public void startNodeMaintenance(String name, Duration duration) throws SkerryException {
     NodeReply unused =
         calls.administer(
             ClusterServiceGrpc.getMaintainNodeMethod(),
@@ -397,16 +400,16 @@ public final class AdminCalls implements ClusterAdmin {
                 NodeRequest.newBuilder()
                     .setId(id)
                     .setName(name)
-                    .setAwayMillis(away.toMillis())
+                    .setMaintenanceMillis(duration.toMillis())
                     .build());
   }
 
   @Override
-  public void setNodeVote(String name, boolean votes) throws SkerryException {
+  public void setNodeVote(String name, boolean voter) throws SkerryException {
     NodeReply unused =
         calls.administer(
             ClusterServiceGrpc.getSetNodeVoteMethod(),
-            id -> NodeRequest.newBuilder().setId(id).setName(name).setVotes(votes).build());
+            id -> NodeRequest.newBuilder().setId(id).setName(name).setVoter(voter).build());
   }
 
   @Override
@@ -419,12 +422,12 @@ public final class AdminCalls implements ClusterAdmin {
         .map(
             job ->
                 new BackgroundJob(
-                    job.getName(), job.getWhat(), Duration.ofMillis(job.getPausedMillis())))
+                    job.getName(), job.getDescription(), Duration.ofMillis(job.getPausedMillis())))
         .toList();
   }
 
   @Override
-  public void pauseJob(String name, Duration pause) throws SkerryException {
+  public void pauseJob(String name, Duration duration) throws SkerryException {
     ListJobsReply unused =
         calls.administer(
             ClusterServiceGrpc.getPauseJobMethod(),
@@ -432,28 +435,28 @@ public final class AdminCalls implements ClusterAdmin {
                 PauseJobRequest.newBuilder()
                     .setId(id)
                     .setJob(name)
-                    .setMillis(pause.toMillis())
+                    .setDurationMillis(duration.toMillis())
                     .build());
   }
 
   @Override
   public NodeRevocation revokeNode(String name) throws SkerryException {
-    NodeReply reply = node(name, ClusterServiceGrpc.getRevokeNodeMethod(), false);
-    return switch (reply.getNode().getDuty()) {
+    NodeReply reply = sendNodeRequest(name, ClusterServiceGrpc.getRevokeNodeMethod(), false);
+    return switch (reply.getNode().getAdminState()) {
       case "" -> NodeRevocation.TOKENS_ONLY;
-      case "removed" -> NodeRevocation.NAME;
+      case "removed" -> NodeRevocation.REMOVED;
       default -> NodeRevocation.CERTIFICATES;
     };
   }
 
   @Override
   public void resumeNode(String name) throws SkerryException {
-    NodeReply unused = node(name, ClusterServiceGrpc.getResumeNodeMethod(), false);
+    NodeReply unused = sendNodeRequest(name, ClusterServiceGrpc.getResumeNodeMethod(), false);
   }
 
   @Override
   public void removeNode(String name, boolean lost) throws SkerryException {
-    NodeReply unused = node(name, ClusterServiceGrpc.getRemoveNodeMethod(), lost);
+    NodeReply unused = sendNodeRequest(name, ClusterServiceGrpc.getRemoveNodeMethod(), lost);
   }
 
   @Override
@@ -465,7 +468,7 @@ public final class AdminCalls implements ClusterAdmin {
   }
 
   @Override
-  public UpgradeStatus upgrade() throws SkerryException {
+  public UpgradeStatus upgradeStatus() throws SkerryException {
     return ClusterMapper.upgrade(
         calls.queryCluster(
             ClusterServiceGrpc.getDescribeUpgradeMethod(),

@@ -6,16 +6,16 @@ import io.skerry.client.admin.Backups;
 import io.skerry.client.admin.FsckFinding;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.namespace.MetadataCalls;
-import io.skerry.proto.rpc.AcceptRestoredReply;
-import io.skerry.proto.rpc.AcceptRestoredRequest;
 import io.skerry.proto.rpc.BackupInfo;
 import io.skerry.proto.rpc.BackupReply;
 import io.skerry.proto.rpc.BackupServiceGrpc;
 import io.skerry.proto.rpc.BeginBackupRequest;
-import io.skerry.proto.rpc.CheckContentsRequest;
+import io.skerry.proto.rpc.CheckDataRequest;
 import io.skerry.proto.rpc.CheckReply;
 import io.skerry.proto.rpc.CheckRequest;
 import io.skerry.proto.rpc.CompleteBackupRequest;
+import io.skerry.proto.rpc.FinalizeRestoreReply;
+import io.skerry.proto.rpc.FinalizeRestoreRequest;
 import io.skerry.proto.rpc.ListBackupsReply;
 import io.skerry.proto.rpc.ListBackupsRequest;
 import io.skerry.proto.rpc.ReadBackupReply;
@@ -43,13 +43,13 @@ import java.util.function.Function;
 /// Implements backups and fsck. A backup is downloaded part by part to bound memory on both sides.
 /// The server encrypts the parts, which are opaque to the client.
 final class BackupCalls implements Backups {
-  private static final Duration MAX_KEEP = Duration.ofDays(3_650);
+  private static final Duration MAX_RETENTION = Duration.ofDays(3_650);
 
   /// Scan state is lost on failover, so the scan must restart.
   private static final int ATTEMPTS = 3;
 
   /// Maximum number of findings tracked to suppress duplicates after a restart.
-  private static final int MAX_TOLD = 100_000;
+  private static final int MAX_TRACKED_FINDINGS = 100_000;
 
   private final MetadataCalls calls;
   private final SecureRandom random = new SecureRandom();
@@ -59,9 +59,9 @@ final class BackupCalls implements Backups {
   }
 
   @Override
-  public BackupStatus create(Path file, Duration keep) throws IOException {
-    if (keep.isNegative() || keep.compareTo(MAX_KEEP) > 0) {
-      throw new IllegalArgumentException("retention must be between 0 and 3650 days: " + keep);
+  public BackupStatus create(Path file, Duration retention) throws IOException {
+    if (retention.isNegative() || retention.compareTo(MAX_RETENTION) > 0) {
+      throw new IllegalArgumentException("retention must be between 0 and 3650 days: " + retention);
     }
     long id =
         calls
@@ -72,10 +72,10 @@ final class BackupCalls implements Backups {
             .getId();
     // A random suffix separates concurrent backups to the same path.
     String part = '.' + Long.toHexString(random.nextLong()) + ".part";
-    Path fresh = file.resolveSibling(file.getFileName() + part);
+    Path tempFile = file.resolveSibling(file.getFileName() + part);
     boolean complete = false;
     try {
-      attempt(id, fresh, ATTEMPTS);
+      downloadWithRetry(id, tempFile, ATTEMPTS);
       BackupReply reply =
           calls.administer(
               BackupServiceGrpc.getCompleteMethod(),
@@ -83,22 +83,22 @@ final class BackupCalls implements Backups {
                   CompleteBackupRequest.newBuilder()
                       .setId(request)
                       .setBackup(id)
-                      .setKeepSeconds(Math.toIntExact(keep.toSeconds()))
+                      .setRetentionSeconds(Math.toIntExact(retention.toSeconds()))
                       .build());
       // Replace the previous backup only after the new one's data is retained.
-      moveTo(file, fresh);
+      moveTo(file, tempFile);
       complete = true;
       return status(reply.getBackup());
     } finally {
       if (!complete) {
-        Files.deleteIfExists(fresh);
-        letGo(id);
+        Files.deleteIfExists(tempFile);
+        releaseQuietly(id);
       }
     }
   }
 
   /// Releases a failed backup. If that fails too, its retention expires automatically.
-  private void letGo(long id) {
+  private void releaseQuietly(long id) {
     try {
       release(id);
     } catch (SkerryException e) {
@@ -109,50 +109,50 @@ final class BackupCalls implements Backups {
   static BackupStatus status(BackupInfo info) {
     return new BackupStatus(
         info.getId(),
-        Instant.ofEpochMilli(info.getAtMillis()),
+        Instant.ofEpochMilli(info.getCreatedAtMillis()),
         Instant.ofEpochMilli(info.getExpiresAtMillis()),
-        info.getBy(),
+        info.getCreatedBy(),
         info.getComplete());
   }
 
-  private static void moveTo(Path file, Path fresh) throws IOException {
-    Files.move(fresh, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+  private static void moveTo(Path file, Path tempFile) throws IOException {
+    Files.move(tempFile, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     try (FileChannel dir = FileChannel.open(file.toAbsolutePath().getParent())) {
       dir.force(true);
     }
   }
 
-  private void attempt(long id, Path fresh, int attempts) throws IOException {
-    Files.deleteIfExists(fresh);
+  private void downloadWithRetry(long id, Path tempFile, int attempts) throws IOException {
+    Files.deleteIfExists(tempFile);
     Set<StandardOpenOption> options =
         Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
     try (FileChannel out =
         FileChannel.open(
-            fresh,
+            tempFile,
             options,
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))) {
-      copy(id, out);
+      download(id, out);
       out.force(true);
       return;
     } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.PLACE_LOST || attempts == 1) {
+      if (e.errorCode() != ErrorCode.CURSOR_EXPIRED || attempts == 1) {
         throw e;
       }
     }
-    attempt(id, fresh, attempts - 1);
+    downloadWithRetry(id, tempFile, attempts - 1);
   }
 
-  private void copy(long id, FileChannel out) throws IOException {
-    long reading = random.nextLong();
+  private void download(long id, FileChannel out) throws IOException {
+    long scanId = random.nextLong();
     boolean last = false;
-    for (long number = 0; !last; number++) {
+    for (long partNumber = 0; !last; partNumber++) {
       ReadBackupReply reply =
           calls.queryCluster(
               BackupServiceGrpc.getReadMethod(),
               ReadBackupRequest.newBuilder()
                   .setBackup(id)
-                  .setReading(reading)
-                  .setNumber(number)
+                  .setCursorId(scanId)
+                  .setPartNumber(partNumber)
                   .build());
       ByteBuffer length = ByteBuffer.allocate(Integer.BYTES).putInt(0, reply.getPart().size());
       write(out, length);
@@ -169,17 +169,17 @@ final class BackupCalls implements Backups {
 
   @Override
   public List<BackupStatus> list() throws SkerryException {
-    return listed().getBackupsList().stream().map(BackupCalls::status).toList();
+    return listBackups().getBackupsList().stream().map(BackupCalls::status).toList();
   }
 
-  private ListBackupsReply listed() throws SkerryException {
+  private ListBackupsReply listBackups() throws SkerryException {
     return calls.queryCluster(
         BackupServiceGrpc.getListMethod(), ListBackupsRequest.getDefaultInstance());
   }
 
   @Override
-  public long heldBytes() throws SkerryException {
-    return listed().getHeldBytes();
+  public long retainedBytes() throws SkerryException {
+    return listBackups().getRetainedBytes();
   }
 
   @Override
@@ -191,67 +191,69 @@ final class BackupCalls implements Backups {
   }
 
   @Override
-  public void acceptRestored() throws SkerryException {
-    AcceptRestoredReply unused =
+  public void finalizeRestore() throws SkerryException {
+    FinalizeRestoreReply unused =
         calls.administer(
-            BackupServiceGrpc.getAcceptMethod(),
-            request -> AcceptRestoredRequest.newBuilder().setId(request).build());
+            BackupServiceGrpc.getFinalizeRestoreMethod(),
+            request -> FinalizeRestoreRequest.newBuilder().setId(request).build());
   }
 
   /// Runs a metadata check, which advances one page per request.
   ///
   /// @return the number of rows scanned
-  long check(Consumer<FsckFinding> found) throws SkerryException {
-    return findings(BackupServiceGrpc.getCheckMethod(), part -> part, found);
+  long check(Consumer<FsckFinding> onFinding) throws SkerryException {
+    return scanWithRetry(BackupServiceGrpc.getCheckMethod(), part -> part, onFinding);
   }
 
   /// Like [#check], but reports files with unavailable data.
-  long checkContents(List<String> without, Consumer<FsckFinding> found) throws SkerryException {
-    return findings(
-        BackupServiceGrpc.getCheckContentsMethod(),
-        part -> CheckContentsRequest.newBuilder().setPart(part).addAllWithout(without).build(),
-        found);
+  long checkData(List<String> assumedDown, Consumer<FsckFinding> onFinding) throws SkerryException {
+    return scanWithRetry(
+        BackupServiceGrpc.getCheckDataMethod(),
+        part ->
+            CheckDataRequest.newBuilder().setPart(part).addAllExcludedNodes(assumedDown).build(),
+        onFinding);
   }
 
-  private <Q> long findings(
+  private <Q> long scanWithRetry(
       MethodDescriptor<Q, CheckReply> method,
-      Function<CheckRequest, Q> question,
-      Consumer<FsckFinding> found)
+      Function<CheckRequest, Q> toRequest,
+      Consumer<FsckFinding> onFinding)
       throws SkerryException {
-    Set<FsckFinding> told = new HashSet<>();
+    Set<FsckFinding> reported = new HashSet<>();
     for (int attempt = 1; ; attempt++) {
-      Set<FsckFinding> before = new HashSet<>(told);
-      Consumer<FsckFinding> news =
+      Set<FsckFinding> reportedEarlier = new HashSet<>(reported);
+      Consumer<FsckFinding> deduplicator =
           finding -> {
-            if (told.size() < MAX_TOLD) {
-              told.add(finding);
+            if (reported.size() < MAX_TRACKED_FINDINGS) {
+              reported.add(finding);
             }
-            if (!before.contains(finding)) {
-              found.accept(finding);
+            if (!reportedEarlier.contains(finding)) {
+              onFinding.accept(finding);
             }
           };
       try {
-        return examine(method, question, news);
+        return scan(method, toRequest, deduplicator);
       } catch (SkerryException e) {
-        if (e.errorCode() != ErrorCode.PLACE_LOST || attempt == ATTEMPTS) {
+        if (e.errorCode() != ErrorCode.CURSOR_EXPIRED || attempt == ATTEMPTS) {
           throw e;
         }
       }
     }
   }
 
-  private <Q> long examine(
+  private <Q> long scan(
       MethodDescriptor<Q, CheckReply> method,
-      Function<CheckRequest, Q> question,
-      Consumer<FsckFinding> found)
+      Function<CheckRequest, Q> toRequest,
+      Consumer<FsckFinding> onFinding)
       throws SkerryException {
-    long reading = random.nextLong();
-    for (long number = 0; ; number++) {
-      CheckRequest part = CheckRequest.newBuilder().setReading(reading).setNumber(number).build();
-      CheckReply reply = calls.queryCluster(method, question.apply(part));
+    long scanId = random.nextLong();
+    for (long partNumber = 0; ; partNumber++) {
+      CheckRequest part =
+          CheckRequest.newBuilder().setCursorId(scanId).setPartNumber(partNumber).build();
+      CheckReply reply = calls.queryCluster(method, toRequest.apply(part));
       reply.getFindingsList().stream()
-          .map(finding -> new FsckFinding(finding.getSubject(), finding.getWhat()))
-          .forEach(found);
+          .map(finding -> new FsckFinding(finding.getSubject(), finding.getDescription()))
+          .forEach(onFinding);
       if (reply.getLast()) {
         return reply.getRows();
       }

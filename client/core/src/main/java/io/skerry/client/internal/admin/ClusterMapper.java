@@ -12,8 +12,8 @@ import io.skerry.client.admin.NamespaceStatus;
 import io.skerry.client.admin.UpgradeStatus;
 import io.skerry.client.admin.UserAccount;
 import io.skerry.proto.rpc.AccessTokenInfo;
-import io.skerry.proto.rpc.CodingInfo;
 import io.skerry.proto.rpc.DescribeClusterReply;
+import io.skerry.proto.rpc.ErasureCodingInfo;
 import io.skerry.proto.rpc.GroupInfo;
 import io.skerry.proto.rpc.HealthReply;
 import io.skerry.proto.rpc.NamespaceInfo;
@@ -52,7 +52,7 @@ final class ClusterMapper {
                         pg.getEpoch(),
                         pg.getNodesList(),
                         pg.getStatesList(),
-                        pg.getCopies(),
+                        pg.getReplicas(),
                         pg.getStripe()))
             .toList(),
         reply.getMapVersion());
@@ -78,17 +78,23 @@ final class ClusterMapper {
         node.getCapacityBytes(),
         node.getFreeBytes(),
         Duration.ofMillis(node.getLastSeenMillisAgo()),
-        node.getDuty());
+        node.getAdminState());
   }
 
   static HealthReport health(HealthReply reply) {
     return new HealthReport(
         reply.getStatus(),
         reply.getProblemsList().stream()
-            .map(p -> new Problem(p.getSubject(), p.getWhat(), p.getDoing(), p.getTodo()))
+            .map(
+                p ->
+                    new Problem(
+                        p.getSubject(),
+                        p.getDescription(),
+                        p.getAutomaticAction(),
+                        p.getOperatorAction()))
             .toList(),
-        reply.getDebts(),
-        reply.getDivergent(),
+        reply.getMissingReplicas(),
+        reply.getInconsistent(),
         reply.getActivitiesList(),
         reply.getWarningsList());
   }
@@ -101,8 +107,8 @@ final class ClusterMapper {
         namespace.getGroup(),
         namespace.getMode(),
         namespace.getMetadataGroup(),
-        namespace.getCopies(),
-        namespace.getMinCopies(),
+        namespace.getReplicas(),
+        namespace.getMinReplicas(),
         namespace.getBlockBytes(),
         namespace.getChunkBytes(),
         namespace.getInlineBytes(),
@@ -110,12 +116,14 @@ final class ClusterMapper {
         namespace.getQuotaInodes(),
         namespace.getTrashSeconds(),
         Compression.ofNumber(namespace.getCompression()).orElse(Compression.NONE),
-        namespace.hasCoding() ? Optional.of(coding(namespace.getCoding())) : Optional.empty(),
-        namespace.getCoding().getAfterSeconds(),
-        namespace.getHomeSite(),
+        namespace.hasErasureCoding()
+            ? Optional.of(erasureScheme(namespace.getErasureCoding()))
+            : Optional.empty(),
+        namespace.getErasureCoding().getAfterSeconds(),
+        namespace.getLeaderSite(),
         List.copyOf(namespace.getVotersList()),
-        namespace.getCodedBytes(),
-        namespace.getRecodingBytes(),
+        namespace.getErasureCodedBytes(),
+        namespace.getPendingTranscodeBytes(),
         new SiteReplicas(namespace.getSitesList()),
         roles(namespace));
   }
@@ -129,8 +137,8 @@ final class ClusterMapper {
     return Collections.unmodifiableMap(roles);
   }
 
-  private static ErasureScheme coding(CodingInfo coding) {
-    return new ErasureScheme(coding.getData(), coding.getParity());
+  private static ErasureScheme erasureScheme(ErasureCodingInfo coding) {
+    return new ErasureScheme(coding.getDataShards(), coding.getParityShards());
   }
 
   static UserAccount user(UserInfo user) {
@@ -144,7 +152,7 @@ final class ClusterMapper {
         Optional.of(user.getRevokedAtMillis())
             .filter(millis -> millis > 0)
             .map(Instant::ofEpochMilli),
-        user.getActsForList().stream()
+        user.getImpersonationRangesList().stream()
             .map(range -> new IdRange(range.getFirst(), range.getLast()))
             .toList());
   }

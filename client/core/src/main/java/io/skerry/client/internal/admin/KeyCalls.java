@@ -29,10 +29,10 @@ final class KeyCalls implements Keys {
 
   @Override
   public List<KeyStatus> list() throws SkerryException {
-    return listed().getNamespacesList().stream().map(KeyCalls::status).toList();
+    return listKeys().getNamespacesList().stream().map(KeyCalls::status).toList();
   }
 
-  private ListKeysReply listed() throws SkerryException {
+  private ListKeysReply listKeys() throws SkerryException {
     return calls.queryCluster(
         KeyServiceGrpc.getListKeysMethod(), ListKeysRequest.getDefaultInstance());
   }
@@ -56,7 +56,11 @@ final class KeyCalls implements Keys {
 
   private static KeyStatus status(NamespaceKeyInfo key) {
     return new KeyStatus(
-        key.getNamespace(), key.getVersion(), key.getFormer(), key.getPercent(), key.getErased());
+        key.getNamespace(),
+        key.getVersion(),
+        key.getRetiredVersions(),
+        key.getRewrappedPercent(),
+        key.getErased());
   }
 
   @Override
@@ -75,7 +79,7 @@ final class KeyCalls implements Keys {
 
   @Override
   public MasterKeyStatus master() throws SkerryException {
-    return status(listed().getMaster());
+    return status(listKeys().getMaster());
   }
 
   @Override

@@ -23,35 +23,35 @@ public final class QuotaCalls implements DirectoryQuotas {
   }
 
   @Override
-  public Optional<DirectoryQuotaStatus> find(String path) throws SkerryException {
-    RemotePath parsed = CheckedPaths.settable(path);
+  public Optional<DirectoryQuotaStatus> lookup(String path) throws SkerryException {
+    RemotePath parsed = CheckedPaths.parseInNamespace(path);
     FindQuotaReply reply =
         calls.query(
             parsed,
             NamespaceServiceGrpc.getFindQuotaMethod(),
             FindQuotaRequest.newBuilder().setFile(parsed.reference(LinkPolicy.FOLLOW)).build());
     return Optional.of(reply)
-        .filter(found -> found.getDirectory() != 0)
+        .filter(quota -> quota.getDirectory() != 0)
         .map(
-            found ->
+            quota ->
                 new DirectoryQuotaStatus(
-                    found.getName(),
-                    found.getDirectory(),
-                    found.getBytes(),
-                    found.getInodes(),
-                    found.getBytesMax(),
-                    found.getInodesMax(),
-                    found.getCounting()));
+                    quota.getName(),
+                    quota.getDirectory(),
+                    quota.getBytes(),
+                    quota.getInodes(),
+                    quota.getMaxBytes(),
+                    quota.getMaxInodes(),
+                    quota.getScanning()));
   }
 
   @Override
   public void set(String directory, long bytes, long inodes) throws SkerryException {
-    RemotePath parsed = CheckedPaths.changeable(directory);
+    RemotePath parsed = CheckedPaths.parseBelowRoot(directory);
     SetDirectoryQuotaRequest template =
         SetDirectoryQuotaRequest.newBuilder()
             .setDirectory(parsed.reference(LinkPolicy.FOLLOW))
-            .setBytesMax(bytes)
-            .setInodesMax(inodes)
+            .setMaxBytes(bytes)
+            .setMaxInodes(inodes)
             .build();
     StatReply unused =
         calls.mutate(

@@ -23,7 +23,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 
-/// Caches encrypted blocks on disk, in one file per chunk (ADR 0062). Chunks are immutable, so
+/// Caches encrypted blocks on disk, in one file per chunk (ADR 0022). Chunks are immutable, so
 /// entries are never stale; a corrupt block fails decryption and is fetched again. Each block has a
 /// fixed slot with a length prefix that is written last. Length 0 marks an empty slot.
 public final class DiskBlockCache implements AutoCloseable {
@@ -31,34 +31,34 @@ public final class DiskBlockCache implements AutoCloseable {
   private static final int LENGTH_BYTES = 4;
 
   /// Maximum number of queued writes. Further ranges are dropped if the disk cannot keep up.
-  private static final int QUEUE = 8;
+  private static final int QUEUE_CAPACITY = 8;
 
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(30);
+  private static final long ERROR_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final Path directory;
-  private final DiskCacheEvictor room;
+  private final DiskCacheEvictor evictor;
   private final ThreadPoolExecutor writer;
   private final LongAdder hitBytes = new LongAdder();
   private final LongAdder missedBytes = new LongAdder();
-  private volatile Optional<String> problem = Optional.empty();
-  private volatile long pausedNanos;
+  private volatile Optional<String> lastError = Optional.empty();
+  private volatile long failedAtNanos;
 
   /// Consecutive blocks of a chunk.
   ///
   /// @param blockBytes plaintext bytes of a block
-  public record Place(ChunkId chunk, int firstBlock, int blocks, int blockBytes) {
+  public record BlockRange(ChunkId chunk, int firstBlock, int blocks, int blockBytes) {
     private long slotBytes() {
       return (long) LENGTH_BYTES + blockBytes + BlockLayout.TAG_BYTES;
     }
 
-    private long slot(int index) {
+    private long slotOffset(int index) {
       return (firstBlock + index) * slotBytes();
     }
   }
 
   private DiskBlockCache(ContentCache settings) {
     this.directory = settings.directory();
-    this.room =
+    this.evictor =
         new DiskCacheEvictor(
             directory, SUFFIX, settings.bytes(), DiskCacheEvictor.ofDisk(directory));
     this.writer =
@@ -67,7 +67,7 @@ public final class DiskBlockCache implements AutoCloseable {
             1,
             10,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(QUEUE),
+            new ArrayBlockingQueue<>(QUEUE_CAPACITY),
             DiskBlockCache::thread,
             new ThreadPoolExecutor.DiscardPolicy());
     writer.allowCoreThreadTimeOut(true);
@@ -89,7 +89,8 @@ public final class DiskBlockCache implements AutoCloseable {
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
       }
     } catch (IOException e) {
-      throw new IllegalArgumentException("content cache " + directory + " cannot be created: " + e, e);
+      throw new IllegalArgumentException(
+          "content cache " + directory + " cannot be created: " + e, e);
     }
     if (!Files.isWritable(directory)) {
       throw new IllegalArgumentException("content cache " + directory + " is not writable");
@@ -100,45 +101,46 @@ public final class DiskBlockCache implements AutoCloseable {
   /// Returns all blocks of a range, or an empty list if any is missing.
   ///
   /// @param firstBlockNumber the number to assign to the first block for decryption
-  public List<BlockRun> read(Place place, int number) {
+  public List<BlockRun> read(BlockRange range, int firstBlockNumber) {
     List<BlockRun> runs = List.of();
-    Path file = file(place.chunk());
+    Path file = file(range.chunk());
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-      runs = runs(place, number, bytes(place, channel));
+      runs = parseSlots(range, firstBlockNumber, readSlots(range, channel));
       Files.setLastModifiedTime(file, FileTime.fromMillis(System.currentTimeMillis()));
     } catch (NoSuchFileException | ClosedByInterruptException e) {
       // Not cached, evicted concurrently, or the read was cancelled.
     } catch (IOException e) {
-      trouble(e);
+      recordError(e);
     }
     long bytes = runs.stream().mapToLong(BlockRun::length).sum();
     hitBytes.add(bytes);
-    missedBytes.add(bytes > 0 ? 0 : (long) place.blocks() * place.blockBytes());
+    missedBytes.add(bytes > 0 ? 0 : (long) range.blocks() * range.blockBytes());
     return runs;
   }
 
-  private static ByteBuffer bytes(Place place, FileChannel channel) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(place.blocks() * place.slotBytes()));
-    long from = place.slot(0);
+  private static ByteBuffer readSlots(BlockRange range, FileChannel channel) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(Math.toIntExact(range.blocks() * range.slotBytes()));
+    long from = range.slotOffset(0);
     while (bytes.hasRemaining() && channel.read(bytes, from + bytes.position()) > 0) {
       // The last block of a chunk may be shorter than its slot.
     }
     return bytes.flip();
   }
 
-  private static List<BlockRun> runs(Place place, int number, ByteBuffer bytes) {
-    List<BlockRun> runs = new ArrayList<>(place.blocks());
-    for (int i = 0; i < place.blocks(); i++) {
-      long at = i * place.slotBytes();
-      int length = at + LENGTH_BYTES <= bytes.limit() ? bytes.getInt((int) at) : 0;
-      long from = at + LENGTH_BYTES;
+  private static List<BlockRun> parseSlots(
+      BlockRange range, int firstBlockNumber, ByteBuffer bytes) {
+    List<BlockRun> runs = new ArrayList<>(range.blocks());
+    for (int i = 0; i < range.blocks(); i++) {
+      long offset = i * range.slotBytes();
+      int length = offset + LENGTH_BYTES <= bytes.limit() ? bytes.getInt((int) offset) : 0;
+      long from = offset + LENGTH_BYTES;
       if (length <= 0
-          || length > place.slotBytes() - LENGTH_BYTES
+          || length > range.slotBytes() - LENGTH_BYTES
           || from + length > bytes.limit()) {
         return List.of();
       }
       int start = bytes.arrayOffset() + (int) from;
-      BlockRun run = new BlockRun(number + i, new int[1], bytes.array(), start, length);
+      BlockRun run = new BlockRun(firstBlockNumber + i, new int[1], bytes.array(), start, length);
       runs.add(run.withLengths(new int[] {length}));
     }
     return runs;
@@ -146,51 +148,51 @@ public final class DiskBlockCache implements AutoCloseable {
 
   /// Asynchronously caches blocks that decrypted successfully. The caller must not modify the
   /// buffers afterwards.
-  public void keep(Place place, List<ByteBuffer> encrypted) {
-    if (problem.isEmpty() || System.nanoTime() - pausedNanos > PAUSE_NANOS) {
-      writer.execute(() -> write(place, encrypted));
+  public void put(BlockRange range, List<ByteBuffer> encrypted) {
+    if (lastError.isEmpty() || System.nanoTime() - failedAtNanos > ERROR_BACKOFF_NANOS) {
+      writer.execute(() -> write(range, encrypted));
     }
   }
 
-  private void write(Place place, List<ByteBuffer> encrypted) {
+  private void write(BlockRange range, List<ByteBuffer> encrypted) {
     try {
-      room.before(place.blocks() * place.slotBytes());
+      evictor.reserve(range.blocks() * range.slotBytes());
       try (FileChannel channel =
           FileChannel.open(
-              file(place.chunk()), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+              file(range.chunk()), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
         for (int i = 0; i < encrypted.size(); i++) {
           ByteBuffer block = encrypted.get(i).duplicate();
           ByteBuffer length = ByteBuffer.allocate(LENGTH_BYTES).putInt(0, block.remaining());
-          write(channel, block, place.slot(i) + LENGTH_BYTES);
-          write(channel, length, place.slot(i));
+          write(channel, block, range.slotOffset(i) + LENGTH_BYTES);
+          write(channel, length, range.slotOffset(i));
         }
       }
-      problem = Optional.empty();
+      lastError = Optional.empty();
     } catch (IOException e) {
-      trouble(e);
+      recordError(e);
     }
   }
 
   private static void write(FileChannel channel, ByteBuffer bytes, long position)
       throws IOException {
-    long at = position;
+    long offset = position;
     while (bytes.hasRemaining()) {
-      at += channel.write(bytes, at);
+      offset += channel.write(bytes, offset);
     }
   }
 
   /// Removes a chunk whose cached blocks failed decryption.
-  public void forget(ChunkId chunk) {
+  public void invalidate(ChunkId chunk) {
     try {
       Files.deleteIfExists(file(chunk));
     } catch (IOException e) {
-      trouble(e);
+      recordError(e);
     }
   }
 
-  private void trouble(IOException failure) {
-    pausedNanos = System.nanoTime();
-    problem = Optional.of(directory + ": " + failure);
+  private void recordError(IOException failure) {
+    failedAtNanos = System.nanoTime();
+    lastError = Optional.of(directory + ": " + failure);
   }
 
   private Path file(ChunkId chunk) {
@@ -198,7 +200,7 @@ public final class DiskBlockCache implements AutoCloseable {
   }
 
   public ContentCacheStatistics statistics() {
-    return new ContentCacheStatistics(hitBytes.sum(), missedBytes.sum(), problem);
+    return new ContentCacheStatistics(hitBytes.sum(), missedBytes.sum(), lastError);
   }
 
   /// Discards queued writes.

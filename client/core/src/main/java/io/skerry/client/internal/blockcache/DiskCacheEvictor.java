@@ -16,71 +16,72 @@ import java.util.List;
 /// length. Not thread-safe.
 final class DiskCacheEvictor {
   /// The directory is rescanned after this fraction of the limit has been written.
-  private static final int PARTS = 16;
+  private static final int SCAN_DIVISOR = 16;
 
   /// The fraction of the disk to leave free.
-  private static final int FREE_PART = 20;
+  private static final int RESERVE_DIVISOR = 20;
 
   private final Path directory;
   private final String suffix;
   private final long maxBytes;
-  private final Spare spare;
+  private final AvailableSpace availableSpace;
 
   /// Bytes that may be written before the next scan.
-  private long left;
+  private long remainingBytes;
 
   /// Reports the free bytes above the reserve; negative if the reserve is not met.
   @FunctionalInterface
-  interface Spare {
+  interface AvailableSpace {
     long bytes() throws IOException;
   }
 
-  private record Kept(Path file, long bytes, long usedMillis) {}
+  private record CacheFile(Path file, long bytes, long usedMillis) {}
 
-  DiskCacheEvictor(Path directory, String suffix, long maxBytes, Spare spare) {
+  DiskCacheEvictor(Path directory, String suffix, long maxBytes, AvailableSpace availableSpace) {
     this.directory = directory;
     this.suffix = suffix;
     this.maxBytes = maxBytes;
-    this.spare = spare;
+    this.availableSpace = availableSpace;
   }
 
   /// Returns the available space of the disk that contains `directory`.
-  static Spare ofDisk(Path directory) {
+  static AvailableSpace ofDisk(Path directory) {
     return () -> {
       FileStore disk = Files.getFileStore(directory);
-      return disk.getUsableSpace() - disk.getTotalSpace() / FREE_PART;
+      return disk.getUsableSpace() - disk.getTotalSpace() / RESERVE_DIVISOR;
     };
   }
 
   /// Reserves space for a write, evicting files if necessary.
   ///
   /// @throws IOException if other data leaves too little space on the disk
-  void before(long bytes) throws IOException {
-    left -= bytes;
-    if (left >= 0) {
+  void reserve(long bytes) throws IOException {
+    remainingBytes -= bytes;
+    if (remainingBytes >= 0) {
       return;
     }
-    left = 0;
-    List<Kept> files = files();
-    long total = files.stream().mapToLong(Kept::bytes).sum();
-    long limit = Math.min(maxBytes, total + spare.bytes());
-    long part = limit / PARTS;
-    if (total > limit - 2 * part) {
-      delete(files, total - (limit - 3 * part));
+    remainingBytes = 0;
+    List<CacheFile> files = files();
+    long total = files.stream().mapToLong(CacheFile::bytes).sum();
+    long limit = Math.min(maxBytes, total + availableSpace.bytes());
+    long scanIntervalBytes = limit / SCAN_DIVISOR;
+    if (total > limit - 2 * scanIntervalBytes) {
+      delete(files, total - (limit - 3 * scanIntervalBytes));
     }
-    if (part < bytes) {
+    if (scanIntervalBytes < bytes) {
       throw new IOException("the disk is nearly full");
     }
-    left = part - bytes;
+    remainingBytes = scanIntervalBytes - bytes;
   }
 
-  private List<Kept> files() throws IOException {
-    List<Kept> files = new ArrayList<>();
+  private List<CacheFile> files() throws IOException {
+    List<CacheFile> files = new ArrayList<>();
     try (DirectoryStream<Path> all = Files.newDirectoryStream(directory, "*" + suffix)) {
       for (Path file : all) {
         try {
-          BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
-          files.add(new Kept(file, found.size(), found.lastModifiedTime().toMillis()));
+          BasicFileAttributes attributes = Files.readAttributes(file, BasicFileAttributes.class);
+          files.add(
+              new CacheFile(file, attributes.size(), attributes.lastModifiedTime().toMillis()));
         } catch (NoSuchFileException e) {
           // Evicted by another process.
         }
@@ -89,15 +90,15 @@ final class DiskCacheEvictor {
     return files;
   }
 
-  private static void delete(List<Kept> files, long bytes) throws IOException {
-    long left = bytes;
-    files.sort(Comparator.comparingLong(Kept::usedMillis));
-    for (Kept file : files) {
-      if (left <= 0) {
+  private static void delete(List<CacheFile> files, long bytes) throws IOException {
+    long remainingBytes = bytes;
+    files.sort(Comparator.comparingLong(CacheFile::usedMillis));
+    for (CacheFile file : files) {
+      if (remainingBytes <= 0) {
         return;
       }
       Files.deleteIfExists(file.file());
-      left -= file.bytes();
+      remainingBytes -= file.bytes();
     }
   }
 }

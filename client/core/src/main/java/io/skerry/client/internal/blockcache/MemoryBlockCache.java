@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/// Caches encrypted blocks in memory for repeated random reads (ADR 0100). Sharing is safe because
+/// Caches encrypted blocks in memory for repeated random reads (ADR 0022). Sharing is safe because
 /// chunks are immutable and each reader decrypts with the key it was granted.
 public final class MemoryBlockCache {
   /// Memory overhead per entry.
@@ -39,8 +39,8 @@ public final class MemoryBlockCache {
   /// expired.
   ///
   /// @param firstBlockNumber the number to assign to the first block for decryption
-  public Optional<List<BlockRun>> read(FileRange range, int number) {
-    if (!ExtentPage.readable(range.run().placed().grantedAtNanos())) {
+  public Optional<List<BlockRun>> read(FileRange range, int firstBlockNumber) {
+    if (!ExtentPage.isGrantValid(range.dataExtent().located().grantedAtNanos())) {
       return Optional.empty();
     }
     List<BlockRun> runs = new ArrayList<>(range.blocks());
@@ -49,7 +49,7 @@ public final class MemoryBlockCache {
       if (block == null) {
         return Optional.empty();
       }
-      BlockRun run = new BlockRun(number + i, new int[1], block, 0, block.length);
+      BlockRun run = new BlockRun(firstBlockNumber + i, new int[1], block, 0, block.length);
       runs.add(run.withLengths(new int[] {block.length}));
     }
     return Optional.of(runs);
@@ -57,7 +57,7 @@ public final class MemoryBlockCache {
 
   /// Caches blocks that decrypted successfully. They are copied because the caller reuses the
   /// buffers.
-  public void keep(FileRange range, List<ByteBuffer> encrypted) {
+  public void put(FileRange range, List<ByteBuffer> encrypted) {
     for (int i = 0; i < encrypted.size(); i++) {
       byte[] block = new byte[encrypted.get(i).remaining()];
       encrypted.get(i).duplicate().get(block);
@@ -66,6 +66,6 @@ public final class MemoryBlockCache {
   }
 
   private static Key key(FileRange range, int index) {
-    return new Key(range.run().placed().chunk(), range.firstBlock() + index);
+    return new Key(range.dataExtent().located().chunk(), range.firstBlock() + index);
   }
 }

@@ -4,22 +4,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /// The memory reserved for a chunk being written, and its writer's activity. Threads that need
-/// memory wait only for active writers and trigger a flush of idle ones (ADR 0090). One thread at a
+/// memory wait only for active writers and trigger a flush of idle ones (ADR 0022). One thread at a
 /// time may modify a reservation; any thread may read its activity.
 public final class ChunkReservation {
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// A writer counts as active for this long after filling a frame, which excludes very slow
   /// writers.
-  private static final long BREAK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
+  private static final long ACTIVE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   private final MemoryBudget budget;
-  private final AtomicBoolean asked = new AtomicBoolean();
-  private volatile Runnable store = () -> {};
-  private volatile boolean working;
-  private volatile long workedAt = System.nanoTime();
-  private volatile Thread worker = Thread.currentThread();
-  private volatile long filledAt = workedAt - BREAK_NANOS;
+  private final AtomicBoolean flushRequested = new AtomicBoolean();
+  private volatile Runnable flushAction = () -> {};
+  private volatile boolean active;
+  private volatile long lastActiveNanos = System.nanoTime();
+  private volatile Thread writerThread = Thread.currentThread();
+  private volatile long frameFilledNanos = lastActiveNanos - ACTIVE_NANOS;
   private long bytes;
 
   public ChunkReservation(MemoryBudget budget) {
@@ -27,78 +27,80 @@ public final class ChunkReservation {
   }
 
   /// Sets the action that another thread runs to flush the idle chunk under memory pressure.
-  public void whenWanted(Runnable store) {
-    this.store = store;
+  public void onMemoryPressure(Runnable flushAction) {
+    this.flushAction = flushAction;
   }
 
-  public boolean held() {
+  public boolean isReserved() {
     return bytes > 0;
   }
 
   /// Reserves more bytes if they are available immediately.
-  public boolean tryTake(long more) {
-    return budget.tryTake(more) && taken(more);
+  public boolean tryReserve(long amount) {
+    return budget.tryAcquire(amount) && recordReserved(amount);
   }
 
   /// Reserves more bytes, waiting like [MemoryBudget#acquire].
-  public boolean take(long more, long quietMillis) throws InterruptedException {
-    return budget.take(more, quietMillis) && taken(more);
+  public boolean reserve(long amount, long stallMillis) throws InterruptedException {
+    return budget.acquire(amount, stallMillis) && recordReserved(amount);
   }
 
   /// Reserves more bytes, waiting only while an active writer may release some.
-  public boolean takeFromWriters(long more, long quietMillis) throws InterruptedException {
-    return budget.takeFromWriters(more, quietMillis) && taken(more);
+  public boolean reserveWhileWritersActive(long amount, long stallMillis)
+      throws InterruptedException {
+    return budget.acquireWhileWritersActive(amount, stallMillis) && recordReserved(amount);
   }
 
-  private boolean taken(long more) {
-    bytes += more;
-    budget.heldBy(this);
+  private boolean recordReserved(long amount) {
+    bytes += amount;
+    budget.register(this);
     return true;
   }
 
-  public void giveBack() {
-    if (held()) {
-      budget.giveBack(bytes); // release first: a waiter that sees no holder retries once
-      budget.leftBy(this);
+  public void release() {
+    if (isReserved()) {
+      budget.release(bytes); // release first: a waiter that sees no holder retries once
+      budget.unregister(this);
       bytes = 0;
     }
   }
 
   public void beginWork() {
-    worker = Thread.currentThread();
-    working = true;
+    writerThread = Thread.currentThread();
+    active = true;
   }
 
   public void frameFilled() {
-    filledAt = System.nanoTime();
+    frameFilledNanos = System.nanoTime();
   }
 
   public void endWork() {
-    workedAt = System.nanoTime();
-    working = false;
+    lastActiveNanos = System.nanoTime();
+    active = false;
   }
 
   /// Returns whether the chunk can make progress while the current thread waits.
-  boolean working() {
-    return working
-        || asked.get()
-        || (!worker.equals(Thread.currentThread()) && System.nanoTime() - filledAt < BREAK_NANOS);
+  boolean isActive() {
+    return active
+        || flushRequested.get()
+        || (!writerThread.equals(Thread.currentThread())
+            && System.nanoTime() - frameFilledNanos < ACTIVE_NANOS);
   }
 
-  public boolean idle() {
-    return !working && System.nanoTime() - workedAt >= IDLE_NANOS;
+  public boolean isIdle() {
+    return !active && System.nanoTime() - lastActiveNanos >= IDLE_NANOS;
   }
 
   /// Returns true if the chunk is idle and the caller must now run [#flush].
-  boolean ask() {
-    return idle() && asked.compareAndSet(false, true);
+  boolean tryClaimFlush() {
+    return isIdle() && flushRequested.compareAndSet(false, true);
   }
 
-  void store() {
+  void flush() {
     try {
-      store.run();
+      flushAction.run();
     } finally {
-      asked.set(false);
+      flushRequested.set(false);
     }
   }
 }

@@ -23,29 +23,29 @@ public final class MemoryBudget {
   /// storage node.
   private static final int STEPS = 16;
 
-  private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
-  private static final int STORING_THREADS = 4;
+  private static final long POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(25);
+  private static final int FLUSH_THREADS = 4;
 
   private final Set<ChunkReservation> holders = ConcurrentHashMap.newKeySet();
 
   /// Holds at most one task per reservation.
-  private final Executor storing =
-      Timers.daemons("skerry-idle-writers", STORING_THREADS, Integer.MAX_VALUE);
+  private final Executor flushExecutor =
+      Timers.newPool("skerry-idle-writers", FLUSH_THREADS, Integer.MAX_VALUE);
 
   private final Semaphore units;
-  private final Semaphore unitsAhead;
+  private final Semaphore readAheadUnits;
 
   /// Read-ahead permits reserved for streams with no read in flight.
-  private final int unitsForFirst;
+  private final int firstReadReserve;
 
   private final long bytes;
-  private volatile long chunkEndedAt = System.nanoTime();
+  private volatile long lastProgressNanos = System.nanoTime();
 
   public MemoryBudget(long bytes) {
     this.bytes = bytes;
     this.units = new Semaphore((int) Math.min(Integer.MAX_VALUE, bytes / UNIT), true);
-    this.unitsAhead = new Semaphore(units.availablePermits() / 2);
-    this.unitsForFirst = unitsAhead.availablePermits() / 4;
+    this.readAheadUnits = new Semaphore(units.availablePermits() / 2);
+    this.firstReadReserve = readAheadUnits.availablePermits() / 4;
   }
 
   public long bytes() {
@@ -57,78 +57,82 @@ public final class MemoryBudget {
     return bytes / STEPS;
   }
 
-  void heldBy(ChunkReservation holder) {
+  void register(ChunkReservation holder) {
     holders.add(holder);
   }
 
-  void leftBy(ChunkReservation holder) {
+  void unregister(ChunkReservation holder) {
     holders.remove(holder);
   }
 
   /// Starts flushing the chunks of idle writers in the background.
-  public void reclaim() {
+  public void flushIdleWriters() {
     for (ChunkReservation holder : holders) {
-      if (holder.ask()) {
-        storing.execute(holder::store);
+      if (holder.tryClaimFlush()) {
+        flushExecutor.execute(holder::flush);
       }
     }
   }
 
-  boolean tryTake(long wanted) {
-    return units.tryAcquire(units(wanted));
+  boolean tryAcquire(long amount) {
+    return units.tryAcquire(units(amount));
   }
 
   /// Acquires read-ahead memory without waiting. Paused streams keep theirs, so read-ahead is
   /// capped at half the budget, leaving enough to write a chunk.
-  public boolean tryTakeAhead(long wanted) {
-    if (!unitsAhead.tryAcquire(units(wanted))) {
+  public boolean tryAcquireReadAhead(long amount) {
+    if (!readAheadUnits.tryAcquire(units(amount))) {
       return false;
     }
-    if (tryTake(wanted)) {
+    if (tryAcquire(amount)) {
       return true;
     }
-    unitsAhead.release(units(wanted));
+    readAheadUnits.release(units(amount));
     return false;
   }
 
   /// Like [#tryAcquireReadAhead], but leaves a reserve for streams with no read in flight.
-  public boolean tryTakeFurther(long wanted) {
-    return unitsAhead.availablePermits() - units(wanted) >= unitsForFirst && tryTakeAhead(wanted);
+  public boolean tryAcquireExtraReadAhead(long amount) {
+    return readAheadUnits.availablePermits() - units(amount) >= firstReadReserve
+        && tryAcquireReadAhead(amount);
   }
 
   /// Returns whether more than half of the read-ahead budget is free.
-  public boolean plentyAhead() {
-    return unitsAhead.availablePermits() > 2 * unitsForFirst;
+  public boolean hasReadAheadHeadroom() {
+    return readAheadUnits.availablePermits() > 2 * firstReadReserve;
   }
 
-  public void giveBackAhead(long taken) {
-    giveBack(taken);
-    unitsAhead.release(units(taken));
+  public void releaseReadAhead(long amount) {
+    release(amount);
+    readAheadUnits.release(units(amount));
   }
 
   /// Waits for memory as long as other writers keep completing chunks.
   ///
   /// @param stallMillis gives up if no chunk completes for this long
-  public boolean take(long wanted, long quietMillis) throws InterruptedException {
-    return take(wanted, quietMillis, () -> true);
+  public boolean acquire(long amount, long stallMillis) throws InterruptedException {
+    return acquire(amount, stallMillis, () -> true);
   }
 
   /// Like [#acquire], but does not wait for inactive writers, which may belong to the calling
   /// thread.
-  boolean takeFromWriters(long wanted, long quietMillis) throws InterruptedException {
-    return take(wanted, quietMillis, () -> holders.stream().anyMatch(ChunkReservation::working));
+  boolean acquireWhileWritersActive(long amount, long stallMillis) throws InterruptedException {
+    return acquire(
+        amount, stallMillis, () -> holders.stream().anyMatch(ChunkReservation::isActive));
   }
 
-  private boolean take(long wanted, long quietMillis, BooleanSupplier hope)
+  private boolean acquire(long amount, long stallMillis, BooleanSupplier keepWaiting)
       throws InterruptedException {
-    long quiet = TimeUnit.MILLISECONDS.toNanos(quietMillis);
-    long begin = System.nanoTime();
-    for (long left = quiet; left > 0; left = left(begin, quiet, System.nanoTime())) {
-      reclaim();
-      if (!hope.getAsBoolean()) {
-        return tryTake(wanted);
+    long stallNanos = TimeUnit.MILLISECONDS.toNanos(stallMillis);
+    long startNanos = System.nanoTime();
+    for (long remaining = stallNanos;
+        remaining > 0;
+        remaining = remainingNanos(startNanos, stallNanos, System.nanoTime())) {
+      flushIdleWriters();
+      if (!keepWaiting.getAsBoolean()) {
+        return tryAcquire(amount);
       }
-      if (units.tryAcquire(units(wanted), Math.min(left, LOOK_NANOS), TimeUnit.NANOSECONDS)) {
+      if (units.tryAcquire(units(amount), Math.min(remaining, POLL_NANOS), TimeUnit.NANOSECONDS)) {
         return true;
       }
     }
@@ -136,21 +140,21 @@ public final class MemoryBudget {
   }
 
   /// Returns the remaining timeout of a wait that started at `startNanos`.
-  long left(long begin, long quiet, long now) {
-    long since = Math.max(0, chunkEndedAt - begin);
-    return Math.min(since + quiet, MAX_WAIT_NANOS) - (now - begin);
+  long remainingNanos(long startNanos, long stallNanos, long now) {
+    long since = Math.max(0, lastProgressNanos - startNanos);
+    return Math.min(since + stallNanos, MAX_WAIT_NANOS) - (now - startNanos);
   }
 
-  public void giveBack(long taken) {
-    if (taken >= CHUNK_BYTES) {
-      chunkEndedAt = System.nanoTime();
+  public void release(long amount) {
+    if (amount >= CHUNK_BYTES) {
+      lastProgressNanos = System.nanoTime();
     }
-    units.release(units(taken));
+    units.release(units(amount));
   }
 
   /// Rounds up to the accounting unit. Rounded amounts can be acquired together and released
   /// separately.
-  public static long rounded(long amount) {
+  public static long roundUp(long amount) {
     return (long) units(amount) * UNIT;
   }
 

@@ -24,24 +24,24 @@ final class CacheKeys {
 
   /// Returns a hash shared by the stat, lookup, open and sibling requests for one file. Protobuf's
   /// own hash is unsuitable: paths such as t1/f20 and t2/f10 collide.
-  static int topic(Message question) {
-    FileRef file = file(question);
+  static int fileHash(Message request) {
+    FileRef file = file(request);
     return file == null
-        ? question.hashCode()
-        : topic(file.getBase(), file.getHandle(), file.getNamesList());
+        ? request.hashCode()
+        : fileHash(file.getBase(), file.getHandle(), file.getNamesList());
   }
 
   /// Returns the hash of the requests for a path.
-  static int topic(RemotePath path) {
+  static int fileHash(RemotePath path) {
     Optional<StartInode> start = path.start();
-    boolean handled = start.isPresent() && path.names().isEmpty();
-    return topic(
+    boolean usesHandle = start.isPresent() && path.names().isEmpty();
+    return fileHash(
         start.isPresent() ? start.get().inode() : 0,
-        handled ? start.get().handle() : ByteString.EMPTY,
+        usesHandle ? start.get().handle() : ByteString.EMPTY,
         path.names());
   }
 
-  private static int topic(long base, ByteString handle, List<String> names) {
+  private static int fileHash(long base, ByteString handle, List<String> names) {
     long hash = (base * GOLDEN + handle.hashCode()) * GOLDEN;
     for (int i = 0; i < names.size(); i++) {
       hash = (hash + names.get(i).hashCode()) * GOLDEN;
@@ -49,37 +49,37 @@ final class CacheKeys {
     return (int) (hash >>> Integer.SIZE);
   }
 
-  private static @Nullable FileRef file(Message question) {
-    if (question instanceof StatRequest stat) {
+  private static @Nullable FileRef file(Message request) {
+    if (request instanceof StatRequest stat) {
       return stat.getFile();
     }
-    if (question instanceof OpenFileRequest open) {
+    if (request instanceof OpenFileRequest open) {
       return open.getFromOffset() == 0 ? open.getFile() : null;
     }
-    return question instanceof FileRef place ? place : null;
+    return request instanceof FileRef ref ? ref : null;
   }
 
   /// Returns whether the request may follow a final symbolic link.
-  static boolean follows(Message question) {
-    FileRef file = file(question);
+  static boolean followsLink(Message request) {
+    FileRef file = file(request);
     return file == null || file.getFollow();
   }
 
   /// Returns whether the response to `request` also satisfies `other`. The follow flag is
   /// irrelevant if the file is not a symbolic link.
-  static boolean answers(Message question, Message response, Message other) {
-    if (question instanceof StatRequest stat
-        && !follows(stat)
-        && follows(other)
-        && response instanceof StatReply found
-        && found.hasAttributes()
-        && found.getAttributes().getType() != FileType.SYMBOLIC_LINK) {
+  static boolean satisfies(Message request, Message response, Message other) {
+    if (request instanceof StatRequest stat
+        && !followsLink(stat)
+        && followsLink(other)
+        && response instanceof StatReply reply
+        && reply.hasAttributes()
+        && reply.getAttributes().getType() != FileType.SYMBOLIC_LINK) {
       return stat.toBuilder()
           .setFile(stat.getFile().toBuilder().setFollow(true))
           .build()
           .equals(other);
     }
-    return question.equals(other);
+    return request.equals(other);
   }
 
   /// Returns the inode ID in a response, if any.
@@ -87,22 +87,23 @@ final class CacheKeys {
     if (response instanceof OpenFileReply opened) {
       return Optional.of(opened.getAttributes().getInode());
     }
-    return response instanceof StatReply found && !found.getAbsent()
-        ? Optional.of(found.getAttributes().getInode())
+    return response instanceof StatReply reply && !reply.getAbsent()
+        ? Optional.of(reply.getAttributes().getInode())
         : Optional.empty();
   }
 
   /// Returns the cache key for the names in a file's directory; empty for a reference by inode
   /// alone.
-  static Optional<Message> siblings(FileRef file) {
+  static Optional<Message> siblingsKey(FileRef file) {
     if (file.getNamesCount() == 0) {
       return Optional.empty();
     }
-    return Optional.of(StatRequest.newBuilder().setFile(directory(file)).setSiblings(true).build());
+    return Optional.of(
+        StatRequest.newBuilder().setFile(parent(file)).setIncludeSiblings(true).build());
   }
 
   /// Returns the parent of a reference that has at least one name.
-  static FileRef directory(FileRef file) {
+  static FileRef parent(FileRef file) {
     return FileRef.newBuilder()
         .setNamespace(file.getNamespace())
         .setBase(file.getBase())

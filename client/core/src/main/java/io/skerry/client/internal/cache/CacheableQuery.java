@@ -3,7 +3,7 @@ package io.skerry.client.internal.cache;
 import com.google.protobuf.Message;
 import io.grpc.MethodDescriptor;
 import io.skerry.proto.rpc.AttributeServiceGrpc;
-import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.GetAclReply;
 import io.skerry.proto.rpc.GetAclRequest;
 import io.skerry.proto.rpc.GetExtendedAttributeReply;
@@ -33,34 +33,37 @@ import java.util.function.Predicate;
 /// @param absent tests whether a response means "not found"
 public record CacheableQuery<Q extends Message, R extends Message>(
     MethodDescriptor<Q, R> method,
-    Duration life,
-    BiFunction<Q, Long, Q> under,
-    BiFunction<Q, Integer, Q> recent,
-    Function<R, Optional<Delegated>> delegated,
+    Duration ttl,
+    BiFunction<Q, Long, Q> withLease,
+    BiFunction<Q, Integer, Q> withStaleness,
+    Function<R, Optional<DelegationInfo>> delegated,
     Predicate<R> absent) {
   /// A third of the 60 s within which a revocation must take effect (P5).
-  private static final Duration NAMES = Duration.ofSeconds(20);
+  private static final Duration METADATA_TTL = Duration.ofSeconds(20);
 
   /// At most a quarter of the shortest lifetime of capabilities and read handles.
-  private static final Duration CONTENT = Duration.ofMillis(2_500);
+  private static final Duration OPEN_TTL = Duration.ofMillis(2_500);
 
   public static final CacheableQuery<StatRequest, StatReply> STAT =
       new CacheableQuery<>(
           NamespaceServiceGrpc.getStatMethod(),
-          NAMES,
+          METADATA_TTL,
           (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
           (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
-          reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
+          reply -> reply.hasDelegation() ? Optional.of(reply.getDelegation()) : Optional.empty(),
           StatReply::getAbsent);
 
   /// A stat for path resolution. It also requests a dentry delegation, which survives changes
   /// inside a busy directory, so timestamps and link counts may be stale.
-  public static final CacheableQuery<StatRequest, StatReply> PLACE =
+  public static final CacheableQuery<StatRequest, StatReply> LOOKUP =
       new CacheableQuery<>(
           STAT.method(),
-          NAMES,
-          (request, lease) -> STAT.under().apply(request, lease).toBuilder().setPlace(true).build(),
-          STAT.recent(),
+          METADATA_TTL,
+          (request, lease) ->
+              STAT.withLease().apply(request, lease).toBuilder()
+                  .setAcceptDentryDelegation(true)
+                  .build(),
+          STAT.withStaleness(),
           STAT.delegated(),
           STAT.absent());
 
@@ -69,52 +72,55 @@ public record CacheableQuery<Q extends Message, R extends Message>(
   public static final CacheableQuery<ListRequest, ListReply> LIST =
       new CacheableQuery<>(
           NamespaceServiceGrpc.getListMethod(),
-          NAMES.dividedBy(2),
-          (request, lease) -> request.toBuilder().setDelegationLease(lease).setApart(true).build(),
+          METADATA_TTL.dividedBy(2),
+          (request, lease) ->
+              request.toBuilder().setDelegationLease(lease).setAcceptEntryDelegation(true).build(),
           (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
-          reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
+          reply -> reply.hasDelegation() ? Optional.of(reply.getDelegation()) : Optional.empty(),
           reply -> false);
 
   public static final CacheableQuery<OpenFileRequest, OpenFileReply> OPEN =
       new CacheableQuery<>(
           NamespaceServiceGrpc.getOpenFileMethod(),
-          CONTENT,
+          OPEN_TTL,
           (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
           (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
-          reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
+          reply -> reply.hasDelegation() ? Optional.of(reply.getDelegation()) : Optional.empty(),
           reply -> false);
 
   public static final CacheableQuery<ListExtendedAttributesRequest, ListExtendedAttributesReply>
       ATTRIBUTE_NAMES =
           new CacheableQuery<>(
               AttributeServiceGrpc.getListExtendedAttributesMethod(),
-              NAMES,
+              METADATA_TTL,
               (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
               (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
-              reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
+              reply ->
+                  reply.hasDelegation() ? Optional.of(reply.getDelegation()) : Optional.empty(),
               reply -> false);
 
   public static final CacheableQuery<GetExtendedAttributeRequest, GetExtendedAttributeReply>
       ATTRIBUTE =
           new CacheableQuery<>(
               AttributeServiceGrpc.getGetExtendedAttributeMethod(),
-              NAMES,
+              METADATA_TTL,
               (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
               (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
-              reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
+              reply ->
+                  reply.hasDelegation() ? Optional.of(reply.getDelegation()) : Optional.empty(),
               reply -> false);
 
   public static final CacheableQuery<GetAclRequest, GetAclReply> ACL =
       new CacheableQuery<>(
           AttributeServiceGrpc.getGetAclMethod(),
-          NAMES,
+          METADATA_TTL,
           (request, lease) -> request.toBuilder().setDelegationLease(lease).build(),
           (request, millis) -> request.toBuilder().setStalenessMillis(millis).build(),
-          reply -> reply.hasDelegated() ? Optional.of(reply.getDelegated()) : Optional.empty(),
+          reply -> reply.hasDelegation() ? Optional.of(reply.getDelegation()) : Optional.empty(),
           reply -> false);
 
   /// Returns whether this is [#LOOKUP], identified by its unique `withLease` function.
-  boolean place() {
-    return under.equals(PLACE.under);
+  boolean isLookup() {
+    return withLease.equals(LOOKUP.withLease);
   }
 }

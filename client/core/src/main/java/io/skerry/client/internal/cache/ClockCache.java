@@ -1,7 +1,7 @@
 package io.skerry.client.internal.cache;
 
 import com.google.protobuf.Message;
-import io.skerry.client.internal.cache.Principal.AnswerKey;
+import io.skerry.client.internal.cache.Principal.CacheKey;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,21 +15,21 @@ import java.util.concurrent.ConcurrentHashMap;
 /// second-chance replacement (CLOCK; Corbato, 1968).
 public final class ClockCache {
   /// Estimated memory overhead per entry and per link to an invalidation key.
-  private static final long RESPONSE_BYTES = 600;
+  private static final long ENTRY_BYTES = 600;
 
-  private static final long HOOK_BYTES = 40;
+  private static final long LINK_BYTES = 40;
 
   /// Counted once per key, because most entries share the keys of their ancestors.
-  private static final long MARK_BYTES = 100;
+  private static final long INVALIDATION_KEY_BYTES = 100;
 
   /// Estimated ratio of a message's heap size to its serialized size.
   private static final long BYTES_PER_WIRE_BYTE = 3;
 
   /// Entries larger than this fraction of the cache are not stored.
-  private static final long MAX_SHARE = 8;
+  private static final long MAX_ENTRY_DIVISOR = 8;
 
   /// Maximum entries per bucket, which limits the effect of deliberate hash collisions.
-  static final int MAX_TOPIC = 32;
+  static final int MAX_BUCKET_SIZE = 32;
 
   /// Maximum entries expired per call, because expiry delays the lease renewal.
   private static final int MAX_EXPIRED = 2_000;
@@ -37,10 +37,10 @@ public final class ClockCache {
   private final long maxBytes;
 
   /// Immutable lists, keyed by [CacheKey#bucket].
-  private final Map<Integer, List<Kept>> byTopic = new ConcurrentHashMap<>();
+  private final Map<Integer, List<Entry>> buckets = new ConcurrentHashMap<>();
 
-  private final Set<Kept> byAge = new LinkedHashSet<>();
-  private final InvalidationIndex<Kept> marks = new InvalidationIndex<>();
+  private final Set<Entry> byAge = new LinkedHashSet<>();
+  private final InvalidationIndex<Entry> invalidationKeys = new InvalidationIndex<>();
   private long bytes;
 
   ClockCache(long maxBytes) {
@@ -50,103 +50,105 @@ public final class ClockCache {
   /// The validity of the entries from one response.
   ///
   /// @param lease the delegation lease ID; 0 if they are not delegated
-  record Term(long lease, long grant, long askedNanos, long freshUntilNanos) {}
+  record Validity(long lease, long grant, long requestedAtNanos, long freshUntilNanos) {}
 
   /// A response that an external cache may serve until `untilNanos`, with its invalidation keys.
-  public record Lent(Message response, List<Long> marks, long untilNanos) {}
+  public record LeasedResponse(Message response, List<Long> invalidationKeys, long untilNanos) {}
 
   /// A cached response, compared by identity.
-  static final class Kept {
-    private final AnswerKey key;
-    private final int topic;
+  static final class Entry {
+    private final CacheKey key;
+    private final int bucket;
     private final Message response;
-    private final Term term;
+    private final Validity validity;
     private final long bytes;
-    private final List<InvalidationIndex.Hook<Kept>> hooks;
+    private final List<InvalidationIndex.Link<Entry>> links;
 
     /// Unsynchronized: a lost update costs at most one cache miss.
-    private boolean used;
+    private boolean referenced;
 
-    private Kept(AnswerKey key, Message response, Term term, int keyCount) {
+    private Entry(CacheKey key, Message response, Validity validity, int keyCount) {
       this.key = key;
-      this.topic = key.topic();
+      this.bucket = key.bucket();
       this.response = response;
-      this.term = term;
-      long wire = (long) response.getSerializedSize() + key.question().getSerializedSize();
-      this.bytes = RESPONSE_BYTES + BYTES_PER_WIRE_BYTE * wire + HOOK_BYTES * keyCount;
-      this.hooks = new ArrayList<>(keyCount);
+      this.validity = validity;
+      long wire = (long) response.getSerializedSize() + key.request().getSerializedSize();
+      this.bytes = ENTRY_BYTES + BYTES_PER_WIRE_BYTE * wire + LINK_BYTES * keyCount;
+      this.links = new ArrayList<>(keyCount);
     }
 
-    Message question() {
-      return key.question();
+    Message request() {
+      return key.request();
     }
 
-    Message answer() {
+    Message response() {
       return response;
     }
 
-    Term term() {
-      return term;
+    Validity validity() {
+      return validity;
     }
 
-    List<Long> marks() {
-      List<Long> marks = new ArrayList<>(hooks.size());
-      hooks.forEach(hook -> marks.add(hook.mark()));
-      return marks;
+    List<Long> invalidationKeys() {
+      List<Long> invalidationKeys = new ArrayList<>(links.size());
+      links.forEach(link -> invalidationKeys.add(link.key()));
+      return invalidationKeys;
     }
   }
 
   /// Returns the newest entry that satisfies a request.
-  Optional<Kept> get(AnswerKey key) {
-    List<Kept> about = about(key.topic());
-    for (int i = about.size() - 1; i >= 0; i--) {
-      Kept kept = about.get(i);
-      if (kept.key.principal().equals(key.principal())
-          && CacheKeys.answers(kept.question(), kept.response, key.question())) {
-        if (!kept.used) {
-          kept.used = true;
+  Optional<Entry> get(CacheKey key) {
+    List<Entry> candidates = entriesIn(key.bucket());
+    for (int i = candidates.size() - 1; i >= 0; i--) {
+      Entry entry = candidates.get(i);
+      if (entry.key.principal().equals(key.principal())
+          && CacheKeys.satisfies(entry.request(), entry.response, key.request())) {
+        if (!entry.referenced) {
+          entry.referenced = true;
         }
-        return Optional.of(kept);
+        return Optional.of(entry);
       }
     }
     return Optional.empty();
   }
 
   /// Returns the entries for one file, plus any whose hash collides.
-  List<Kept> about(int topic) {
-    return byTopic.getOrDefault(topic, List.of());
+  List<Entry> entriesIn(int bucket) {
+    return buckets.getOrDefault(bucket, List.of());
   }
 
   /// Stores a response, unless it is too large, and removes the previous one.
   ///
   /// @param dependencies invalidation keys; empty if the response is not delegated
-  void put(AnswerKey key, Message response, List<Long> on, Term term) {
-    Kept kept = new Kept(key, response, term, on.size());
-    for (Kept last : about(kept.topic)) {
-      if (last.key.equals(key)) {
-        remove(last);
+  void put(CacheKey key, Message response, List<Long> dependencies, Validity validity) {
+    Entry entry = new Entry(key, response, validity, dependencies.size());
+    for (Entry previous : entriesIn(entry.bucket)) {
+      if (previous.key.equals(key)) {
+        remove(previous);
       }
     }
-    if (kept.bytes + MARK_BYTES * on.size() > maxBytes / MAX_SHARE) {
+    if (entry.bytes + INVALIDATION_KEY_BYTES * dependencies.size() > maxBytes / MAX_ENTRY_DIVISOR) {
       return;
     }
-    on.forEach(mark -> kept.hooks.add(marks.hang(mark, kept, term.grant())));
-    makeRoom(kept.bytes);
-    if (about(kept.topic).size() == MAX_TOPIC) {
-      remove(about(kept.topic).get(0));
+    dependencies.forEach(
+        invalidationKey ->
+            entry.links.add(invalidationKeys.link(invalidationKey, entry, validity.grant())));
+    evictFor(entry.bytes);
+    if (entriesIn(entry.bucket).size() == MAX_BUCKET_SIZE) {
+      remove(entriesIn(entry.bucket).get(0));
     }
-    byAge.add(kept);
-    List<Kept> more = new ArrayList<>(about(kept.topic));
-    more.add(kept);
-    byTopic.put(kept.topic, List.copyOf(more));
-    bytes += kept.bytes;
+    byAge.add(entry);
+    List<Entry> updated = new ArrayList<>(entriesIn(entry.bucket));
+    updated.add(entry);
+    buckets.put(entry.bucket, List.copyOf(updated));
+    bytes += entry.bytes;
   }
 
-  private void makeRoom(long wanted) {
-    for (int chances = byAge.size(); bytes() + wanted > maxBytes; chances--) {
-      Kept oldest = byAge.iterator().next();
-      if (oldest.used && chances > 0) {
-        oldest.used = false;
+  private void evictFor(long neededBytes) {
+    for (int chances = byAge.size(); bytes() + neededBytes > maxBytes; chances--) {
+      Entry oldest = byAge.iterator().next();
+      if (oldest.referenced && chances > 0) {
+        oldest.referenced = false;
         byAge.remove(oldest);
         byAge.add(oldest);
       } else {
@@ -159,8 +161,8 @@ public final class ClockCache {
   /// delegations across clients. Stops at the first unexpired entry.
   void expire(long nowNanos) {
     for (int count = 0; count < MAX_EXPIRED && !byAge.isEmpty(); count++) {
-      Kept oldest = byAge.iterator().next();
-      if (oldest.term.freshUntilNanos() - nowNanos > 0) {
+      Entry oldest = byAge.iterator().next();
+      if (oldest.validity.freshUntilNanos() - nowNanos > 0) {
         return;
       }
       remove(oldest);
@@ -168,41 +170,41 @@ public final class ClockCache {
   }
 
   /// Removes an entry if it is still present.
-  void remove(Kept kept) {
-    if (byAge.remove(kept)) {
-      List<Kept> rest = new ArrayList<>(about(kept.topic));
-      rest.remove(kept);
+  void remove(Entry entry) {
+    if (byAge.remove(entry)) {
+      List<Entry> rest = new ArrayList<>(entriesIn(entry.bucket));
+      rest.remove(entry);
       if (rest.isEmpty()) {
-        byTopic.remove(kept.topic);
+        buckets.remove(entry.bucket);
       } else {
-        byTopic.put(kept.topic, List.copyOf(rest));
+        buckets.put(entry.bucket, List.copyOf(rest));
       }
-      bytes -= kept.bytes;
-      kept.hooks.forEach(marks::release);
+      bytes -= entry.bytes;
+      entry.links.forEach(invalidationKeys::unlink);
     }
   }
 
   /// Removes all entries that depend on an invalidation key.
-  void removeAll(long mark) {
-    marks.hanging(mark).forEach(this::remove);
+  void removeAll(long invalidationKey) {
+    invalidationKeys.dependents(invalidationKey).forEach(this::remove);
   }
 
-  List<Kept> all() {
+  List<Entry> all() {
     return List.copyOf(byAge);
   }
 
-  InvalidationIndex<Kept> marks() {
-    return marks;
+  InvalidationIndex<Entry> invalidationKeys() {
+    return invalidationKeys;
   }
 
   long bytes() {
-    return bytes + MARK_BYTES * marks.size();
+    return bytes + INVALIDATION_KEY_BYTES * invalidationKeys.size();
   }
 
   void clear() {
-    byTopic.clear();
+    buckets.clear();
     byAge.clear();
-    marks.clear();
+    invalidationKeys.clear();
     bytes = 0;
   }
 }

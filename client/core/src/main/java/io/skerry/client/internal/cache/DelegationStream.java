@@ -12,10 +12,10 @@ import io.skerry.client.internal.session.Sessions;
 import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.proto.rpc.DelegateReply;
 import io.skerry.proto.rpc.DelegateRequest;
-import io.skerry.proto.rpc.Delegated;
-import io.skerry.proto.rpc.DelegationBegin;
-import io.skerry.proto.rpc.DelegationBegun;
+import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.DelegationRenewal;
+import io.skerry.proto.rpc.DelegationStart;
+import io.skerry.proto.rpc.DelegationStarted;
 import io.skerry.proto.types.ErrorCode;
 import java.util.ArrayDeque;
 import java.util.List;
@@ -32,15 +32,15 @@ final class DelegationStream {
   private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /// Minimum interval between updates of `lastUsedNanos`, to avoid cache-line contention.
-  private static final long WANTED_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
+  private static final long TOUCH_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
   /// The stream is cancelled after this long without a response.
-  private static final long SILENCE_NANOS = TimeUnit.SECONDS.toNanos(3);
+  private static final long RESPONSE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(3);
 
   /// Reconnect backoff, doubled after each failure.
-  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+  private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  private static final long MAX_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long MAX_BACKOFF_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final String scope;
   private final MetadataRouter router;
@@ -48,13 +48,13 @@ final class DelegationStream {
   private final ScheduledExecutorService timer;
   private final RecallHandler recalls;
   private final MetadataCache cache;
-  private final RoundTripEstimator trips = new RoundTripEstimator();
-  private volatile Optional<Line> line = Optional.empty();
+  private final RoundTripEstimator roundTrips = new RoundTripEstimator();
+  private volatile Optional<LeaseCall> current = Optional.empty();
   private boolean starting;
   private boolean closed;
-  private long pauseNanos = MIN_PAUSE_NANOS;
+  private long backoffNanos = MIN_BACKOFF_NANOS;
   private long notBeforeNanos = SuspendAwareClock.nanos();
-  private volatile long wantedNanos = notBeforeNanos;
+  private volatile long lastUsedNanos = notBeforeNanos;
 
   DelegationStream(
       String scope,
@@ -71,16 +71,16 @@ final class DelegationStream {
   }
 
   /// Records cache use, and acquires a lease in the background if there is none.
-  void wanted() {
+  void touch() {
     long now = SuspendAwareClock.nanos();
-    if (now - wantedNanos > WANTED_STEP_NANOS) {
-      wantedNanos = now;
+    if (now - lastUsedNanos > TOUCH_INTERVAL_NANOS) {
+      lastUsedNanos = now;
     }
-    if (line.isPresent()) {
+    if (current.isPresent()) {
       return; // fast path, taken by nearly every request
     }
     synchronized (this) {
-      if (closed || starting || line.isPresent() || notBeforeNanos - now > 0) {
+      if (closed || starting || current.isPresent() || notBeforeNanos - now > 0) {
         return;
       }
       starting = true;
@@ -91,140 +91,141 @@ final class DelegationStream {
   }
 
   /// Returns whether the stream is open and has high latency.
-  boolean far() {
-    return line.isPresent() && trips.far();
+  boolean isHighLatency() {
+    return current.isPresent() && roundTrips.isHighLatency();
   }
 
   private void start() {
-    boolean begun = false;
+    boolean started = false;
     try {
       Session session = sessions.current(scope);
       Optional<String> leader = router.leader(scope);
-      begun = leader.isPresent() && begin(session, leader.get());
+      started = leader.isPresent() && connect(session, leader.get());
     } catch (CallFailedException | IllegalStateException e) {
       // Requests go to the server in the meantime and report the error themselves.
-      begun = false;
+      started = false;
     } finally {
       synchronized (this) {
         starting = false;
-        if (!begun) {
-          pause();
+        if (!started) {
+          backOff();
         }
       }
     }
   }
 
-  private boolean begin(Session session, String server) {
-    Line next = new Line(session);
+  private boolean connect(Session session, String server) {
+    LeaseCall next = new LeaseCall(session);
     synchronized (this) {
       if (closed) {
         return false;
       }
-      line = Optional.of(next);
+      current = Optional.of(next);
     }
-    next.begin(server);
+    next.connect(server);
     return true;
   }
 
   /// Activates a granted lease. Returns false if the stream is no longer current.
-  private synchronized boolean begun(Line begun, long lease, long untilNanos) {
-    if (line.isEmpty() || line.get() != begun) {
+  private synchronized boolean activateLease(LeaseCall started, long lease, long untilNanos) {
+    if (current.isEmpty() || current.get() != started) {
       return false;
     }
-    cache.begun(lease, untilNanos);
-    pauseNanos = MIN_PAUSE_NANOS;
+    cache.startLease(lease, untilNanos);
+    backoffNanos = MIN_BACKOFF_NANOS;
     return true;
   }
 
-  private synchronized void ended(Line old) {
-    if (line.isPresent() && line.get() == old) {
-      line = Optional.empty();
-      pause();
-      cache.over();
+  private synchronized void onCallEnded(LeaseCall old) {
+    if (current.isPresent() && current.get() == old) {
+      current = Optional.empty();
+      backOff();
+      cache.endLease();
     }
   }
 
-  private void pause() {
-    notBeforeNanos = SuspendAwareClock.nanos() + pauseNanos;
-    pauseNanos = Math.min(2 * pauseNanos, MAX_PAUSE_NANOS);
+  private void backOff() {
+    notBeforeNanos = SuspendAwareClock.nanos() + backoffNanos;
+    backoffNanos = Math.min(2 * backoffNanos, MAX_BACKOFF_NANOS);
   }
 
   /// Releases the lease and all delegations.
   void close() {
-    Optional<Line> last;
+    Optional<LeaseCall> last;
     synchronized (this) {
       closed = true;
-      last = line;
+      last = current;
     }
-    last.ifPresent(Line::finish);
+    last.ifPresent(LeaseCall::finish);
   }
 
-  private record Forgotten(long nanos, List<Delegated> marks) {}
+  private record EvictedKeys(long nanos, List<DelegationInfo> keys) {}
 
   /// One gRPC call, which lasts until it fails or becomes idle.
-  private final class Line implements StreamObserver<DelegateReply> {
+  private final class LeaseCall implements StreamObserver<DelegateReply> {
     private final Session session;
-    private final long begunNanos = SuspendAwareClock.nanos();
+    private final long startNanos = SuspendAwareClock.nanos();
     private volatile Optional<ClientCall<DelegateRequest, DelegateReply>> call = Optional.empty();
     private Optional<StreamObserver<DelegateRequest>> requests = Optional.empty();
-    private final ArrayDeque<Forgotten> forgotten = new ArrayDeque<>();
-    private volatile boolean over;
+    private final ArrayDeque<EvictedKeys> evicted = new ArrayDeque<>();
+    private volatile boolean terminated;
     private long lease;
     private volatile long usableNanos;
-    private volatile long heardNanos = begunNanos;
+    private volatile long lastResponseNanos = startNanos;
 
-    Line(Session session) {
+    LeaseCall(Session session) {
       this.session = session;
     }
 
-    synchronized void begin(String server) {
+    synchronized void connect(String server) {
       try {
         ClientCall<DelegateRequest, DelegateReply> opened =
-            router.delegate(server, CallOptions.DEFAULT);
+            router.newDelegationCall(server, CallOptions.DEFAULT);
         requests = Optional.of(ClientCalls.asyncBidiStreamingCall(opened, this));
         call = Optional.of(opened);
-        var unused = timer.schedule(this::awaitLease, SILENCE_NANOS, TimeUnit.NANOSECONDS);
+        var unused =
+            timer.schedule(this::checkLeaseGranted, RESPONSE_TIMEOUT_NANOS, TimeUnit.NANOSECONDS);
       } catch (IllegalStateException | RejectedExecutionException e) {
-        ended(this); // the client is being closed
+        onCallEnded(this); // the client is being closed
         return;
       }
       send(
           DelegateRequest.newBuilder()
-              .setBegin(DelegationBegin.newBuilder().setNamespace(scope).setSession(session.id()))
+              .setStart(DelegationStart.newBuilder().setNamespace(scope).setSession(session.id()))
               .build());
     }
 
     @Override
     public void onNext(DelegateReply reply) {
-      heardNanos = SuspendAwareClock.nanos();
-      switch (reply.getWhatCase()) {
-        case BEGUN -> leased(reply.getBegun());
-        case RENEWED -> renewed(reply.getRenewed().getClock());
+      lastResponseNanos = SuspendAwareClock.nanos();
+      switch (reply.getKindCase()) {
+        case STARTED -> onLeaseGranted(reply.getStarted());
+        case RENEWED -> onRenewed(reply.getRenewed().getClock());
         case RECALL -> {
-          long number = reply.getRecall().getNumber();
+          long recallId = reply.getRecall().getSequence();
           recalls.recall(
-              reply.getRecall().getInodesList(),
-              () -> send(DelegateRequest.newBuilder().setGivenBack(number).build()));
+              reply.getRecall().getInvalidationKeysList(),
+              () -> send(DelegateRequest.newBuilder().setRecallAck(recallId).build()));
         }
         default -> finish();
       }
     }
 
-    private synchronized void awaitLease() {
+    private synchronized void checkLeaseGranted() {
       if (lease == 0) {
-        giveUp();
+        cancel();
       }
     }
 
-    private void giveUp() {
-      call.ifPresent(silent -> silent.cancel("delegation stream timed out", null));
-      over();
+    private void cancel() {
+      call.ifPresent(pending -> pending.cancel("delegation stream timed out", null));
+      terminate();
     }
 
-    private synchronized void leased(DelegationBegun told) {
-      lease = told.getLease();
-      usableNanos = TimeUnit.MILLISECONDS.toNanos(told.getLeaseMillis()) / 2;
-      if (!begun(this, lease, begunNanos + usableNanos)) {
+    private synchronized void onLeaseGranted(DelegationStarted grant) {
+      lease = grant.getLease();
+      usableNanos = TimeUnit.MILLISECONDS.toNanos(grant.getLeaseMillis()) / 2;
+      if (!activateLease(this, lease, startNanos + usableNanos)) {
         finish();
         return;
       }
@@ -239,54 +240,55 @@ final class DelegationStream {
       }
     }
 
-    private synchronized void renewed(long clock) {
-      trips.took(heardNanos - clock, usableNanos);
-      cache.renewed(lease, clock + usableNanos);
+    private synchronized void onRenewed(long sentAtNanos) {
+      roundTrips.addSample(lastResponseNanos - sentAtNanos, usableNanos);
+      cache.renewLease(lease, sentAtNanos + usableNanos);
     }
 
     private void renew() {
-      if (over) {
+      if (terminated) {
         return;
       }
       long now = SuspendAwareClock.nanos();
-      if (now - heardNanos > SILENCE_NANOS) {
-        giveUp();
+      if (now - lastResponseNanos > RESPONSE_TIMEOUT_NANOS) {
+        cancel();
         return;
       }
-      if (now - wantedNanos > IDLE_NANOS && cache.overUnlessLent()) {
+      if (now - lastUsedNanos > IDLE_NANOS && cache.tryEndLease()) {
         finish();
         return;
       }
       send(
           DelegateRequest.newBuilder()
-              .setRenew(DelegationRenewal.newBuilder().setClock(now).addAllReturned(leaving()))
+              .setRenew(
+                  DelegationRenewal.newBuilder().setClock(now).addAllReleased(takeReturnableKeys()))
               .build());
-      renewAfter(trips.pauseNanos(usableNanos));
+      renewAfter(roundTrips.renewalIntervalNanos(usableNanos));
     }
 
     /// Returns the keys evicted at least half a lease ago. Until then an external cache may still
     /// rely on them; see `CacheInvalidationListener`.
-    private List<Delegated> leaving() {
-      List<Delegated> marks = cache.takeForgotten();
+    private List<DelegationInfo> takeReturnableKeys() {
+      List<DelegationInfo> keys = cache.takeUnusedKeys();
       long now = SuspendAwareClock.nanos();
-      if (!marks.isEmpty()) {
-        forgotten.addLast(new Forgotten(now, marks));
+      if (!keys.isEmpty()) {
+        evicted.addLast(new EvictedKeys(now, keys));
       }
-      boolean due = !forgotten.isEmpty() && now - forgotten.getFirst().nanos() >= usableNanos;
-      return due ? forgotten.removeFirst().marks() : List.of();
+      boolean due = !evicted.isEmpty() && now - evicted.getFirst().nanos() >= usableNanos;
+      return due ? evicted.removeFirst().keys() : List.of();
     }
 
     private synchronized void send(DelegateRequest message) {
       try {
         requests.ifPresent(stream -> stream.onNext(message));
       } catch (IllegalStateException e) {
-        over(); // the server closed the stream
+        terminate(); // the server closed the stream
       }
     }
 
     /// Clears the cache before telling the server that the lease is released.
     private void finish() {
-      over();
+      terminate();
       synchronized (this) {
         try {
           requests.ifPresent(StreamObserver::onCompleted);
@@ -297,22 +299,22 @@ final class DelegationStream {
       }
     }
 
-    private void over() {
-      ended(this);
-      over = true;
+    private void terminate() {
+      onCallEnded(this);
+      terminated = true;
     }
 
     @Override
     public void onError(Throwable failure) {
       if (RetryDecision.of(failure).code() == ErrorCode.SESSION_LOST) {
-        sessions.lost(session);
+        sessions.markLost(session);
       }
-      over();
+      terminate();
     }
 
     @Override
     public void onCompleted() {
-      over();
+      terminate();
     }
   }
 }

@@ -12,12 +12,12 @@ import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.client.internal.time.Timers;
 import io.skerry.client.spi.CacheInvalidationListener;
 import io.skerry.client.stats.MetadataCacheStatistics;
-import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.FileRef;
-import io.skerry.proto.rpc.Foreseen;
 import io.skerry.proto.rpc.ListReply;
 import io.skerry.proto.rpc.ListRequest;
-import io.skerry.proto.rpc.Siblings;
+import io.skerry.proto.rpc.SelfInvalidationInfo;
+import io.skerry.proto.rpc.SiblingDigests;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.ErrorCode;
@@ -32,60 +32,62 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.atomic.LongAdder;
 
 /// Serves metadata reads from per-namespace caches. Server-granted delegations keep the reads
-/// linearizable (P2, ADR 0032), unless the application allows bounded staleness. Thread-safe.
+/// linearizable (P2, ADR 0012), unless the application allows bounded staleness. Thread-safe.
 public final class Delegations implements AutoCloseable {
   /// Limits on concurrent and queued recalls. The server sends only a few at a time.
-  private static final int RECALLS = 4;
+  private static final int RECALL_THREADS = 4;
 
-  private static final int MAX_RECALLS = 10_000;
+  private static final int MAX_QUEUED_RECALLS = 10_000;
 
   private final long maxBytes;
   private final Duration staleness;
-  private final FollowerReads near;
+  private final FollowerReads followerReads;
   private final MetadataRouter router;
   private final Sessions sessions;
-  private final LongAdder nearby = new LongAdder();
-  private final ScheduledExecutorService timer = Timers.daemon("skerry-delegations");
-  private final ThreadPoolExecutor outside = Timers.daemons("skerry-recall", RECALLS, MAX_RECALLS);
+  private final LongAdder followerReadCount = new LongAdder();
+  private final ScheduledExecutorService timer = Timers.newScheduler("skerry-delegations");
+  private final ThreadPoolExecutor recallExecutor =
+      Timers.newPool("skerry-recall", RECALL_THREADS, MAX_QUEUED_RECALLS);
   private final Map<String, Scope> scopes = new ConcurrentHashMap<>();
-  private volatile Optional<CacheInvalidationListener> keeper = Optional.empty();
+  private volatile Optional<CacheInvalidationListener> listener = Optional.empty();
 
   public Delegations(ClientConfig config, MetadataRouter router, Sessions sessions) {
     this.maxBytes = config.metadataCacheBytes();
     // With follower reads, split the staleness bound between follower lag and time in the cache.
     this.staleness = config.metadataStaleness().dividedBy(config.site().isEmpty() ? 1 : 2);
     boolean followers = config.followerReads() || !staleness.isZero();
-    this.near = new FollowerReads(followers ? config.site() : "", staleness, router);
+    this.followerReads = new FollowerReads(followers ? config.site() : "", staleness, router);
     this.router = router;
     this.sessions = sessions;
   }
 
   /// The cache state of one namespace.
   private record Scope(
-      String name,
+      String namespace,
       MetadataCache cache,
-      DelegationStream line,
-      SiblingPrefetchBackoff pace,
-      SequentialLookupDetector runs) {}
+      DelegationStream stream,
+      SiblingPrefetchBackoff siblingBackoff,
+      SequentialLookupDetector lookupDetector) {}
 
   /// Returns the response from the cache, a nearby follower or the leader.
   @SuppressWarnings("unchecked") // the request type determines the response type
-  public <Q extends Message, R extends Message> R ask(
-      String name, Principal principal, CacheableQuery<Q, R> kind, Q question)
+  public <Q extends Message, R extends Message> R query(
+      String namespace, Principal principal, CacheableQuery<Q, R> kind, Q request)
       throws CallFailedException {
-    Scope scope = scopes.computeIfAbsent(name, this::scope);
-    Optional<String> server = nearServer(name, principal);
+    Scope scope = scopes.computeIfAbsent(namespace, this::scope);
+    Optional<String> server = nearbyFollower(namespace, principal);
     if (server.isEmpty()) {
-      scope.line().wanted();
+      scope.stream().touch();
     }
-    Optional<Message> known = scope.cache().find(principal.key(question), place(kind, question));
-    if (known.isEmpty() && server.isPresent()) {
-      known = askNear(scope, server.get(), name, kind, question);
+    Optional<Message> cached =
+        scope.cache().lookup(principal.key(request), dentryKey(kind, request));
+    if (cached.isEmpty() && server.isPresent()) {
+      cached = queryFollower(scope, server.get(), namespace, kind, request);
     }
-    if (known.isEmpty()) {
-      known = askByListing(scope, principal, question);
+    if (cached.isEmpty()) {
+      cached = queryViaListing(scope, principal, request);
     }
-    R response = known.isPresent() ? (R) known.get() : ask(scope, principal, kind, question);
+    R response = cached.isPresent() ? (R) cached.get() : query(scope, principal, kind, request);
     if (kind.absent().test(response)) {
       throw new CallFailedException(ErrorCode.NOT_FOUND, ErrorCode.NOT_FOUND.text(), false);
     }
@@ -93,107 +95,125 @@ public final class Delegations implements AutoCloseable {
   }
 
   /// Returns the follower to read from, if any. Impersonated requests always go to the leader.
-  private Optional<String> nearServer(String name, Principal principal) {
-    return principal.impersonation().isPresent() ? Optional.empty() : near.server(name);
+  private Optional<String> nearbyFollower(String namespace, Principal principal) {
+    return principal.impersonation().isPresent()
+        ? Optional.empty()
+        : followerReads.server(namespace);
   }
 
   /// Returns the requested file if the link has high latency and a listing could satisfy the
   /// request.
-  private static Optional<FileRef> farName(Scope scope, Message question) {
-    return scope.line().far()
-            && question instanceof StatRequest stat
-            && stat.getRights() == 0
+  private static Optional<FileRef> listingCandidate(Scope scope, Message request) {
+    return scope.stream().isHighLatency()
+            && request instanceof StatRequest stat
+            && stat.getRequiredPermissions() == 0
             && stat.getFile().getNamesCount() > 0
         ? Optional.of(stat.getFile())
         : Optional.empty();
   }
 
   /// Satisfies a stat by listing the parent, if lookups of its siblings are likely to follow.
-  private Optional<Message> askByListing(Scope scope, Principal principal, Message question)
+  private Optional<Message> queryViaListing(Scope scope, Principal principal, Message request)
       throws CallFailedException {
     Optional<ListRequest> listing =
-        farName(scope, question)
-            .flatMap(file -> scope.runs().instead(principal, file, SuspendAwareClock.nanos()));
+        listingCandidate(scope, request)
+            .flatMap(
+                file ->
+                    scope
+                        .lookupDetector()
+                        .suggestListing(principal, file, SuspendAwareClock.nanos()));
     if (listing.isEmpty()) {
       return Optional.empty();
     }
     try {
-      var unused = ask(scope, principal, CacheableQuery.LIST, listing.get());
+      var unused = query(scope, principal, CacheableQuery.LIST, listing.get());
     } catch (CallFailedException e) {
       if (e.code() == ErrorCode.UNAVAILABLE) {
         throw e; // the call timeout has elapsed
       }
       // A stat does not need list permission; fall back to it and let it report any error.
     }
-    return scope.cache().find(principal.key(question));
+    return scope.cache().lookup(principal.key(request));
   }
 
   /// Queries the leader regardless of the cache, and caches the response if permitted.
-  public <Q extends Message, R extends Message> R askAnew(
-      String name, Principal principal, CacheableQuery<Q, R> kind, Q question)
+  public <Q extends Message, R extends Message> R refresh(
+      String namespace, Principal principal, CacheableQuery<Q, R> kind, Q request)
       throws CallFailedException {
-    Scope scope = scopes.computeIfAbsent(name, this::scope);
-    scope.line().wanted();
-    return ask(scope, principal, kind, question);
+    Scope scope = scopes.computeIfAbsent(namespace, this::scope);
+    scope.stream().touch();
+    return query(scope, principal, kind, request);
   }
 
   /// Returns whether a namespace's delegations come over a high-latency link.
-  public boolean far(String name, Principal principal) {
-    Scope scope = scopes.get(name);
-    return scope != null && scope.line().far() && nearServer(name, principal).isEmpty();
+  public boolean isHighLatency(String namespace, Principal principal) {
+    Scope scope = scopes.get(namespace);
+    return scope != null
+        && scope.stream().isHighLatency()
+        && nearbyFollower(namespace, principal).isEmpty();
   }
 
   /// Evicts a response that will not be needed again.
-  public void forget(String name, Principal principal, Message question) {
-    Optional.ofNullable(scopes.get(name))
-        .ifPresent(it -> it.cache().forget(principal.key(question)));
+  public void evict(String namespace, Principal principal, Message request) {
+    Optional.ofNullable(scopes.get(namespace))
+        .ifPresent(it -> it.cache().evict(principal.key(request)));
   }
 
-  private <Q extends Message, R extends Message> Optional<Message> askNear(
-      Scope scope, String server, String name, CacheableQuery<Q, R> kind, Q question)
+  private <Q extends Message, R extends Message> Optional<Message> queryFollower(
+      Scope scope, String server, String namespace, CacheableQuery<Q, R> kind, Q request)
       throws CallFailedException {
-    MetadataCache.Question asked = scope.cache().ask(Principal.OWN.key(question));
+    MetadataCache.PendingRequest pending = scope.cache().beginRequest(Principal.SELF.key(request));
     try {
-      Optional<R> response = near.ask(server, name, kind, question);
+      Optional<R> response = followerReads.query(server, namespace, kind, request);
       if (response.isPresent()) {
-        nearby.increment();
-        scope.cache().answered(asked, response.get(), Optional.empty(), kind.life());
+        followerReadCount.increment();
+        scope.cache().complete(pending, response.get(), Optional.empty(), kind.ttl());
       }
       return response.map(Message.class::cast);
     } finally {
-      scope.cache().failed(asked);
+      scope.cache().abandon(pending);
     }
   }
 
-  private <Q extends Message, R extends Message> R ask(
-      Scope scope, Principal principal, CacheableQuery<Q, R> kind, Q question)
+  private <Q extends Message, R extends Message> R query(
+      Scope scope, Principal principal, CacheableQuery<Q, R> kind, Q request)
       throws CallFailedException {
-    MetadataCache.Question asked = scope.cache().ask(principal.key(question));
+    MetadataCache.PendingRequest pending = scope.cache().beginRequest(principal.key(request));
     try {
       Q message =
-          asked.lease() == 0 ? question : under(scope, principal, kind, question, asked.lease());
+          pending.lease() == 0
+              ? request
+              : withLease(scope, principal, kind, request, pending.lease());
       R response = call(scope, principal, kind.method(), message);
-      Optional<Delegated> delegated = kind.delegated().apply(response);
+      Optional<DelegationInfo> delegated = kind.delegated().apply(response);
       if (response instanceof ListReply page) {
-        scope.cache().listed(asked, page);
+        scope.cache().putListedEntries(pending, page);
       }
-      Optional<Message> place = place(kind, question);
-      if (place.isPresent() && response instanceof StatReply found && found.hasPlace()) {
-        scope.cache().placed(asked, place.get(), found, found.getPlace(), kind.life());
+      Optional<Message> dentryKey = dentryKey(kind, request);
+      if (dentryKey.isPresent()
+          && response instanceof StatReply stat
+          && stat.hasDentryDelegation()) {
+        scope
+            .cache()
+            .putAuxiliary(pending, dentryKey.get(), stat, stat.getDentryDelegation(), kind.ttl());
       }
-      if (response instanceof StatReply found && found.hasSiblings()) {
-        Message key = CacheKeys.siblings(((StatRequest) question).getFile()).orElseThrow();
-        Siblings all = found.getSiblings();
-        scope.cache().placed(asked, key, all, all.getDelegated(), kind.life());
+      if (response instanceof StatReply stat && stat.hasSiblings()) {
+        Message key = CacheKeys.siblingsKey(((StatRequest) request).getFile()).orElseThrow();
+        SiblingDigests siblings = stat.getSiblings();
+        scope.cache().putAuxiliary(pending, key, siblings, siblings.getDelegation(), kind.ttl());
       }
-      scope.cache().answered(asked, response, delegated, kind.life());
+      scope.cache().complete(pending, response, delegated, kind.ttl());
       if (delegated.isPresent() && !kind.absent().test(response)) {
-        farName(scope, question)
-            .ifPresent(file -> scope.runs().found(principal, file, SuspendAwareClock.nanos()));
+        listingCandidate(scope, request)
+            .ifPresent(
+                file ->
+                    scope
+                        .lookupDetector()
+                        .recordLookup(principal, file, SuspendAwareClock.nanos()));
       }
       return response;
     } finally {
-      scope.cache().failed(asked);
+      scope.cache().abandon(pending);
     }
   }
 
@@ -204,7 +224,7 @@ public final class Delegations implements AutoCloseable {
       R response =
           router.call(
               new RoutedCall<>(
-                  scope.name(),
+                  scope.namespace(),
                   method,
                   message,
                   false,
@@ -213,10 +233,11 @@ public final class Delegations implements AutoCloseable {
       found = !(response instanceof StatReply stat && stat.getAbsent());
       return response;
     } finally {
-      if (!found && message instanceof StatRequest stat && stat.getSiblings()) {
+      if (!found && message instanceof StatRequest stat && stat.getIncludeSiblings()) {
         scope
-            .pace()
-            .listed(principal.siblings(stat.getFile()).orElseThrow(), SuspendAwareClock.nanos());
+            .siblingBackoff()
+            .recordFetch(
+                principal.siblingsKey(stat.getFile()).orElseThrow(), SuspendAwareClock.nanos());
       }
     }
   }
@@ -224,105 +245,109 @@ public final class Delegations implements AutoCloseable {
   /// Adds the lease to a request. Lookups also request the sibling names, because a failed lookup
   /// is often followed by creating that file and others next to it.
   @SuppressWarnings("unchecked") // the rebuilt message has the same type
-  private static <Q extends Message> Q under(
-      Scope scope, Principal principal, CacheableQuery<Q, ?> kind, Q question, long lease) {
-    Q message = kind.under().apply(question, lease);
-    if (kind.place()
+  private static <Q extends Message> Q withLease(
+      Scope scope, Principal principal, CacheableQuery<Q, ?> kind, Q request, long lease) {
+    Q message = kind.withLease().apply(request, lease);
+    if (kind.isLookup()
         && message instanceof StatRequest stat
-        && !scope.cache().knowsSiblings(principal, stat.getFile())
+        && !scope.cache().hasSiblings(principal, stat.getFile())
         && principal
-            .siblings(stat.getFile())
-            .filter(all -> scope.pace().due(all, SuspendAwareClock.nanos()))
+            .siblingsKey(stat.getFile())
+            .filter(siblings -> scope.siblingBackoff().isDue(siblings, SuspendAwareClock.nanos()))
             .isPresent()) {
-      return (Q) stat.toBuilder().setSiblings(true).build();
+      return (Q) stat.toBuilder().setIncludeSiblings(true).build();
     }
     return message;
   }
 
   /// Returns the cache key of the dentry delegation, if the query is a lookup.
-  private static Optional<Message> place(CacheableQuery<?, ?> kind, Message question) {
-    return kind.place() ? Optional.of(((StatRequest) question).getFile()) : Optional.empty();
+  private static Optional<Message> dentryKey(CacheableQuery<?, ?> kind, Message request) {
+    return kind.isLookup() ? Optional.of(((StatRequest) request).getFile()) : Optional.empty();
   }
 
   /// Returns whether stale reads are disabled.
-  public boolean linearizable() {
+  public boolean isLinearizable() {
     return staleness.isZero();
   }
 
   /// Sets the listener to notify before cached metadata is changed.
-  public void keeper(CacheInvalidationListener wanted) {
-    keeper = Optional.of(wanted);
+  public void setInvalidationListener(CacheInvalidationListener value) {
+    listener = Optional.of(value);
   }
 
   /// Returns the `System.nanoTime()` until which an external cache may serve a response; a past
   /// time if it may not.
-  public long keptUntilNanos(String name, Principal principal, Message question, Message response) {
-    Scope scope = scopes.get(name);
+  public long leasedUntilNanos(
+      String namespace, Principal principal, Message request, Message response) {
+    Scope scope = scopes.get(namespace);
     return scope == null
         ? System.nanoTime()
-        : byNanoTime(scope.cache().keptUntilNanos(principal.key(question), response));
+        : toNanoTime(scope.cache().leasedUntilNanos(principal.key(request), response));
   }
 
   /// Converts from [SuspendAwareClock] time. The clocks are read in this order so that a pause
   /// between them shortens the lease.
-  private static long byNanoTime(long elapsedNanos) {
+  private static long toNanoTime(long elapsedNanos) {
     return System.nanoTime() + elapsedNanos - SuspendAwareClock.nanos();
   }
 
   /// Returns a cached response that an external cache may serve, with its expiry in {@link
   /// System#nanoTime} units.
-  public Optional<ClockCache.Lent> lend(String name, Principal principal, Message question) {
-    Scope scope = scopes.get(name);
+  public Optional<ClockCache.LeasedResponse> getLeased(
+      String namespace, Principal principal, Message request) {
+    Scope scope = scopes.get(namespace);
     if (scope == null) {
       return Optional.empty();
     }
-    Optional<ClockCache.Lent> lent = scope.cache().lend(principal.key(question));
-    if (lent.isPresent() && nearServer(name, principal).isEmpty()) {
-      scope.line().wanted();
+    Optional<ClockCache.LeasedResponse> leased = scope.cache().getLeased(principal.key(request));
+    if (leased.isPresent() && nearbyFollower(namespace, principal).isEmpty()) {
+      scope.stream().touch();
     }
-    return lent.map(
-        it -> new ClockCache.Lent(it.response(), it.marks(), byNanoTime(it.untilNanos())));
+    return leased.map(
+        it ->
+            new ClockCache.LeasedResponse(
+                it.response(), it.invalidationKeys(), toNanoTime(it.untilNanos())));
   }
 
   /// Invalidates the entries that a local mutation will affect, before it is sent. Returns empty if
   /// they cannot be predicted.
-  public Optional<SelfInvalidation> changing(
+  public Optional<SelfInvalidation> beforeMutation(
       Principal principal, RemotePath path, MethodDescriptor<?, ?> method) {
     Scope scope = scopes.get(path.namespace());
     Optional<SelfInvalidation.Kind> kind = SelfInvalidation.kind(method);
     if (scope == null || kind.isEmpty()) {
       return Optional.empty();
     }
-    Foreseen foreseen = scope.cache().foresee(principal, path, kind.get());
-    if (keeper.isPresent() && foreseen.getReturnedCount() > 0) {
-      List<Long> marks = new ArrayList<>();
-      foreseen.getReturnedList().forEach(one -> marks.addAll(one.getInodesList()));
-      keeper.ifPresent(other -> other.forget(path.namespace(), marks));
+    SelfInvalidationInfo invalidation = scope.cache().selfInvalidate(principal, path, kind.get());
+    if (listener.isPresent() && invalidation.getReleasedCount() > 0) {
+      List<Long> keys = new ArrayList<>();
+      invalidation.getReleasedList().forEach(grant -> keys.addAll(grant.getInvalidationKeysList()));
+      listener.ifPresent(target -> target.invalidate(path.namespace(), keys));
     }
-    return Optional.of(new SelfInvalidation(scope.cache(), foreseen));
+    return Optional.of(new SelfInvalidation(scope.cache(), invalidation));
   }
 
   /// Records that this client may have modified a namespace.
-  public void changed(String name) {
-    Scope scope = scopes.get(name);
+  public void afterMutation(String namespace) {
+    Scope scope = scopes.get(namespace);
     if (scope != null) {
-      scope.cache().changed();
+      scope.cache().afterMutation();
     }
   }
 
-  private Scope scope(String name) {
+  private Scope scope(String namespace) {
     MetadataCache cache = new MetadataCache(maxBytes, staleness, SuspendAwareClock::nanos);
-    RecallHandler recalls = new RecallHandler(name, cache, () -> keeper, outside);
+    RecallHandler recalls = new RecallHandler(namespace, cache, () -> listener, recallExecutor);
     return new Scope(
-        name,
+        namespace,
         cache,
-        new DelegationStream(name, router, sessions, timer, recalls),
+        new DelegationStream(namespace, router, sessions, timer, recalls),
         new SiblingPrefetchBackoff(),
         new SequentialLookupDetector());
   }
 
   /// Returns the counters summed over all namespaces.
-  public MetadataCacheStatistics counts() {
+  public MetadataCacheStatistics statistics() {
     long hits = 0;
     long misses = 0;
     long recalls = 0;
@@ -332,13 +357,13 @@ public final class Delegations implements AutoCloseable {
       misses += counts.misses();
       recalls += counts.recalls();
     }
-    return new MetadataCacheStatistics(hits, misses, nearby.sum(), recalls);
+    return new MetadataCacheStatistics(hits, misses, followerReadCount.sum(), recalls);
   }
 
   @Override
   public void close() {
-    scopes.values().forEach(scope -> scope.line().close());
+    scopes.values().forEach(scope -> scope.stream().close());
     timer.shutdownNow();
-    outside.shutdownNow();
+    recallExecutor.shutdownNow();
   }
 }

@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /// Sends reads to a metadata follower at the client's site, if the application enables bounded
-/// staleness or follower reads (ADR 0047). Reads are monotonic: no response is older than one that
+/// staleness or follower reads (ADR 0005). Reads are monotonic: no response is older than one that
 /// the client has already seen.
 final class FollowerReads {
   /// Timeout beyond which a follower read is no longer worthwhile.
@@ -25,19 +25,19 @@ final class FollowerReads {
   private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   /// Clock rates are assumed to differ by less than one part in this many.
-  private static final int CLOCKS_APART = 1_000;
+  private static final int CLOCK_DRIFT_DIVISOR = 1_000;
 
-  private static final Known NOTHING = new Known("", Optional.empty());
+  private static final Watermark NONE = new Watermark("", Optional.empty());
 
   private final String site;
   private final int stalenessMillis;
   private final MetadataRouter router;
   private final Map<String, Long> avoidedUntilNanos = new ConcurrentHashMap<>();
-  private final Map<String, Known> shown = new ConcurrentHashMap<>();
+  private final Map<String, Watermark> watermarks = new ConcurrentHashMap<>();
 
   /// Records that a follower has applied everything that the leader had returned to this client by
   /// `leaderNanos`. A follower's state never regresses.
-  private record Known(String server, Optional<Long> leaderNanos) {}
+  private record Watermark(String server, Optional<Long> leaderNanos) {}
 
   /// @param site the client's site; empty disables follower reads
   /// @param staleness maximum staleness; zero for linearizable reads
@@ -53,15 +53,15 @@ final class FollowerReads {
     if (site.isEmpty()) {
       return Optional.empty();
     }
-    List<String> near = router.serversAt(site);
-    if (router.leader(scope).filter(near::contains).isPresent()) {
+    List<String> local = router.serversAt(site);
+    if (router.leader(scope).filter(local::contains).isPresent()) {
       return Optional.empty();
     }
     long now = System.nanoTime();
-    return near.stream().filter(server -> usable(server, now)).findFirst();
+    return local.stream().filter(server -> isUsable(server, now)).findFirst();
   }
 
-  private boolean usable(String server, long now) {
+  private boolean isUsable(String server, long now) {
     Long until = avoidedUntilNanos.get(server);
     return until == null || until - now <= 0;
   }
@@ -69,23 +69,23 @@ final class FollowerReads {
   /// Reads from a follower. Returns empty if the caller must fall back to the leader.
   ///
   /// @throws CallFailedException if the follower returns a non-retryable error
-  <Q extends Message, R extends Message> Optional<R> ask(
-      String server, String scope, CacheableQuery<Q, R> kind, Q question)
+  <Q extends Message, R extends Message> Optional<R> query(
+      String server, String scope, CacheableQuery<Q, R> kind, Q request)
       throws CallFailedException {
-    Known known = new Known(server, router.heardNanos(scope));
-    Q message = kind.recent().apply(question, millis(scope, known));
+    Watermark watermark = new Watermark(server, router.lastResponseNanos(scope));
+    Q message = kind.withStaleness().apply(request, maxStalenessMillis(scope, watermark));
     try {
       R response =
           router.attempt(
               server,
               new RoutedCall<>(scope, kind.method(), message, false, router.deadline()),
               ATTEMPT_MILLIS);
-      shown.put(scope, known);
+      watermarks.put(scope, watermark);
       return Optional.of(response);
     } catch (StatusRuntimeException e) {
-      RetryDecision verdict = RetryDecision.of(e);
-      if (verdict.next() == Next.GIVE_UP) {
-        throw new CallFailedException(verdict.code(), verdict.message(), verdict.mayHaveRun());
+      RetryDecision decision = RetryDecision.of(e);
+      if (decision.next() == Next.GIVE_UP) {
+        throw new CallFailedException(decision.code(), decision.message(), decision.mayHaveRun());
       }
       avoidedUntilNanos.put(server, System.nanoTime() + AVOIDED_NANOS);
       return Optional.empty();
@@ -94,16 +94,16 @@ final class FollowerReads {
 
   /// Returns the staleness bound for a request. After a response from the leader or another
   /// follower, the bound is tightened to keep reads monotonic.
-  private int millis(String scope, Known known) {
-    Known before = shown.getOrDefault(scope, NOTHING);
-    if (known.equals(before) || (before.equals(NOTHING) && known.leaderNanos().isEmpty())) {
+  private int maxStalenessMillis(String scope, Watermark watermark) {
+    Watermark before = watermarks.getOrDefault(scope, NONE);
+    if (watermark.equals(before) || (before.equals(NONE) && watermark.leaderNanos().isEmpty())) {
       return stalenessMillis;
     }
-    if (!known.server().equals(before.server()) && !before.equals(NOTHING)) {
+    if (!watermark.server().equals(before.server()) && !before.equals(NONE)) {
       return 0;
     }
-    long age = System.nanoTime() - known.leaderNanos().orElseThrow();
-    long counted = age - age / CLOCKS_APART; // the server's clock may run slower
-    return (int) Math.min(stalenessMillis, TimeUnit.NANOSECONDS.toMillis(counted));
+    long age = System.nanoTime() - watermark.leaderNanos().orElseThrow();
+    long safeAge = age - age / CLOCK_DRIFT_DIVISOR; // the server's clock may run slower
+    return (int) Math.min(stalenessMillis, TimeUnit.NANOSECONDS.toMillis(safeAge));
   }
 }

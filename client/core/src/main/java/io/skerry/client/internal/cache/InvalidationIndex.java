@@ -1,6 +1,6 @@
 package io.skerry.client.internal.cache;
 
-import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.DelegationInfo;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -16,125 +16,125 @@ import org.jspecify.annotations.Nullable;
 /// @param <T> the entry type
 final class InvalidationIndex<T> {
   /// Maximum number of keys returned to the server in one renewal.
-  private static final int MAX_FORGOTTEN = 10_000;
+  private static final int MAX_RETURNED_KEYS = 10_000;
 
-  private final Map<Long, Held<T>> held = new HashMap<>();
+  private final Map<Long, KeyState<T>> active = new HashMap<>();
 
   /// Keys without dependents that have yet to be returned to the server, with their last grant.
-  private final Map<Long, Long> forgotten = new LinkedHashMap<>();
+  private final Map<Long, Long> unused = new LinkedHashMap<>();
 
-  private static final class Held<T> {
-    private final long mark;
-    private @Nullable Hook<T> first;
+  private static final class KeyState<T> {
+    private final long key;
+    private @Nullable Link<T> first;
     private long grant;
 
-    Held(long mark) {
-      this.mark = mark;
+    KeyState(long key) {
+      this.key = key;
     }
   }
 
   /// A node in a key's doubly linked list of dependents. A directory's key can have thousands, so
   /// removal must take constant time.
-  static final class Hook<T> {
-    private final Held<T> held;
+  static final class Link<T> {
+    private final KeyState<T> state;
     private final T response;
-    private @Nullable Hook<T> previous;
-    private @Nullable Hook<T> next;
+    private @Nullable Link<T> previous;
+    private @Nullable Link<T> next;
 
-    private Hook(Held<T> held, T response) {
-      this.held = held;
+    private Link(KeyState<T> state, T response) {
+      this.state = state;
       this.response = response;
     }
 
-    long mark() {
-      return held.mark;
+    long key() {
+      return state.key;
     }
   }
 
-  Hook<T> hang(long mark, T response, long grant) {
-    Held<T> known = held.computeIfAbsent(mark, Held::new);
-    Hook<T> hook = new Hook<>(known, response);
-    hook.next = known.first;
-    if (known.first == null) {
-      forgotten.remove(mark);
+  Link<T> link(long key, T response, long grant) {
+    KeyState<T> state = active.computeIfAbsent(key, KeyState::new);
+    Link<T> link = new Link<>(state, response);
+    link.next = state.first;
+    if (state.first == null) {
+      unused.remove(key);
     } else {
-      known.first.previous = hook;
+      state.first.previous = link;
     }
-    known.first = hook;
-    known.grant = Math.max(known.grant, grant);
-    return hook;
+    state.first = link;
+    state.grant = Math.max(state.grant, grant);
+    return link;
   }
 
   /// Removes a link. Must be called only once per link.
-  void release(Hook<T> hook) {
-    if (hook.next != null) {
-      hook.next.previous = hook.previous;
+  void unlink(Link<T> link) {
+    if (link.next != null) {
+      link.next.previous = link.previous;
     }
-    if (hook.previous == null) {
-      hook.held.first = hook.next;
+    if (link.previous == null) {
+      link.state.first = link.next;
     } else {
-      hook.previous.next = hook.next;
+      link.previous.next = link.next;
     }
-    if (hook.held.first == null) {
-      held.remove(hook.mark());
-      forgotten.put(hook.mark(), hook.held.grant);
+    if (link.state.first == null) {
+      active.remove(link.key());
+      unused.put(link.key(), link.state.grant);
     }
   }
 
   /// Returns the number of keys with dependents.
   int size() {
-    return held.size();
+    return active.size();
   }
 
   /// Returns the entries that depend on a key.
-  List<T> hanging(long mark) {
-    Held<T> known = held.get(mark);
+  List<T> dependents(long key) {
+    KeyState<T> state = active.get(key);
     List<T> responses = new ArrayList<>();
-    for (Hook<T> hook = known == null ? null : known.first; hook != null; hook = hook.next) {
-      responses.add(hook.response);
+    for (Link<T> link = state == null ? null : state.first; link != null; link = link.next) {
+      responses.add(link.response);
     }
     return responses;
   }
 
   /// Removes and returns a batch of unused keys with their last grants.
-  Map<Long, Long> takeForgotten() {
+  Map<Long, Long> takeUnused() {
     Map<Long, Long> taken = new HashMap<>();
-    Iterator<Map.Entry<Long, Long>> next = forgotten.entrySet().iterator();
-    while (next.hasNext() && taken.size() < MAX_FORGOTTEN) {
-      Map.Entry<Long, Long> one = next.next();
-      taken.put(one.getKey(), one.getValue());
+    Iterator<Map.Entry<Long, Long>> next = unused.entrySet().iterator();
+    while (next.hasNext() && taken.size() < MAX_RETURNED_KEYS) {
+      Map.Entry<Long, Long> entry = next.next();
+      taken.put(entry.getKey(), entry.getValue());
       next.remove();
     }
     return taken;
   }
 
   /// Like [#takeUnused()], restricted to the given keys.
-  Map<Long, Long> takeForgotten(Collection<Long> marks) {
+  Map<Long, Long> takeUnused(Collection<Long> keys) {
     Map<Long, Long> taken = new HashMap<>();
-    for (long mark : marks) {
-      Long grant = forgotten.remove(mark);
+    for (long key : keys) {
+      Long grant = unused.remove(key);
       if (grant != null) {
-        taken.put(mark, grant);
+        taken.put(key, grant);
       }
     }
     return taken;
   }
 
   /// Groups keys by grant, as the protocol requires.
-  static List<Delegated> byGrant(Map<Long, Long> marks) {
-    Map<Long, Delegated.Builder> byGrant = new HashMap<>();
-    marks.forEach(
-        (mark, last) ->
+  static List<DelegationInfo> byGrant(Map<Long, Long> keys) {
+    Map<Long, DelegationInfo.Builder> byGrant = new HashMap<>();
+    keys.forEach(
+        (key, last) ->
             byGrant
-                .computeIfAbsent(last, grant -> Delegated.newBuilder().setNumber(grant))
-                .addInodes(mark));
-    List<Delegated> told = new ArrayList<>(byGrant.size());
-    byGrant.values().forEach(one -> told.add(one.build()));
-    return told;
+                .computeIfAbsent(last, grant -> DelegationInfo.newBuilder().setSequence(grant))
+                .addInvalidationKeys(key));
+    List<DelegationInfo> grants = new ArrayList<>(byGrant.size());
+    byGrant.values().forEach(entry -> grants.add(entry.build()));
+    return grants;
   }
 
   void clear() {
-    held.clear();
-    forgotten.clear();
+    active.clear();
+    unused.clear();
   }
 }

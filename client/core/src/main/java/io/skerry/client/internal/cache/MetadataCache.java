@@ -1,16 +1,16 @@
 package io.skerry.client.internal.cache;
 
 import com.google.protobuf.Message;
-import io.skerry.client.internal.cache.ClockCache.Kept;
-import io.skerry.client.internal.cache.ClockCache.Term;
-import io.skerry.client.internal.cache.Principal.AnswerKey;
+import io.skerry.client.internal.cache.ClockCache.Entry;
+import io.skerry.client.internal.cache.ClockCache.Validity;
+import io.skerry.client.internal.cache.Principal.CacheKey;
 import io.skerry.client.internal.path.RemotePath;
-import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.FileRef;
-import io.skerry.proto.rpc.Foreseen;
 import io.skerry.proto.rpc.ListReply;
 import io.skerry.proto.rpc.ListRequest;
-import io.skerry.proto.rpc.Siblings;
+import io.skerry.proto.rpc.SelfInvalidationInfo;
+import io.skerry.proto.rpc.SiblingDigests;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.Name;
@@ -35,61 +35,61 @@ final class MetadataCache {
   private final long stalenessNanos;
   private final LongSupplier nanoClock;
   private final ClockCache responses;
-  private final LocallyCreatedNames own = new LocallyCreatedNames();
-  private final Set<Question> open = Collections.newSetFromMap(new IdentityHashMap<>());
+  private final LocallyCreatedNames localNames = new LocallyCreatedNames();
+  private final Set<PendingRequest> inFlight = Collections.newSetFromMap(new IdentityHashMap<>());
   private final LongAdder hits = new LongAdder();
   private final LongAdder misses = new LongAdder();
   private final LongAdder recalls = new LongAdder();
   private volatile Lease lease = Lease.NONE;
 
   /// Time until which an external cache may serve entries.
-  private long lentUntilNanos;
+  private long externalLeaseUntilNanos;
 
   /// @param staleness maximum age of undelegated entries; zero disables them
   MetadataCache(long maxBytes, Duration staleness, LongSupplier nanoClock) {
     this.responses = new ClockCache(maxBytes);
     this.stalenessNanos = staleness.toNanos();
     this.nanoClock = nanoClock;
-    this.lentUntilNanos = nanoClock.getAsLong();
+    this.externalLeaseUntilNanos = nanoClock.getAsLong();
   }
 
   /// @param untilNanos time after which delegated entries must not be served
-  private record Lease(long number, long untilNanos) {
+  private record Lease(long id, long untilNanos) {
     static final Lease NONE = new Lease(0, 0);
 
-    boolean covers(Kept kept, long now) {
-      return number != 0 && kept.term().lease() == number && untilNanos - now > 0;
+    boolean covers(Entry entry, long now) {
+      return id != 0 && entry.validity().lease() == id && untilNanos - now > 0;
     }
   }
 
   /// A request in flight. A recall that arrives meanwhile cannot be ordered against the response,
   /// so an affected response is not cached.
-  static final class Question {
-    private final AnswerKey key;
+  static final class PendingRequest {
+    private final CacheKey key;
     private final long lease;
-    private final long askedNanos;
+    private final long requestedAtNanos;
 
     /// The sets are shared between pending requests, because each may contain thousands of keys.
     private final List<Set<Long>> recalled = new ArrayList<>();
 
-    private boolean changedMeanwhile;
+    private boolean concurrentMutation;
 
-    private Question(AnswerKey key, long lease, long askedNanos) {
+    private PendingRequest(CacheKey key, long lease, long requestedAtNanos) {
       this.key = key;
       this.lease = lease;
-      this.askedNanos = askedNanos;
+      this.requestedAtNanos = requestedAtNanos;
     }
 
-    private boolean recalled(List<Long> marks) {
-      for (Set<Long> gone : recalled) {
-        if (!Collections.disjoint(gone, marks)) {
+    private boolean isRecalled(List<Long> keys) {
+      for (Set<Long> invalidated : recalled) {
+        if (!Collections.disjoint(invalidated, keys)) {
           return true;
         }
       }
       return false;
     }
 
-    private AnswerKey keyOf(Message other) {
+    private CacheKey keyOf(Message other) {
       return key.principal().key(other);
     }
 
@@ -102,12 +102,12 @@ final class MetadataCache {
   /// Returns a cached response that is current or within the staleness bound.
   ///
   /// @param dentryKey an alternative key whose response is also acceptable
-  Optional<Message> find(AnswerKey key, Optional<Message> place) {
+  Optional<Message> lookup(CacheKey key, Optional<Message> dentryKey) {
     Optional<Message> found =
-        find(key).or(() -> place.map(key.principal()::key).flatMap(this::find));
+        lookup(key).or(() -> dentryKey.map(key.principal()::key).flatMap(this::lookup));
     if (found.isEmpty()
-        && key.question() instanceof StatRequest stat
-        && missing(key.principal(), stat.getFile())) {
+        && key.request() instanceof StatRequest stat
+        && isKnownAbsent(key.principal(), stat.getFile())) {
       found = Optional.of(ABSENT);
     }
     (found.isEmpty() ? misses : hits).increment();
@@ -115,182 +115,202 @@ final class MetadataCache {
   }
 
   /// Looks up one key without updating the hit and miss counters.
-  Optional<Message> find(AnswerKey key) {
-    return responses.get(key).filter(this::usable).map(Kept::answer);
+  Optional<Message> lookup(CacheKey key) {
+    return responses.get(key).filter(this::isUsable).map(Entry::response);
   }
 
-  private boolean usable(Kept kept) {
+  private boolean isUsable(Entry entry) {
     long now = nanoClock.getAsLong();
-    if (kept.term().freshUntilNanos() - now <= 0) {
+    if (entry.validity().freshUntilNanos() - now <= 0) {
       synchronized (this) {
-        responses.remove(kept);
+        responses.remove(entry);
       }
       return false;
     }
-    return lease.covers(kept, now) || now - kept.term().askedNanos() < stalenessNanos;
+    return lease.covers(entry, now) || now - entry.validity().requestedAtNanos() < stalenessNanos;
   }
 
   /// Leases a response to an external cache and returns the time until which it is valid unless
   /// recalled.
-  synchronized long keptUntilNanos(AnswerKey key, Message response) {
+  synchronized long leasedUntilNanos(CacheKey key, Message response) {
     long now = nanoClock.getAsLong();
-    Optional<Kept> kept =
-        responses.get(key).filter(it -> it.answer().equals(response) && lease.covers(it, now));
-    if (kept.isEmpty()) {
+    Optional<Entry> entry =
+        responses.get(key).filter(it -> it.response().equals(response) && lease.covers(it, now));
+    if (entry.isEmpty()) {
       return now;
     }
-    lentUntilNanos = lease.untilNanos();
-    return now + Math.min(kept.get().term().freshUntilNanos() - now, lentUntilNanos - now);
+    externalLeaseUntilNanos = lease.untilNanos();
+    return now
+        + Math.min(entry.get().validity().freshUntilNanos() - now, externalLeaseUntilNanos - now);
   }
 
   /// Returns a response for an external cache, if it is delegated.
-  synchronized Optional<ClockCache.Lent> lend(AnswerKey key) {
+  synchronized Optional<ClockCache.LeasedResponse> getLeased(CacheKey key) {
     return responses
         .get(key)
-        .map(it -> new ClockCache.Lent(it.answer(), it.marks(), keptUntilNanos(key, it.answer())))
+        .map(
+            it ->
+                new ClockCache.LeasedResponse(
+                    it.response(), it.invalidationKeys(), leasedUntilNanos(key, it.response())))
         .filter(it -> it.untilNanos() - nanoClock.getAsLong() > 0);
   }
 
   /// Registers a request before it is sent. [#complete] or [#abandon] must follow.
-  synchronized Question ask(AnswerKey key) {
-    Question question = new Question(key, lease.number(), nanoClock.getAsLong());
-    if (lease.number() != 0 || stalenessNanos != 0) {
-      open.add(question);
+  synchronized PendingRequest beginRequest(CacheKey key) {
+    PendingRequest pending = new PendingRequest(key, lease.id(), nanoClock.getAsLong());
+    if (lease.id() != 0 || stalenessNanos != 0) {
+      inFlight.add(pending);
     }
-    return question;
+    return pending;
   }
 
-  synchronized void failed(Question question) {
-    open.remove(question);
+  synchronized void abandon(PendingRequest pending) {
+    inFlight.remove(pending);
   }
 
   /// Caches a response unless it was invalidated in flight.
-  synchronized void answered(
-      Question question, Message response, Optional<Delegated> delegated, Duration life) {
-    open.remove(question);
-    Delegated granted = granted(question, delegated);
-    List<Long> on = granted.getInodesList();
-    if (on.isEmpty() && (stalenessNanos == 0 || question.changedMeanwhile)) {
+  synchronized void complete(
+      PendingRequest pending, Message response, Optional<DelegationInfo> delegated, Duration ttl) {
+    inFlight.remove(pending);
+    DelegationInfo granted = validGrant(pending, delegated);
+    List<Long> keys = granted.getInvalidationKeysList();
+    if (keys.isEmpty() && (stalenessNanos == 0 || pending.concurrentMutation)) {
       return;
     }
-    responses.put(question.key, response, on, term(question, granted, life));
+    responses.put(pending.key, response, keys, validity(pending, granted, ttl));
   }
 
   /// Caches a page's entries unless they were invalidated in flight. Call before [#complete].
-  void listed(Question question, ListReply page) {
-    List<ListedEntries.Part> parts = ListedEntries.of((ListRequest) question.key.question(), page);
+  void putListedEntries(PendingRequest pending, ListReply page) {
+    List<ListedEntries.DerivedStat> parts =
+        ListedEntries.of((ListRequest) pending.key.request(), page);
     synchronized (this) {
-      Delegated granted = granted(question, Optional.of(ListedEntries.grant(page)));
-      if (granted.getInodesCount() > 0) {
-        Term term = term(question, granted, CacheableQuery.STAT.life());
+      DelegationInfo granted = validGrant(pending, Optional.of(ListedEntries.grant(page)));
+      if (granted.getInvalidationKeysCount() > 0) {
+        Validity validity = validity(pending, granted, CacheableQuery.STAT.ttl());
         parts.forEach(
             part ->
                 responses.put(
-                    question.keyOf(part.question()), part.response(), part.marks(), term));
+                    pending.keyOf(part.request()),
+                    part.response(),
+                    part.invalidationKeys(),
+                    validity));
       }
     }
   }
 
   /// Caches extra data from a response, such as a dentry, unless it was invalidated in flight. Call
   /// before [#complete].
-  synchronized void placed(
-      Question question, Message place, Message response, Delegated delegated, Duration life) {
-    Delegated granted = granted(question, Optional.of(delegated));
-    if (granted.getInodesCount() > 0) {
+  synchronized void putAuxiliary(
+      PendingRequest pending,
+      Message key,
+      Message response,
+      DelegationInfo delegated,
+      Duration ttl) {
+    DelegationInfo granted = validGrant(pending, Optional.of(delegated));
+    if (granted.getInvalidationKeysCount() > 0) {
       responses.put(
-          question.keyOf(place), response, granted.getInodesList(), term(question, granted, life));
+          pending.keyOf(key),
+          response,
+          granted.getInvalidationKeysList(),
+          validity(pending, granted, ttl));
     }
   }
 
-  private static Term term(Question question, Delegated granted, Duration life) {
-    long lease = granted.getInodesCount() == 0 ? 0 : question.lease;
-    long asked = question.askedNanos;
-    return new Term(lease, granted.getNumber(), asked, asked + life.toNanos());
+  private static Validity validity(PendingRequest pending, DelegationInfo granted, Duration ttl) {
+    long lease = granted.getInvalidationKeysCount() == 0 ? 0 : pending.lease;
+    long requestedAt = pending.requestedAtNanos;
+    return new Validity(lease, granted.getSequence(), requestedAt, requestedAt + ttl.toNanos());
   }
 
   /// Returns the delegation if it is still valid, otherwise an empty one.
-  private Delegated granted(Question question, Optional<Delegated> delegated) {
-    boolean holds =
+  private DelegationInfo validGrant(PendingRequest pending, Optional<DelegationInfo> delegated) {
+    boolean valid =
         delegated.isPresent()
-            && lease.number() != 0
-            && question.lease() == lease.number()
-            && !question.recalled(delegated.get().getInodesList());
-    return holds ? delegated.get() : Delegated.getDefaultInstance();
+            && lease.id() != 0
+            && pending.lease() == lease.id()
+            && !pending.isRecalled(delegated.get().getInvalidationKeysList());
+    return valid ? delegated.get() : DelegationInfo.getDefaultInstance();
   }
 
-  synchronized void forget(AnswerKey key) {
+  synchronized void evict(CacheKey key) {
     responses.get(key).ifPresent(responses::remove);
   }
 
   /// Returns the keys that became unused since the last call, grouped by grant.
-  synchronized List<Delegated> takeForgotten() {
+  synchronized List<DelegationInfo> takeUnusedKeys() {
     responses.expire(nanoClock.getAsLong());
-    return told(responses.marks().takeForgotten());
+    return returnKeys(responses.invalidationKeys().takeUnused());
   }
 
-  private List<Delegated> told(Map<Long, Long> gone) {
+  private List<DelegationInfo> returnKeys(Map<Long, Long> invalidated) {
     // A response in flight may depend on an earlier grant of these keys, which also ends now.
-    outdate(gone.keySet());
-    return InvalidationIndex.byGrant(gone);
+    invalidateInFlight(invalidated.keySet());
+    return InvalidationIndex.byGrant(invalidated);
   }
 
-  private void outdate(Set<Long> marks) {
-    if (!marks.isEmpty()) {
-      open.forEach(question -> question.recalled.add(marks));
+  private void invalidateInFlight(Set<Long> keys) {
+    if (!keys.isEmpty()) {
+      inFlight.forEach(pending -> pending.recalled.add(keys));
     }
   }
 
   /// Evicts the entries that a local mutation is expected to invalidate. Best effort: the server
   /// recalls any that are missed.
-  Foreseen foresee(Principal principal, RemotePath path, SelfInvalidation.Kind kind) {
+  SelfInvalidationInfo selfInvalidate(
+      Principal principal, RemotePath path, SelfInvalidation.Kind kind) {
     // Entries added between these lookups and taking the lock are missed.
-    List<Kept> about = responses.about(principal.topic(path));
-    Optional<Long> there = inode(about);
-    if (kind == SelfInvalidation.Kind.ADDING && there.isPresent()) {
-      return Foreseen.getDefaultInstance(); // the mutation will be rejected
+    List<Entry> entries = responses.entriesIn(principal.bucket(path));
+    Optional<Long> existing = inode(entries);
+    if (kind == SelfInvalidation.Kind.ADDING && existing.isPresent()) {
+      return SelfInvalidationInfo.getDefaultInstance(); // the mutation will be rejected
     }
-    List<Kept> above =
+    List<Entry> parentEntries =
         kind == SelfInvalidation.Kind.ATTRIBUTES || path.names().isEmpty()
             ? List.of()
-            : responses.about(principal.topic(path.parent()));
-    if (about.isEmpty() && above.isEmpty()) {
-      return Foreseen.getDefaultInstance();
+            : responses.entriesIn(principal.bucket(path.parent()));
+    if (entries.isEmpty() && parentEntries.isEmpty()) {
+      return SelfInvalidationInfo.getDefaultInstance();
     }
     Set<Long> touched = new HashSet<>();
-    there.ifPresent(touched::add);
-    inode(above).ifPresent(touched::add);
+    existing.ifPresent(touched::add);
+    inode(parentEntries).ifPresent(touched::add);
     if (kind != SelfInvalidation.Kind.ATTRIBUTES) {
-      path.parent().numbered().ifPresent(touched::add);
+      path.parent().inodeId().ifPresent(touched::add);
     }
-    Optional<AnswerKey> beside =
+    Optional<CacheKey> siblingsKey =
         kind == SelfInvalidation.Kind.ADDING
-            ? principal.siblings(path.reference())
+            ? principal.siblingsKey(path.reference())
             : Optional.empty();
     synchronized (this) {
-      Foreseen.Builder foreseen = Foreseen.newBuilder().setDelegationLease(lease.number());
+      SelfInvalidationInfo.Builder invalidation =
+          SelfInvalidationInfo.newBuilder().setDelegationLease(lease.id());
       long now = nanoClock.getAsLong();
-      Optional<Siblings> known = siblings(beside, now);
-      if (known.isPresent() && own.making(known.get().getDirectory(), new Name(path.name()), now)) {
-        foreseen.setDirectory(known.get().getDirectory()).setName(path.name());
+      Optional<SiblingDigests> nameSet = siblings(siblingsKey, now);
+      if (nameSet.isPresent()
+          && localNames.tryTrack(nameSet.get().getDirectory(), new Name(path.name()), now)) {
+        invalidation.setDirectory(nameSet.get().getDirectory()).setName(path.name());
       }
       touched.forEach(responses::removeAll);
       // These include the dentry's key. Other unused keys are returned with lease renewals.
-      for (Kept kept : about) {
-        if (!(kept.answer() instanceof Siblings)) {
-          touched.addAll(kept.marks());
-          responses.remove(kept);
+      for (Entry entry : entries) {
+        if (!(entry.response() instanceof SiblingDigests)) {
+          touched.addAll(entry.invalidationKeys());
+          responses.remove(entry);
         }
       }
-      return foreseen.addAllReturned(told(responses.marks().takeForgotten(touched))).build();
+      return invalidation
+          .addAllReleased(returnKeys(responses.invalidationKeys().takeUnused(touched)))
+          .build();
     }
   }
 
   /// Returns the cached inode ID of a path or, failing that, of its link target.
-  private static Optional<Long> inode(List<Kept> about) {
+  private static Optional<Long> inode(List<Entry> entries) {
     Optional<Long> followed = Optional.empty();
-    for (Kept kept : about) {
-      Optional<Long> inode = CacheKeys.inode(kept.answer());
-      if (inode.isPresent() && !CacheKeys.follows(kept.question())) {
+    for (Entry entry : entries) {
+      Optional<Long> inode = CacheKeys.inode(entry.response());
+      if (inode.isPresent() && !CacheKeys.followsLink(entry.request())) {
         return inode;
       }
       followed = followed.isPresent() ? followed : inode;
@@ -299,94 +319,97 @@ final class MetadataCache {
   }
 
   /// Records that the outcome of a self-invalidated mutation is known.
-  void decided(Foreseen foreseen) {
-    if (foreseen.getDirectory() == 0) {
+  void completeSelfInvalidation(SelfInvalidationInfo invalidation) {
+    if (invalidation.getDirectory() == 0) {
       return;
     }
     synchronized (this) {
-      if (foreseen.getDelegationLease() == lease.number()) {
-        own.decided(foreseen.getDirectory(), new Name(foreseen.getName()), nanoClock.getAsLong());
+      if (invalidation.getDelegationLease() == lease.id()) {
+        localNames.complete(
+            invalidation.getDirectory(), new Name(invalidation.getName()), nanoClock.getAsLong());
       }
     }
   }
 
   /// Returns whether the directory's cached name set proves that the file does not exist.
-  private synchronized boolean missing(Principal principal, FileRef file) {
-    return siblings(principal.siblings(file), nanoClock.getAsLong())
+  private synchronized boolean isKnownAbsent(Principal principal, FileRef file) {
+    return siblings(principal.siblingsKey(file), nanoClock.getAsLong())
         .filter(
-            known ->
-                Collections.binarySearch(known.getDigestsList(), CacheKeys.name(file).digest()) < 0)
-        .filter(known -> !own.has(known.getDirectory(), CacheKeys.name(file)))
+            nameSet ->
+                Collections.binarySearch(nameSet.getDigestsList(), CacheKeys.name(file).digest())
+                    < 0)
+        .filter(nameSet -> !localNames.contains(nameSet.getDirectory(), CacheKeys.name(file)))
         .isPresent();
   }
 
   /// Ignores the staleness bound, because local creations are tracked only under a delegation.
-  private Optional<Siblings> siblings(Optional<AnswerKey> question, long now) {
-    return question
-        .flatMap(responses::get)
-        .filter(kept -> lease.covers(kept, now) && kept.term().freshUntilNanos() - now > 0)
-        .map(kept -> (Siblings) kept.answer());
+  private Optional<SiblingDigests> siblings(Optional<CacheKey> key, long now) {
+    return key.flatMap(responses::get)
+        .filter(entry -> lease.covers(entry, now) && entry.validity().freshUntilNanos() - now > 0)
+        .map(entry -> (SiblingDigests) entry.response());
   }
 
   /// Returns whether the name set of the file's directory is cached.
-  boolean knowsSiblings(Principal principal, FileRef file) {
-    return siblings(principal.siblings(file), nanoClock.getAsLong()).isPresent();
+  boolean hasSiblings(Principal principal, FileRef file) {
+    return siblings(principal.siblingsKey(file), nanoClock.getAsLong()).isPresent();
   }
 
   /// Starts a new lease and discards all entries.
   ///
   /// @param untilNanos time after which delegated entries must not be served
-  synchronized void begun(long number, long untilNanos) {
-    over();
-    lease = new Lease(number, untilNanos);
+  synchronized void startLease(long id, long untilNanos) {
+    endLease();
+    lease = new Lease(id, untilNanos);
   }
 
-  synchronized void renewed(long number, long untilNanos) {
-    if (number == lease.number() && untilNanos - lease.untilNanos() > 0) {
-      lease = new Lease(number, untilNanos);
+  synchronized void renewLease(long id, long untilNanos) {
+    if (id == lease.id() && untilNanos - lease.untilNanos() > 0) {
+      lease = new Lease(id, untilNanos);
     }
   }
 
   /// Evicts all entries that depend on these invalidation keys.
   ///
   /// @param keys empty to evict everything and end the lease
-  synchronized void recall(List<Long> asked) {
+  synchronized void recall(List<Long> keys) {
     recalls.increment();
-    if (asked.isEmpty()) {
-      over();
+    if (keys.isEmpty()) {
+      endLease();
       return;
     }
-    outdate(new HashSet<>(asked));
-    asked.forEach(responses::removeAll);
+    invalidateInFlight(new HashSet<>(keys));
+    keys.forEach(responses::removeAll);
   }
 
   /// Evicts undelegated entries after a possible local mutation, to guarantee read-your-writes.
   /// Affected delegated entries have already been recalled.
-  void changed() {
+  void afterMutation() {
     if (stalenessNanos == 0) {
       return;
     }
     synchronized (this) {
       long now = nanoClock.getAsLong();
-      open.forEach(question -> question.changedMeanwhile = true);
-      responses.all().stream().filter(kept -> !lease.covers(kept, now)).forEach(responses::remove);
+      inFlight.forEach(pending -> pending.concurrentMutation = true);
+      responses.all().stream()
+          .filter(entry -> !lease.covers(entry, now))
+          .forEach(responses::remove);
     }
   }
 
   /// Ends the lease, unless an external cache may still serve entries and therefore needs recalls.
-  synchronized boolean overUnlessLent() {
-    if (lentUntilNanos - nanoClock.getAsLong() > 0) {
+  synchronized boolean tryEndLease() {
+    if (externalLeaseUntilNanos - nanoClock.getAsLong() > 0) {
       return false;
     }
-    over();
+    endLease();
     return true;
   }
 
   /// Ends the lease and clears the cache.
-  synchronized void over() {
+  synchronized void endLease() {
     lease = Lease.NONE;
     responses.clear();
-    own.clear();
+    localNames.clear();
   }
 
   /// Cache counters and current size.

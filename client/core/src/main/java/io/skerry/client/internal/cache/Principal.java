@@ -7,34 +7,34 @@ import io.skerry.transport.security.Impersonation;
 import java.util.Optional;
 
 /// The user whose permissions apply to a request. Cached responses are never shared between
-/// principals (P5, ADR 0124).
+/// principals (P5, ADR 0012).
 ///
 /// @param impersonation empty for the client's own identity
 public record Principal(Optional<Impersonation> impersonation) {
-  static final Principal OWN = new Principal(Optional.empty());
+  static final Principal SELF = new Principal(Optional.empty());
 
   /// The key of a cached response.
-  record AnswerKey(Principal principal, Message question) {
-    int topic() {
-      return CacheKeys.topic(question) + principal.number();
+  record CacheKey(Principal principal, Message request) {
+    int bucket() {
+      return CacheKeys.fileHash(request) + principal.uid();
     }
   }
 
-  AnswerKey key(Message question) {
-    return new AnswerKey(this, question);
+  CacheKey key(Message request) {
+    return new CacheKey(this, request);
   }
 
   /// Returns this principal's bucket for a file. Buckets are small, so users do not share them.
-  int topic(RemotePath path) {
-    return CacheKeys.topic(path) + number();
+  int bucket(RemotePath path) {
+    return CacheKeys.fileHash(path) + uid();
   }
 
   /// Returns this principal's key for the name set of a file's directory.
-  Optional<AnswerKey> siblings(FileRef file) {
-    return CacheKeys.siblings(file).map(this::key);
+  Optional<CacheKey> siblingsKey(FileRef file) {
+    return CacheKeys.siblingsKey(file).map(this::key);
   }
 
-  private int number() {
+  private int uid() {
     return impersonation.isPresent() ? impersonation.get().uid() : 0;
   }
 }

@@ -11,20 +11,20 @@ import java.util.function.Supplier;
 final class RecallHandler {
   private final String scope;
   private final MetadataCache cache;
-  private final Supplier<Optional<CacheInvalidationListener>> keeper;
-  private final Executor outside;
+  private final Supplier<Optional<CacheInvalidationListener>> listener;
+  private final Executor executor;
 
   /// @param executor runs the listener, which may block. If it rejects a task, the recall is never
   ///   acknowledged and the lease expires.
   RecallHandler(
       String scope,
       MetadataCache cache,
-      Supplier<Optional<CacheInvalidationListener>> keeper,
-      Executor outside) {
+      Supplier<Optional<CacheInvalidationListener>> listener,
+      Executor executor) {
     this.scope = scope;
     this.cache = cache;
-    this.keeper = keeper;
-    this.outside = outside;
+    this.listener = listener;
+    this.executor = executor;
   }
 
   MetadataCache cache() {
@@ -32,18 +32,18 @@ final class RecallHandler {
   }
 
   /// @param acknowledge run once all caches are invalidated
-  void recall(List<Long> inodes, Runnable forgotten) {
+  void recall(List<Long> inodes, Runnable acknowledge) {
     cache.recall(inodes);
-    Optional<CacheInvalidationListener> other = keeper.get();
-    if (other.isEmpty()) {
-      forgotten.run();
+    Optional<CacheInvalidationListener> current = listener.get();
+    if (current.isEmpty()) {
+      acknowledge.run();
       return;
     }
     try {
-      outside.execute(
+      executor.execute(
           () -> {
-            other.get().forget(scope, inodes);
-            forgotten.run();
+            current.get().invalidate(scope, inodes);
+            acknowledge.run();
           });
     } catch (RejectedExecutionException e) {
       // The client is closing, or the recall queue is full.

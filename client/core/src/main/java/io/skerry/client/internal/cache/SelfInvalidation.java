@@ -1,15 +1,15 @@
 package io.skerry.client.internal.cache;
 
 import io.grpc.MethodDescriptor;
-import io.skerry.proto.rpc.Foreseen;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.RequestId;
+import io.skerry.proto.rpc.SelfInvalidationInfo;
 import java.util.Map;
 import java.util.Optional;
 
 /// The cache invalidation performed ahead of a local mutation. It is sent with the request, which
-/// saves the server a recall round trip (ADR 0087).
-public record SelfInvalidation(MetadataCache cache, Foreseen foreseen) {
+/// saves the server a recall round trip (ADR 0012).
+public record SelfInvalidation(MetadataCache cache, SelfInvalidationInfo message) {
   /// The effect of a mutation on its path.
   enum Kind {
     ADDING,
@@ -20,10 +20,10 @@ public record SelfInvalidation(MetadataCache cache, Foreseen foreseen) {
   private static final Map<MethodDescriptor<?, ?>, Kind> KINDS =
       Map.of(
           NamespaceServiceGrpc.getCreateFileMethod(), Kind.ADDING,
-          NamespaceServiceGrpc.getMakeDirectoryMethod(), Kind.ADDING,
-          NamespaceServiceGrpc.getMakeLinkMethod(), Kind.ATTRIBUTES,
-          NamespaceServiceGrpc.getMakeNodeMethod(), Kind.ADDING,
-          NamespaceServiceGrpc.getMakeSymbolicLinkMethod(), Kind.ADDING,
+          NamespaceServiceGrpc.getCreateDirectoryMethod(), Kind.ADDING,
+          NamespaceServiceGrpc.getCreateHardLinkMethod(), Kind.ATTRIBUTES,
+          NamespaceServiceGrpc.getCreateSpecialFileMethod(), Kind.ADDING,
+          NamespaceServiceGrpc.getCreateSymbolicLinkMethod(), Kind.ADDING,
           NamespaceServiceGrpc.getRemoveDirectoryMethod(), Kind.REMOVING,
           NamespaceServiceGrpc.getRenameMethod(), Kind.REMOVING,
           NamespaceServiceGrpc.getUnlinkMethod(), Kind.REMOVING,
@@ -35,14 +35,14 @@ public record SelfInvalidation(MetadataCache cache, Foreseen foreseen) {
   }
 
   /// Returns the request ID with this invalidation attached.
-  public RequestId on(RequestId id) {
-    return foreseen.getDirectory() == 0 && foreseen.getReturnedCount() == 0
+  public RequestId attachTo(RequestId id) {
+    return message.getDirectory() == 0 && message.getReleasedCount() == 0
         ? id
-        : id.toBuilder().setForeseen(foreseen).build();
+        : id.toBuilder().setSelfInvalidation(message).build();
   }
 
   /// Records that the mutation was applied or definitively rejected.
-  public void decided() {
-    cache.decided(foreseen);
+  public void complete() {
+    cache.completeSelfInvalidation(message);
   }
 }

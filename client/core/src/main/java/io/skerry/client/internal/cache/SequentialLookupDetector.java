@@ -1,6 +1,6 @@
 package io.skerry.client.internal.cache;
 
-import io.skerry.client.internal.cache.Principal.AnswerKey;
+import io.skerry.client.internal.cache.Principal.CacheKey;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.ListRequest;
 import io.skerry.proto.types.Name;
@@ -15,42 +15,45 @@ final class SequentialLookupDetector {
   /// Number of entries to list, about 100 kB.
   private static final int ENTRIES = 1_000;
 
-  private static final long RUN_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   /// Minimum interval between listings of a directory; a repeat means that the last one helped
   /// little.
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long RELIST_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private static final int MAX_DIRECTORIES = 1_024;
 
-  private final Map<AnswerKey, Seen> seen = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<CacheKey, Access> lastAccess = new LinkedHashMap<>(16, 0.75f, true);
 
   /// @param name the name looked up; empty if the directory was listed
-  private record Seen(long nanos, Optional<Name> name) {}
+  private record Access(long nanos, Optional<Name> name) {}
 
   /// Records a successful lookup for which a delegation was granted.
-  synchronized void found(Principal principal, FileRef file, long nowNanos) {
-    AnswerKey directory = principal.key(CacheKeys.directory(file));
-    Seen last = seen.get(directory);
-    if (last == null || last.name().isPresent() || nowNanos - last.nanos() >= PAUSE_NANOS) {
-      seen.put(directory, new Seen(nowNanos, Optional.of(CacheKeys.name(file))));
+  synchronized void recordLookup(Principal principal, FileRef file, long nowNanos) {
+    CacheKey directory = principal.key(CacheKeys.parent(file));
+    Access last = lastAccess.get(directory);
+    if (last == null
+        || last.name().isPresent()
+        || nowNanos - last.nanos() >= RELIST_INTERVAL_NANOS) {
+      lastAccess.put(directory, new Access(nowNanos, Optional.of(CacheKeys.name(file))));
     }
-    if (seen.size() > MAX_DIRECTORIES) {
-      seen.remove(seen.keySet().iterator().next());
+    if (lastAccess.size() > MAX_DIRECTORIES) {
+      lastAccess.remove(lastAccess.keySet().iterator().next());
     }
   }
 
   /// Returns a listing to send instead of a lookup, if a sibling was looked up just before.
-  synchronized Optional<ListRequest> instead(Principal principal, FileRef file, long nowNanos) {
-    AnswerKey directory = principal.key(CacheKeys.directory(file));
-    Seen last = seen.get(directory);
+  synchronized Optional<ListRequest> suggestListing(
+      Principal principal, FileRef file, long nowNanos) {
+    CacheKey directory = principal.key(CacheKeys.parent(file));
+    Access last = lastAccess.get(directory);
     if (last == null
-        || nowNanos - last.nanos() >= RUN_NANOS
+        || nowNanos - last.nanos() >= WINDOW_NANOS
         || last.name().filter(name -> !name.equals(CacheKeys.name(file))).isEmpty()) {
       return Optional.empty();
     }
-    seen.put(directory, new Seen(nowNanos, Optional.empty()));
-    FileRef followed = CacheKeys.directory(file).toBuilder().setFollow(true).build();
+    lastAccess.put(directory, new Access(nowNanos, Optional.empty()));
+    FileRef followed = CacheKeys.parent(file).toBuilder().setFollow(true).build();
     return Optional.of(ListRequest.newBuilder().setDirectory(followed).setLimit(ENTRIES).build());
   }
 }

@@ -19,11 +19,11 @@ import io.skerry.proto.rpc.CloseForWriteRequest;
 import io.skerry.proto.rpc.CommitFileRequest;
 import io.skerry.proto.rpc.CreateFileRequest;
 import io.skerry.proto.rpc.FileRef;
-import io.skerry.proto.rpc.FirstContent;
-import io.skerry.proto.rpc.HoldChunksReply;
-import io.skerry.proto.rpc.HoldChunksRequest;
-import io.skerry.proto.rpc.HoldFilesReply;
-import io.skerry.proto.rpc.HoldFilesRequest;
+import io.skerry.proto.rpc.InitialFileData;
+import io.skerry.proto.rpc.LeaseChunksReply;
+import io.skerry.proto.rpc.LeaseChunksRequest;
+import io.skerry.proto.rpc.LeaseFilesReply;
+import io.skerry.proto.rpc.LeaseFilesRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.rpc.OpenFileRequest;
@@ -47,8 +47,8 @@ public final class ContentCalls {
   private final MetadataCalls calls;
   private final SpareChunkPool spares;
 
-  public ContentCalls(MetadataCalls calls, UnusedAllocationReleaser leftovers) {
-    this(calls, new SpareChunkPool(leftovers::add));
+  public ContentCalls(MetadataCalls calls, UnusedAllocationReleaser releaser) {
+    this(calls, new SpareChunkPool(releaser::add));
   }
 
   private ContentCalls(MetadataCalls calls, SpareChunkPool spares) {
@@ -67,12 +67,12 @@ public final class ContentCalls {
   }
 
   /// Pools allocated chunks for later writers. They must not have been sent to a storage node.
-  public void keep(RemotePath path, Collection<LocatedChunk> unused) {
-    spares.keep(path.namespace(), unused);
+  public void recycleChunks(RemotePath path, Collection<LocatedChunk> unused) {
+    spares.addAll(path.namespace(), unused);
   }
 
   /// Allocates keys and chunks for files that will be created on their first commit.
-  public List<WriteHandle> prepare(RemotePath path, int files, Collection<Integer> avoid)
+  public List<WriteHandle> preallocate(RemotePath path, int files, Collection<Integer> avoid)
       throws SkerryException {
     Allocated allocated =
         allocate(
@@ -85,8 +85,8 @@ public final class ContentCalls {
     List<LocatedChunk> chunks = allocated.chunks();
     List<WriteHandle> handles = new ArrayList<>(files);
     for (int i = 0; i < reply.getKeysCount(); i++) {
-      List<LocatedChunk> own = i < chunks.size() ? List.of(chunks.get(i)) : List.of();
-      handles.add(WriteHandle.unnamed(reply.getKeys(i), own, reply));
+      List<LocatedChunk> initial = i < chunks.size() ? List.of(chunks.get(i)) : List.of();
+      handles.add(WriteHandle.preallocated(reply.getKeys(i), initial, reply));
     }
     if (handles.isEmpty()) {
       throw new SkerryException(
@@ -96,7 +96,7 @@ public final class ContentCalls {
   }
 
   /// Creates a file together with its initial data.
-  public Committed create(RemotePath path, CreateOptions options, FirstContent content)
+  public Committed create(RemotePath path, CreateOptions options, InitialFileData content)
       throws SkerryException {
     WriteHandleReply reply =
         calls.mutate(
@@ -105,26 +105,27 @@ public final class ContentCalls {
             id ->
                 CreateFileRequest.newBuilder()
                     .setId(id)
-                    .setFile(path.reference(LinkPolicy.KEEP))
+                    .setFile(path.reference(LinkPolicy.NO_FOLLOW))
                     .setMode(options.mode())
                     .setUmask(options.umask())
-                    .setContent(content)
+                    .setInitialData(content)
                     .build());
-    long filled = content.getChunksCount() > 0 ? 1 : 0;
+    long versionIncrement = content.getChunksCount() > 0 ? 1 : 0;
     return new Committed(
-        FileStatusMapper.status(path, reply.getAttributes()), WriteHandle.FIRST_VERSION + filled);
+        FileStatusMapper.status(path, reply.getAttributes()),
+        WriteHandle.FIRST_VERSION + versionIncrement);
   }
 
   /// @param inline whether chunks without storage nodes are acceptable
   public List<LocatedChunk> allocate(
-      RemotePath path, int chunks, Collection<Integer> avoid, boolean small)
+      RemotePath path, int chunks, Collection<Integer> avoid, boolean inline)
       throws SkerryException {
     return allocate(
             path,
             AllocateChunksRequest.newBuilder()
                 .setChunks(chunks)
                 .addAllAvoidNodes(avoid)
-                .setSmall(small))
+                .setInlineEligible(inline))
         .chunks();
   }
 
@@ -135,7 +136,7 @@ public final class ContentCalls {
     }
   }
 
-  private Allocated allocate(RemotePath path, AllocateChunksRequest.Builder wanted)
+  private Allocated allocate(RemotePath path, AllocateChunksRequest.Builder request)
       throws SkerryException {
     AtomicLong session = new AtomicLong();
     AllocateChunksReply reply =
@@ -144,7 +145,7 @@ public final class ContentCalls {
             NamespaceServiceGrpc.getAllocateChunksMethod(),
             id -> {
               session.set(id.getSession());
-              return wanted.setId(id).setNamespace(path.namespace()).build();
+              return request.setId(id).setNamespace(path.namespace()).build();
             });
     return new Allocated(session.get(), reply);
   }
@@ -170,9 +171,9 @@ public final class ContentCalls {
   /// Truncates a file by inode ID, because its path may have changed.
   ///
   /// @param openHandle the handle returned when the file was opened
-  public FileStatus truncate(RemotePath path, long inode, ByteString held, long size)
+  public FileStatus truncate(RemotePath path, long inode, ByteString openHandle, long size)
       throws SkerryException {
-    FileRef file = reference(path, inode).toBuilder().setHandle(held).build();
+    FileRef file = reference(path, inode).toBuilder().setHandle(openHandle).build();
     StatReply reply =
         calls.mutateFile(
             path,
@@ -187,7 +188,7 @@ public final class ContentCalls {
     StatRequest request =
         StatRequest.newBuilder().setFile(path.reference(LinkPolicy.FOLLOW)).build();
     return FileStatusMapper.status(
-        path, calls.queryPresent(path, CacheableQuery.STAT, request).getAttributes());
+        path, calls.queryLinearizable(path, CacheableQuery.STAT, request).getAttributes());
   }
 
   public FileStatus setMtime(RemotePath path, long inode, Instant mtime) throws SkerryException {
@@ -205,8 +206,8 @@ public final class ContentCalls {
   }
 
   /// Returns whether the session that allocated a chunk can still commit it.
-  public boolean lives(RemotePath path, LocatedChunk chunk) {
-    return calls.lives(path.namespace(), chunk.session());
+  public boolean isSessionAlive(RemotePath path, LocatedChunk chunk) {
+    return calls.isSessionAlive(path.namespace(), chunk.session());
   }
 
   public ActiveWriters writers() {
@@ -226,7 +227,7 @@ public final class ContentCalls {
         id ->
             UnlinkRequest.newBuilder()
                 .setId(id)
-                .setFile(path.reference(LinkPolicy.KEEP))
+                .setFile(path.reference(LinkPolicy.NO_FOLLOW))
                 .setIfInode(inode)
                 .setIfVersion(WriteHandle.FIRST_VERSION)
                 .build());
@@ -235,13 +236,13 @@ public final class ContentCalls {
   /// Renews open-file leases.
   ///
   /// @param closed inodes whose leases to release
-  HoldFilesReply hold(String namespace, List<ByteString> handles, List<Long> closed)
+  LeaseFilesReply renewFileLeases(String namespace, List<ByteString> handles, List<Long> closed)
       throws SkerryException {
-    return calls.state(
+    return calls.callInSession(
         namespace,
-        SessionServiceGrpc.getHoldFilesMethod(),
+        SessionServiceGrpc.getLeaseFilesMethod(),
         session ->
-            HoldFilesRequest.newBuilder()
+            LeaseFilesRequest.newBuilder()
                 .setNamespace(namespace)
                 .setSession(session)
                 .addAllHandles(handles)
@@ -263,19 +264,19 @@ public final class ContentCalls {
   }
 
   /// Leases the chunks of a superseded version's page, which is still being read.
-  public HoldChunksReply holdChunks(RemotePath path, ByteString handle, ExtentPage page)
+  public LeaseChunksReply leaseChunks(RemotePath path, ByteString handle, ExtentPage page)
       throws SkerryException {
-    HoldChunksRequest.Builder request =
-        HoldChunksRequest.newBuilder()
+    LeaseChunksRequest.Builder request =
+        LeaseChunksRequest.newBuilder()
             .setNamespace(path.namespace())
             .setReadHandle(handle)
             .setChunksProof(page.proof());
     for (ChunkId chunk : page.chunks()) {
       request.addChunksBuilder().setHigh(chunk.high()).setLow(chunk.low());
     }
-    return calls.state(
+    return calls.callInSession(
         path.namespace(),
-        SessionServiceGrpc.getHoldChunksMethod(),
+        SessionServiceGrpc.getLeaseChunksMethod(),
         session -> request.setSession(session).build());
   }
 
@@ -299,16 +300,17 @@ public final class ContentCalls {
         OpenFileRequest.newBuilder().setFile(path.reference(LinkPolicy.FOLLOW)).build());
   }
 
-  private static OpenFileRequest.Builder request(FileRef file, ExtentPageRequest wanted) {
+  private static OpenFileRequest.Builder request(FileRef file, ExtentPageRequest pageRequest) {
     return OpenFileRequest.newBuilder()
         .setFile(file)
-        .setFromOffset(wanted.from())
-        .setExtentsMax(wanted.extents());
+        .setFromOffset(pageRequest.from())
+        .setMaxExtents(pageRequest.extents());
   }
 
   /// Opens a file and acquires its open-file lease in the same request.
-  public OpenFileReply openHeld(RemotePath path, ExtentPageRequest wanted) throws SkerryException {
-    OpenFileRequest request = request(path.reference(LinkPolicy.FOLLOW), wanted).build();
+  public OpenFileReply openWithLease(RemotePath path, ExtentPageRequest pageRequest)
+      throws SkerryException {
+    OpenFileRequest request = request(path.reference(LinkPolicy.FOLLOW), pageRequest).build();
     return calls.queryInSession(
         path,
         NamespaceServiceGrpc.getOpenFileMethod(),
@@ -320,14 +322,18 @@ public final class ContentCalls {
   /// @param openHandle the handle returned when the file was opened
   /// @param fallback supplies a read handle if the file is unlinked
   public OpenFileReply open(
-      RemotePath path, long inode, ByteString held, Fresh fresh, ExtentPageRequest wanted)
+      RemotePath path,
+      long inode,
+      ByteString openHandle,
+      ReadHandleSource fallback,
+      ExtentPageRequest pageRequest)
       throws SkerryException {
     try {
       OpenFileReply reply =
           calls.query(
               path,
               CacheableQuery.OPEN,
-              request(path.reference(LinkPolicy.FOLLOW), wanted).build());
+              request(path.reference(LinkPolicy.FOLLOW), pageRequest).build());
       if (reply.getAttributes().getInode() == inode) {
         return reply;
       }
@@ -338,59 +344,66 @@ public final class ContentCalls {
         throw e;
       }
     }
-    OpenFileRequest.Builder byNumber = request(reference(path, inode), wanted);
+    OpenFileRequest.Builder byInode = request(reference(path, inode), pageRequest);
     try {
-      FileRef proven = reference(path, inode).toBuilder().setHandle(held).build();
+      FileRef withHandle = reference(path, inode).toBuilder().setHandle(openHandle).build();
       return calls.query(
-          path, NamespaceServiceGrpc.getOpenFileMethod(), request(proven, wanted).build());
+          path, NamespaceServiceGrpc.getOpenFileMethod(), request(withHandle, pageRequest).build());
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.PERMISSION_DENIED
           && e.errorCode() != ErrorCode.CAPABILITY_REFUSED) {
         throw e;
       }
-      ByteString handle = fresh.handle();
+      ByteString handle = fallback.handle();
       if (handle.isEmpty()) {
         throw e;
       }
       return calls.query(
-          path, NamespaceServiceGrpc.getOpenFileMethod(), byNumber.setReadHandle(handle).build());
+          path, NamespaceServiceGrpc.getOpenFileMethod(), byInode.setReadHandle(handle).build());
     }
   }
 
   /// Supplies a new read handle, which is empty if the server grants none.
   @FunctionalInterface
-  public interface Fresh {
+  public interface ReadHandleSource {
     ByteString handle() throws SkerryException;
   }
 
   /// Fetches extents and new grants for the open version with an unexpired read handle.
-  public OpenFileReply further(
-      RemotePath path, FileStatus status, ExtentPageRequest wanted, ByteString handle)
+  public OpenFileReply fetchExtents(
+      RemotePath path, FileStatus status, ExtentPageRequest pageRequest, ByteString handle)
       throws SkerryException {
-    return reopen(path, status, wanted, reference(path, status.inode()), handle);
+    return reopen(path, status, pageRequest, reference(path, status.inode()), handle);
   }
 
   /// Like [#fetchExtents], but accepts an expired handle if the file is still accessible, and
   /// returns a new one.
-  public OpenFileReply renew(
-      RemotePath path, FileStatus status, ExtentPageRequest wanted, ByteString handle)
+  public OpenFileReply renewHandle(
+      RemotePath path, FileStatus status, ExtentPageRequest pageRequest, ByteString handle)
       throws SkerryException {
     FileRef file = reference(path, status.inode()).toBuilder().setHandle(handle).build();
-    return reopen(path, status, wanted, file, ByteString.EMPTY);
+    return reopen(path, status, pageRequest, file, ByteString.EMPTY);
   }
 
   /// Like [#fetchExtents], but by path, which may now refer to another file.
-  public OpenFileReply again(RemotePath path, FileStatus status, ExtentPageRequest wanted)
-      throws SkerryException {
-    return reopen(path, status, wanted, path.reference(LinkPolicy.FOLLOW), ByteString.EMPTY);
+  public OpenFileReply reopenByPath(
+      RemotePath path, FileStatus status, ExtentPageRequest pageRequest) throws SkerryException {
+    return reopen(path, status, pageRequest, path.reference(LinkPolicy.FOLLOW), ByteString.EMPTY);
   }
 
   private OpenFileReply reopen(
-      RemotePath path, FileStatus status, ExtentPageRequest wanted, FileRef file, ByteString handle)
+      RemotePath path,
+      FileStatus status,
+      ExtentPageRequest pageRequest,
+      FileRef file,
+      ByteString handle)
       throws SkerryException {
     return calls.query(
         path,
         NamespaceServiceGrpc.getOpenFileMethod(),
-        request(file, wanted).setExpectedVersion(status.version()).setReadHandle(handle).build());
+        request(file, pageRequest)
+            .setExpectedVersion(status.version())
+            .setReadHandle(handle)
+            .build());
   }
 }

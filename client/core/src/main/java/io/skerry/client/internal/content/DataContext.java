@@ -16,32 +16,32 @@ import java.util.Optional;
 /// @param callTimeout how long to retry while no replica is reachable
 public record DataContext(
     ContentCalls calls,
-    OpenFileLeaseRenewer open,
-    PreallocatedFiles prepared,
-    UnusedAllocationReleaser leftovers,
+    OpenFileLeaseRenewer leases,
+    PreallocatedFiles preallocated,
+    UnusedAllocationReleaser allocationReleaser,
     BatchWriters batches,
     StorageNodeTracker nodes,
     MemoryBudget budget,
     ArrayPool frames,
     ArrayPool ranges,
-    Optional<DiskBlockCache> kept,
-    Optional<MemoryBlockCache> memory,
+    Optional<DiskBlockCache> diskCache,
+    Optional<MemoryBlockCache> memoryCache,
     int parallelism,
     Duration callTimeout) {
   /// Returns a context that sends requests through `other`, for impersonation.
   public DataContext with(ContentCalls other) {
     return new DataContext(
         other,
-        open,
-        prepared,
-        leftovers,
+        leases,
+        preallocated,
+        allocationReleaser,
         batches,
         nodes,
         budget,
         frames,
         ranges,
-        kept,
-        memory,
+        diskCache,
+        memoryCache,
         parallelism,
         callTimeout);
   }

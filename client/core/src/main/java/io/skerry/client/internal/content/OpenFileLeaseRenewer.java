@@ -4,8 +4,8 @@ import com.google.protobuf.ByteString;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.time.Timers;
-import io.skerry.proto.rpc.HeldFile;
-import io.skerry.proto.rpc.HoldFilesReply;
+import io.skerry.proto.rpc.FileLeaseInfo;
+import io.skerry.proto.rpc.LeaseFilesReply;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -25,65 +25,65 @@ import java.util.concurrent.TimeUnit;
 /// chunks of superseded versions. Files are referenced weakly, so the lease of a leaked reader
 /// lapses after garbage collection. Thread-safe.
 public final class OpenFileLeaseRenewer implements AutoCloseable {
-  private static final int TIMES = 4;
+  private static final int RENEWALS_PER_TTL = 4;
 
-  private static final int FILES_AT_ONCE = 1_000;
-  private static final int NAMESPACES_AT_ONCE = 64;
+  private static final int FILES_PER_REQUEST = 1_000;
+  private static final int MAX_CONCURRENT_NAMESPACES = 64;
 
   /// Per namespace; enough to renew about 2,500 pages in time at a 280 ms round trip.
-  private static final int PAGES_AT_ONCE = 16;
+  private static final int MAX_CONCURRENT_PAGES = 16;
 
   /// Closes beyond this limit are not reported; their leases expire.
   private static final int MAX_CLOSED = 10_000;
 
   private final ContentCalls calls;
-  private final Map<File, Set<Open>> open = new HashMap<>();
+  private final Map<File, Set<OpenFile>> open = new HashMap<>();
 
   /// Files whose lease is registered with the server.
-  private final Set<Open> told = weak();
+  private final Set<OpenFile> registered = newWeakSet();
 
   private final Map<String, Set<Long>> closed = new HashMap<>();
 
   /// Inodes of counted writers that closed since the last renewal.
-  private final Map<Counter, List<Long>> written = new HashMap<>();
+  private final Map<SessionKey, List<Long>> closedWriters = new HashMap<>();
 
-  private Optional<ScheduledThreadPoolExecutor> teller = Optional.empty();
+  private Optional<ScheduledThreadPoolExecutor> timer = Optional.empty();
   private Optional<Future<?>> next = Optional.empty();
-  private long pauseMillis = Long.MAX_VALUE;
-  private boolean ended;
+  private long intervalMillis = Long.MAX_VALUE;
+  private boolean shutDown;
 
   /// Holds at most one task per open file, plus tasks that unregister writers.
-  private final ExecutorService later = Timers.daemons("skerry-extents", 1, Integer.MAX_VALUE);
+  private final ExecutorService background = Timers.newPool("skerry-extents", 1, Integer.MAX_VALUE);
 
   /// Runs one task per namespace, so that an unresponsive metadata group does not let other leases
   /// lapse.
-  private final ExecutorService tellers =
-      Timers.daemons("skerry-file-leases", NAMESPACES_AT_ONCE, Integer.MAX_VALUE);
+  private final ExecutorService renewalExecutor =
+      Timers.newPool("skerry-file-leases", MAX_CONCURRENT_NAMESPACES, Integer.MAX_VALUE);
 
-  private final Set<String> beingTold = ConcurrentHashMap.newKeySet();
+  private final Set<String> renewing = ConcurrentHashMap.newKeySet();
 
   /// One executor per namespace, for the same reason. Holds at most one task per page of an open
   /// file.
-  private final Map<String, ExecutorService> chunkHolders = new HashMap<>();
+  private final Map<String, ExecutorService> chunkLeaseExecutors = new HashMap<>();
 
   private record File(String namespace, long inode) {
-    static File of(Open open) {
+    static File of(OpenFile open) {
       return new File(open.path().namespace(), open.inode());
     }
   }
 
-  private record Counter(String namespace, long session) {}
+  private record SessionKey(String namespace, long session) {}
 
   public OpenFileLeaseRenewer(ContentCalls calls) {
     this.calls = calls;
   }
 
-  private static Set<Open> weak() {
+  private static Set<OpenFile> newWeakSet() {
     return Collections.newSetFromMap(new WeakHashMap<>());
   }
 
   /// An open file whose lease is renewed.
-  public interface Open {
+  public interface OpenFile {
     RemotePath path();
 
     long inode();
@@ -93,48 +93,48 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
 
     /// Receives the file's state after a renewal. Calls are serialized, so blocking delays other
     /// files.
-    void told(HeldFile held);
+    void onRenewed(FileLeaseInfo state);
   }
 
   /// Starts renewing a file's lease.
   ///
   /// @param ttlMillis how long the lease lasts without renewal
   /// @param alreadyLeased whether the open request has already acquired the lease
-  public synchronized void add(Open file, int holdMillis, boolean heard) {
-    if (ended || holdMillis <= 0 || file.handle().isEmpty()) {
+  public synchronized void add(OpenFile file, int ttlMillis, boolean alreadyLeased) {
+    if (shutDown || ttlMillis <= 0 || file.handle().isEmpty()) {
       return;
     }
-    if (heard) {
-      told.add(file);
+    if (alreadyLeased) {
+      registered.add(file);
     }
-    open.computeIfAbsent(File.of(file), any -> weak()).add(file);
-    long pause = Math.max(1, holdMillis / TIMES);
-    if (pause < pauseMillis) {
-      pauseMillis = pause;
+    open.computeIfAbsent(File.of(file), any -> newWeakSet()).add(file);
+    long interval = Math.max(1, ttlMillis / RENEWALS_PER_TTL);
+    if (interval < intervalMillis) {
+      intervalMillis = interval;
       next.ifPresent(waiting -> waiting.cancel(false));
       schedule();
     }
   }
 
   private synchronized void schedule() {
-    if (ended) {
+    if (shutDown) {
       return;
     }
-    if (teller.isEmpty()) {
-      teller = Optional.of(Timers.daemon("skerry-open-files"));
+    if (timer.isEmpty()) {
+      timer = Optional.of(Timers.newScheduler("skerry-open-files"));
     }
-    next = Optional.of(teller.get().schedule(this::tellAll, pauseMillis, TimeUnit.MILLISECONDS));
+    next = Optional.of(timer.get().schedule(this::runRound, intervalMillis, TimeUnit.MILLISECONDS));
   }
 
   /// Stops renewing a file's lease.
   ///
   /// @return whether this was the client's last open handle on the file
-  public synchronized boolean remove(Open file) {
+  public synchronized boolean remove(OpenFile file) {
     if (file.handle().isEmpty()) {
       return false; // never added
     }
-    Set<Open> same = open.get(File.of(file));
-    boolean last = same != null && same.remove(file) && same.isEmpty();
+    Set<OpenFile> instances = open.get(File.of(file));
+    boolean last = instances != null && instances.remove(file) && instances.isEmpty();
     if (last) {
       open.remove(File.of(file));
     }
@@ -142,15 +142,15 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
   }
 
   /// Like [#remove], and releases the lease if it is registered with the server.
-  public synchronized void forget(Open file) {
-    boolean heard = told.remove(file);
-    if (remove(file) && heard) {
-      tellClosed(file);
+  public synchronized void release(OpenFile file) {
+    boolean alreadyLeased = registered.remove(file);
+    if (remove(file) && alreadyLeased) {
+      reportClosed(file);
     }
   }
 
   /// Releases the file's lease with the next renewal.
-  public synchronized void tellClosed(Open file) {
+  public synchronized void reportClosed(OpenFile file) {
     Set<Long> inodes =
         closed.computeIfAbsent(file.path().namespace(), any -> new LinkedHashSet<>());
     if (inodes.size() < MAX_CLOSED) {
@@ -159,22 +159,23 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
   }
 
   /// Queues the close of a writer that `session` has counted.
-  public synchronized void takeBack(Open file, long session) {
-    written
-        .computeIfAbsent(new Counter(file.path().namespace(), session), any -> new ArrayList<>())
+  public synchronized void unregisterWriter(OpenFile file, long session) {
+    closedWriters
+        .computeIfAbsent(new SessionKey(file.path().namespace(), session), any -> new ArrayList<>())
         .add(file.inode());
   }
 
-  private synchronized void takeAllBack() {
-    written.forEach((counter, inodes) -> later(() -> takeBack(counter, inodes)));
-    written.clear();
+  private synchronized void unregisterClosedWriters() {
+    closedWriters.forEach(
+        (sessionKey, inodes) -> runInBackground(() -> unregisterWriter(sessionKey, inodes)));
+    closedWriters.clear();
   }
 
-  private void takeBack(Counter counter, List<Long> inodes) {
-    for (int from = 0; from < inodes.size(); from += FILES_AT_ONCE) {
-      List<Long> some = inodes.subList(from, Math.min(from + FILES_AT_ONCE, inodes.size()));
+  private void unregisterWriter(SessionKey sessionKey, List<Long> inodes) {
+    for (int from = 0; from < inodes.size(); from += FILES_PER_REQUEST) {
+      List<Long> batch = inodes.subList(from, Math.min(from + FILES_PER_REQUEST, inodes.size()));
       try {
-        calls.closeForWrite(counter.namespace(), counter.session(), some);
+        calls.closeForWrite(sessionKey.namespace(), sessionKey.session(), batch);
       } catch (SkerryException e) {
         // Not retried: a double decrement would revoke another writer. The count ends with the
         // session.
@@ -182,128 +183,133 @@ public final class OpenFileLeaseRenewer implements AutoCloseable {
     }
   }
 
-  private void tellAll() {
+  private void runRound() {
     try {
-      tellEach();
-      takeAllBack();
+      renewAll();
+      unregisterClosedWriters();
     } catch (RuntimeException e) {
-      unforeseen(e);
+      reportUnexpected(e);
     } finally {
       schedule();
     }
   }
 
   /// Reports a programming error.
-  private synchronized void unforeseen(RuntimeException e) {
-    if (!ended) { // failures are expected during shutdown
+  private synchronized void reportUnexpected(RuntimeException e) {
+    if (!shutDown) { // failures are expected during shutdown
       Timers.report(e);
     }
   }
 
-  private void tellEach() {
-    Map<String, List<Open>> byNamespace = new HashMap<>();
-    Set<String> busy = Set.copyOf(beingTold);
-    Map<String, Set<Long>> gone;
+  private void renewAll() {
+    Map<String, List<OpenFile>> byNamespace = new HashMap<>();
+    Set<String> busy = Set.copyOf(renewing);
+    Map<String, Set<Long>> released;
     synchronized (this) {
-      gone = new HashMap<>(closed);
-      gone.keySet().removeAll(busy);
+      released = new HashMap<>(closed);
+      released.keySet().removeAll(busy);
       closed.keySet().retainAll(busy);
-      gone.keySet().forEach(namespace -> byNamespace.put(namespace, new ArrayList<>()));
+      released.keySet().forEach(namespace -> byNamespace.put(namespace, new ArrayList<>()));
       open.values().removeIf(Set::isEmpty); // their readers were garbage-collected
-      for (Set<Open> same : open.values()) {
-        for (Open file : same) {
+      for (Set<OpenFile> instances : open.values()) {
+        for (OpenFile file : instances) {
           String namespace = file.path().namespace();
           byNamespace.computeIfAbsent(namespace, any -> new ArrayList<>()).add(file);
-          Set<Long> reopened = gone.get(namespace);
+          Set<Long> reopened = released.get(namespace);
           if (reopened != null) {
             reopened.remove(file.inode());
           }
         }
       }
-      chunkHolders.keySet().retainAll(byNamespace.keySet()); // idle threads time out
+      chunkLeaseExecutors.keySet().retainAll(byNamespace.keySet()); // idle threads time out
     }
     byNamespace.keySet().removeAll(busy);
     byNamespace.forEach(
         (namespace, files) ->
-            beginToTell(namespace, files, gone.getOrDefault(namespace, Set.of())));
+            startRenewal(namespace, files, released.getOrDefault(namespace, Set.of())));
   }
 
-  private void beginToTell(String namespace, List<Open> files, Set<Long> gone) {
-    beingTold.add(namespace);
-    Timers.runSomehow(
-        tellers,
+  private void startRenewal(String namespace, List<OpenFile> files, Set<Long> released) {
+    renewing.add(namespace);
+    Timers.executeOrRunInline(
+        renewalExecutor,
         () -> {
           try {
-            tell(namespace, files, gone);
+            renew(namespace, files, released);
           } catch (RuntimeException e) {
-            unforeseen(e);
+            reportUnexpected(e);
           } finally {
-            beingTold.remove(namespace);
+            renewing.remove(namespace);
           }
         });
   }
 
-  private void tell(String namespace, List<Open> files, Set<Long> gone) {
-    List<Long> left = new ArrayList<>(gone);
-    for (int from = 0; from < files.size() || !left.isEmpty(); from += FILES_AT_ONCE) {
-      List<Open> some =
-          files.subList(Math.min(from, files.size()), Math.min(from + FILES_AT_ONCE, files.size()));
-      List<Long> done = left.subList(0, Math.min(FILES_AT_ONCE, left.size()));
+  private void renew(String namespace, List<OpenFile> files, Set<Long> released) {
+    List<Long> remaining = new ArrayList<>(released);
+    for (int from = 0; from < files.size() || !remaining.isEmpty(); from += FILES_PER_REQUEST) {
+      List<OpenFile> batch =
+          files.subList(
+              Math.min(from, files.size()), Math.min(from + FILES_PER_REQUEST, files.size()));
+      List<Long> releasedBatch =
+          remaining.subList(0, Math.min(FILES_PER_REQUEST, remaining.size()));
       try {
-        tell(namespace, some, done);
+        renew(namespace, batch, releasedBatch);
       } catch (SkerryException e) {
         return; // the next round runs before the leases expire
       }
-      done.clear();
+      releasedBatch.clear();
     }
   }
 
-  private void tell(String namespace, List<Open> files, List<Long> gone) throws SkerryException {
-    List<ByteString> handles = files.stream().map(Open::handle).toList();
-    HoldFilesReply reply = calls.hold(namespace, handles, gone);
+  private void renew(String namespace, List<OpenFile> files, List<Long> released)
+      throws SkerryException {
+    List<ByteString> handles = files.stream().map(OpenFile::handle).toList();
+    LeaseFilesReply reply = calls.renewFileLeases(namespace, handles, released);
     for (int i = 0; i < Math.min(files.size(), reply.getFilesCount()); i++) {
       synchronized (this) {
-        told.add(files.get(i));
+        registered.add(files.get(i));
       }
-      files.get(i).told(reply.getFiles(i));
+      files.get(i).onRenewed(reply.getFiles(i));
     }
   }
 
   /// Runs a task in the background, where it cannot delay renewals.
-  public synchronized void later(Runnable task) {
-    if (!ended) {
-      later.execute(task);
+  public synchronized void runInBackground(Runnable task) {
+    if (!shutDown) {
+      background.execute(task);
     }
   }
 
   /// Runs a chunk lease request in the background, concurrently with others.
-  public void holdChunks(Open file, Runnable call) {
+  public void submitChunkLease(OpenFile file, Runnable call) {
     ExecutorService threads;
     synchronized (this) {
-      if (ended) {
+      if (shutDown) {
         return;
       }
       threads =
-          chunkHolders.computeIfAbsent(
+          chunkLeaseExecutors.computeIfAbsent(
               file.path().namespace(),
-              any -> Timers.daemons("skerry-chunk-leases", PAGES_AT_ONCE, Integer.MAX_VALUE));
+              any ->
+                  Timers.newPool("skerry-chunk-leases", MAX_CONCURRENT_PAGES, Integer.MAX_VALUE));
     }
-    Timers.runSomehow(threads, call);
+    Timers.executeOrRunInline(threads, call);
   }
 
   /// Renews one file's lease synchronously.
-  public HeldFile tell(Open file) throws SkerryException {
-    HoldFilesReply reply = calls.hold(file.path().namespace(), List.of(file.handle()), List.of());
-    return reply.getFilesCount() == 1 ? reply.getFiles(0) : HeldFile.getDefaultInstance();
+  public FileLeaseInfo renew(OpenFile file) throws SkerryException {
+    LeaseFilesReply reply =
+        calls.renewFileLeases(file.path().namespace(), List.of(file.handle()), List.of());
+    return reply.getFilesCount() == 1 ? reply.getFiles(0) : FileLeaseInfo.getDefaultInstance();
   }
 
   @Override
   public synchronized void close() {
-    ended = true;
-    teller.ifPresent(ScheduledThreadPoolExecutor::shutdownNow);
-    tellers.shutdownNow();
-    later.shutdownNow();
-    chunkHolders.values().forEach(ExecutorService::shutdownNow);
+    shutDown = true;
+    timer.ifPresent(ScheduledThreadPoolExecutor::shutdownNow);
+    renewalExecutor.shutdownNow();
+    background.shutdownNow();
+    chunkLeaseExecutors.values().forEach(ExecutorService::shutdownNow);
     open.clear();
   }
 }

@@ -17,22 +17,22 @@ import java.util.concurrent.atomic.AtomicInteger;
 public final class PreallocatedFiles {
   private static final int MAX_BATCH = 32;
   private static final Set<ErrorCode> TIMEOUTS =
-      Set.of(ErrorCode.UNAVAILABLE, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.NOT_ENOUGH_COPIES);
+      Set.of(ErrorCode.UNAVAILABLE, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.NOT_ENOUGH_REPLICAS);
 
   private final ContentCalls calls;
-  private final UnusedAllocationReleaser leftovers;
+  private final UnusedAllocationReleaser releaser;
   private final Map<String, Batches> namespaces = new ConcurrentHashMap<>();
 
-  public PreallocatedFiles(ContentCalls calls, UnusedAllocationReleaser leftovers) {
+  public PreallocatedFiles(ContentCalls calls, UnusedAllocationReleaser releaser) {
     this.calls = calls;
-    this.leftovers = leftovers;
+    this.releaser = releaser;
   }
 
   private static final class Batches {
     final Deque<WriteHandle> ready = new ArrayDeque<>();
     final AtomicInteger timeouts = new AtomicInteger();
     Optional<SkerryException> lastTimeout = Optional.empty();
-    int next = 1;
+    int nextSize = 1;
   }
 
   /// @param avoid IDs of unresponsive nodes
@@ -43,11 +43,11 @@ public final class PreallocatedFiles {
     synchronized (batches) {
       while (!batches.ready.isEmpty()) {
         WriteHandle handle = batches.ready.remove();
-        if (usable(path, handle)) {
+        if (isUsable(path, handle)) {
           return handle;
         }
-        leftovers.add(path.namespace(), handle);
-        batches.next = 1; // demand is too low for larger batches
+        releaser.add(path.namespace(), handle);
+        batches.nextSize = 1; // demand is too low for larger batches
       }
       if (batches.timeouts.get() - timeoutsBefore > 1) {
         // This thread has already waited for a full timeout. Fail now, so that the timeouts of
@@ -59,16 +59,16 @@ public final class PreallocatedFiles {
             path + ": a concurrent allocation failed: " + other.getMessage(),
             other);
       }
-      ask(batches, path, avoid);
-      batches.next = Math.min(MAX_BATCH, 2 * batches.next);
+      refill(batches, path, avoid);
+      batches.nextSize = Math.min(MAX_BATCH, 2 * batches.nextSize);
       return batches.ready.remove();
     }
   }
 
-  private void ask(Batches batches, RemotePath path, Collection<Integer> avoid)
+  private void refill(Batches batches, RemotePath path, Collection<Integer> avoid)
       throws SkerryException {
     try {
-      batches.ready.addAll(calls.prepare(path, batches.next, avoid));
+      batches.ready.addAll(calls.preallocate(path, batches.nextSize, avoid));
     } catch (SkerryException e) {
       if (TIMEOUTS.contains(e.errorCode()) && !Thread.currentThread().isInterrupted()) {
         batches.lastTimeout = Optional.of(e);
@@ -79,16 +79,17 @@ public final class PreallocatedFiles {
   }
 
   /// Returns whether a handle's grants and session are still valid.
-  public boolean usable(RemotePath path, WriteHandle handle) {
-    return handle.chunks().stream().allMatch(chunk -> chunk.usable() && calls.lives(path, chunk));
+  public boolean isUsable(RemotePath path, WriteHandle handle) {
+    return handle.chunks().stream()
+        .allMatch(chunk -> chunk.isUsable() && calls.isSessionAlive(path, chunk));
   }
 
   /// Discards a namespace's handles after their session ended or their keys were destroyed.
-  public void forget(RemotePath path) {
+  public void invalidate(RemotePath path) {
     Batches batches = namespaces.get(path.namespace());
     if (batches != null) {
       synchronized (batches) {
-        batches.ready.forEach(handle -> leftovers.add(path.namespace(), handle));
+        batches.ready.forEach(handle -> releaser.add(path.namespace(), handle));
         batches.ready.clear();
       }
     }

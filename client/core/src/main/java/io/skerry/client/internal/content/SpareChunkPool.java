@@ -16,43 +16,43 @@ import java.util.function.BiConsumer;
 /// garbage chunk for storage nodes to delete. Thread-safe.
 public final class SpareChunkPool {
   /// Per namespace.
-  private static final int MAX_KEPT = 32;
+  private static final int MAX_POOLED = 32;
 
   private final Map<String, Deque<LocatedChunk>> namespaces = new ConcurrentHashMap<>();
-  private final BiConsumer<String, LocatedChunk> leftovers;
+  private final BiConsumer<String, LocatedChunk> onDiscard;
 
   /// @param onDiscard receives surplus and expired chunks with their namespace
-  SpareChunkPool(BiConsumer<String, LocatedChunk> leftovers) {
-    this.leftovers = leftovers;
+  SpareChunkPool(BiConsumer<String, LocatedChunk> onDiscard) {
+    this.onDiscard = onDiscard;
   }
 
   /// Adds chunks, which must not have been sent to a storage node.
-  void keep(String namespace, Collection<LocatedChunk> unused) {
-    Deque<LocatedChunk> kept = namespaces.computeIfAbsent(namespace, name -> new ArrayDeque<>());
-    synchronized (kept) {
+  void addAll(String namespace, Collection<LocatedChunk> unused) {
+    Deque<LocatedChunk> pool = namespaces.computeIfAbsent(namespace, name -> new ArrayDeque<>());
+    synchronized (pool) {
       for (LocatedChunk chunk : unused) {
-        if (chunk.usable() && kept.size() < MAX_KEPT) {
-          kept.add(chunk);
+        if (chunk.isUsable() && pool.size() < MAX_POOLED) {
+          pool.add(chunk);
         } else {
-          leftovers.accept(namespace, chunk);
+          onDiscard.accept(namespace, chunk);
         }
       }
     }
   }
 
   /// Starts a checkout for one open request.
-  Taking taking(String namespace) {
-    return new Taking(namespace);
+  Checkout checkout(String namespace) {
+    return new Checkout(namespace);
   }
 
   private Optional<LocatedChunk> take(String namespace, long session) {
-    Deque<LocatedChunk> kept = namespaces.computeIfAbsent(namespace, name -> new ArrayDeque<>());
-    synchronized (kept) {
-      for (LocatedChunk next = kept.poll(); next != null; next = kept.poll()) {
-        if (next.session() == session && next.usable()) {
+    Deque<LocatedChunk> pool = namespaces.computeIfAbsent(namespace, name -> new ArrayDeque<>());
+    synchronized (pool) {
+      for (LocatedChunk next = pool.poll(); next != null; next = pool.poll()) {
+        if (next.session() == session && next.isUsable()) {
           return Optional.of(next);
         }
-        leftovers.accept(namespace, next);
+        onDiscard.accept(namespace, next);
       }
       return Optional.empty();
     }
@@ -60,17 +60,17 @@ public final class SpareChunkPool {
 
   /// Selects a writer's first chunk. If the request is retried in a new session, the chunk is
   /// selected again, because a session can commit only its own chunks.
-  final class Taking {
+  final class Checkout {
     private final String namespace;
     private long session;
     private Optional<LocatedChunk> spare = Optional.empty();
 
-    private Taking(String namespace) {
+    private Checkout(String namespace) {
       this.namespace = namespace;
     }
 
     /// Returns the number of chunks that the request must allocate.
-    int missing(RequestId id) {
+    int chunksToAllocate(RequestId id) {
       if (session != id.getSession()) {
         session = id.getSession();
         spare = take(namespace, session);
@@ -91,8 +91,8 @@ public final class SpareChunkPool {
     }
 
     /// Returns the spare chunk to the pool after a failed request.
-    void failed() {
-      keep(namespace, spare.stream().toList());
+    void cancel() {
+      addAll(namespace, spare.stream().toList());
     }
   }
 }

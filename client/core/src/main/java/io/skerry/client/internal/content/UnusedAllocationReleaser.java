@@ -16,92 +16,94 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /// Releases unused chunks and file keys in batches, because a session may last for months (ADR
-/// 0126). Best effort: anything left is released when the session ends. Thread-safe.
+/// 0011). Best effort: anything left is released when the session ends. Thread-safe.
 public final class UnusedAllocationReleaser implements AutoCloseable {
-  private static final long PAUSE_SECONDS = 2;
-  private static final int AT_ONCE = 1_000;
+  private static final long DELAY_SECONDS = 2;
+  private static final int BATCH_SIZE = 1_000;
 
   /// Maximum number of queued requests.
   private static final int MAX_WAITING = 256;
 
-  private static final Set<ErrorCode> PASSING =
+  private static final Set<ErrorCode> TRANSIENT_ERRORS =
       Set.of(ErrorCode.UNAVAILABLE, ErrorCode.OUTCOME_UNKNOWN, ErrorCode.BUSY);
 
   private final MetadataCalls calls;
-  private final ScheduledThreadPoolExecutor sender = Timers.daemon("skerry-allocation-release");
+  private final ScheduledThreadPoolExecutor sender =
+      Timers.newScheduler("skerry-allocation-release");
 
   /// Queued requests that still accept items.
-  private final Map<Holder, ReleaseAllocationsRequest.Builder> filling = new HashMap<>();
+  private final Map<SessionKey, ReleaseAllocationsRequest.Builder> openBatches = new HashMap<>();
 
-  private record Holder(String namespace, long session) {}
+  private record SessionKey(String namespace, long session) {}
 
   public UnusedAllocationReleaser(MetadataCalls calls) {
     this.calls = calls;
   }
 
   /// Queues a chunk for release. Harmless if the chunk was in fact committed.
-  public synchronized void add(String namespace, LocatedChunk placed) {
-    request(new Holder(namespace, placed.session()))
+  public synchronized void add(String namespace, LocatedChunk located) {
+    request(new SessionKey(namespace, located.session()))
         .addChunksBuilder()
-        .setHigh(placed.chunk().high())
-        .setLow(placed.chunk().low());
+        .setHigh(located.chunk().high())
+        .setLow(located.chunk().low());
   }
 
   /// Queues the key and chunks of a preallocated file that will not be created.
-  public void add(String namespace, WriteHandle prepared) {
-    addKey(namespace, prepared);
-    prepared.chunks().forEach(chunk -> add(namespace, chunk));
+  public void add(String namespace, WriteHandle handle) {
+    addKey(namespace, handle);
+    handle.chunks().forEach(chunk -> add(namespace, chunk));
   }
 
   /// Queues only the key, which belongs to the same session as the handle's chunks.
-  public synchronized void addKey(String namespace, WriteHandle prepared) {
-    prepared.chunks().stream()
+  public synchronized void addKey(String namespace, WriteHandle handle) {
+    handle.chunks().stream()
         .findFirst()
         .ifPresent(
-            chunk -> request(new Holder(namespace, chunk.session())).addKeys(prepared.keyId()));
+            chunk -> request(new SessionKey(namespace, chunk.session())).addKeys(handle.keyId()));
   }
 
-  private ReleaseAllocationsRequest.Builder request(Holder holder) {
-    ReleaseAllocationsRequest.Builder request = filling.get(holder);
-    if (request == null || request.getChunksCount() + request.getKeysCount() == AT_ONCE) {
+  private ReleaseAllocationsRequest.Builder request(SessionKey owner) {
+    ReleaseAllocationsRequest.Builder request = openBatches.get(owner);
+    if (request == null || request.getChunksCount() + request.getKeysCount() == BATCH_SIZE) {
       request = ReleaseAllocationsRequest.newBuilder();
       // Allocations without a session belong to a worker task, which releases them itself.
-      if (holder.session != 0 && sendLater(holder, request)) {
-        filling.put(holder, request);
+      if (owner.session != 0 && sendLater(owner, request)) {
+        openBatches.put(owner, request);
       }
     }
     return request;
   }
 
-  private synchronized boolean sendLater(Holder holder, ReleaseAllocationsRequest.Builder request) {
+  private synchronized boolean sendLater(
+      SessionKey owner, ReleaseAllocationsRequest.Builder request) {
     if (sender.isShutdown() || sender.getQueue().size() >= MAX_WAITING) {
       return false;
     }
     try {
-      var unused = sender.schedule(() -> send(holder, request), PAUSE_SECONDS, TimeUnit.SECONDS);
+      var unused = sender.schedule(() -> send(owner, request), DELAY_SECONDS, TimeUnit.SECONDS);
     } catch (OutOfMemoryError e) {
       return false; // failure to start a thread must not fail a write
     }
     return true;
   }
 
-  private void send(Holder holder, ReleaseAllocationsRequest.Builder request) {
+  private void send(SessionKey owner, ReleaseAllocationsRequest.Builder request) {
     synchronized (this) {
-      filling.remove(holder, request);
+      openBatches.remove(owner, request);
     }
     try {
       calls.mutate(
-          new RemotePath(holder.namespace, List.of()),
+          new RemotePath(owner.namespace, List.of()),
           SessionServiceGrpc.getReleaseAllocationsMethod(),
           // After a restore, a later session may own keys with the same IDs.
           id ->
-              (id.getSession() == holder.session ? request : request.clear())
+              (id.getSession() == owner.session ? request : request.clear())
                   .setId(id)
-                  .setNamespace(holder.namespace)
+                  .setNamespace(owner.namespace)
                   .build());
     } catch (SkerryException e) {
-      if (PASSING.contains(e.errorCode())) {
-        boolean unused = sendLater(holder, request);
+      if (TRANSIENT_ERRORS.contains(e.errorCode())) {
+        boolean unused = sendLater(owner, request);
       }
     }
   }

@@ -37,10 +37,10 @@ public record WriteHandle(
     int minReplicas,
     int inlineBytes,
     BlockCompressor compressor,
-    boolean allReceipts,
-    ByteString hold,
-    int holdMillis,
-    long countedIn) {
+    boolean waitForAllReplicas,
+    ByteString leaseHandle,
+    int leaseMillis,
+    long writerSession) {
 
   /// The version of a newly created, empty file.
   static final long FIRST_VERSION = 1;
@@ -61,17 +61,17 @@ public record WriteHandle(
         chunks,
         reply.getBlockBytes(),
         reply.getChunkBytes(),
-        Math.max(1, reply.getMinCopies()),
+        Math.max(1, reply.getMinReplicas()),
         reply.getInlineBytes(),
         new BlockCompressor(reply.getCompression()),
         /* waitForAllReplicas= */ false,
-        reply.getHoldHandle(),
-        reply.getHoldMillis(),
-        reply.getCounted() ? session : 0);
+        reply.getLeaseHandle(),
+        reply.getOpenFileLeaseMillis(),
+        reply.getCloseRequired() ? session : 0);
   }
 
   /// Returns a handle for a file that its first commit will create.
-  public static WriteHandle unnamed(
+  public static WriteHandle preallocated(
       FileKey key, List<LocatedChunk> chunks, AllocateChunksReply reply) {
     return new WriteHandle(
         Optional.empty(),
@@ -82,7 +82,7 @@ public record WriteHandle(
         chunks,
         reply.getBlockBytes(),
         reply.getChunkBytes(),
-        Math.max(1, reply.getMinCopies()),
+        Math.max(1, reply.getMinReplicas()),
         reply.getInlineBytes(),
         new BlockCompressor(reply.getCompression()),
         /* waitForAllReplicas= */ false,
@@ -92,9 +92,9 @@ public record WriteHandle(
   }
 
   /// The write quorum may have been raised since the file was opened.
-  public UploadRequirements terms(LocatedChunk chunk) {
+  public UploadRequirements requirements(LocatedChunk chunk) {
     return new UploadRequirements(
-        blockBytes, Math.max(minReplicas, chunk.writeQuorum()), allReceipts);
+        blockBytes, Math.max(minReplicas, chunk.writeQuorum()), waitForAllReplicas);
   }
 
   /// Returns the inode ID. The file must exist.
@@ -117,8 +117,8 @@ public record WriteHandle(
         inlineBytes,
         compressor,
         /* waitForAllReplicas= */ true,
-        hold,
-        holdMillis,
-        countedIn);
+        leaseHandle,
+        leaseMillis,
+        writerSession);
   }
 }

@@ -24,7 +24,7 @@ record WriterFactory(MetadataCalls calls, SpareChunkPool spares) {
   /// Creates the file, or opens an existing one if the options allow it.
   WriteHandle open(RemotePath path, CreateOptions options) throws SkerryException {
     if (options.mustExist() && options.mayExist()) {
-      return reopen(path, options.links());
+      return openExisting(path, options.links());
     }
     for (int attempt = 1; ; attempt++) {
       try {
@@ -35,7 +35,7 @@ record WriterFactory(MetadataCalls calls, SpareChunkPool spares) {
         }
       }
       try {
-        return reopen(path, options.links());
+        return openExisting(path, options.links());
       } catch (SkerryException e) {
         // Retry if the file was deleted between the two requests.
         if (e.errorCode() != ErrorCode.NOT_FOUND || attempt == ATTEMPTS) {
@@ -46,13 +46,14 @@ record WriterFactory(MetadataCalls calls, SpareChunkPool spares) {
   }
 
   private WriteHandle create(RemotePath path, CreateOptions options) throws SkerryException {
-    return begin(
+    return send(
         path,
         NamespaceServiceGrpc.getCreateFileMethod(),
         (id, chunks) ->
             CreateFileRequest.newBuilder()
                 .setId(id)
-                .setFile(path.reference(options.mayExist() ? options.links() : LinkPolicy.KEEP))
+                .setFile(
+                    path.reference(options.mayExist() ? options.links() : LinkPolicy.NO_FOLLOW))
                 .setMode(options.mode())
                 .setUmask(options.umask())
                 .setChunks(chunks)
@@ -60,8 +61,8 @@ record WriterFactory(MetadataCalls calls, SpareChunkPool spares) {
         /* created= */ true);
   }
 
-  private WriteHandle reopen(RemotePath path, LinkPolicy links) throws SkerryException {
-    return begin(
+  private WriteHandle openExisting(RemotePath path, LinkPolicy links) throws SkerryException {
+    return send(
         path,
         NamespaceServiceGrpc.getOpenForWriteMethod(),
         (id, chunks) ->
@@ -74,27 +75,27 @@ record WriterFactory(MetadataCalls calls, SpareChunkPool spares) {
   }
 
   /// @param request builds the request from its ID and the number of chunks to allocate
-  private <Q> WriteHandle begin(
+  private <Q> WriteHandle send(
       RemotePath path,
       MethodDescriptor<Q, WriteHandleReply> method,
       BiFunction<RequestId, Integer, Q> request,
       boolean created)
       throws SkerryException {
-    SpareChunkPool.Taking taking = spares.taking(path.namespace());
+    SpareChunkPool.Checkout checkout = spares.checkout(path.namespace());
     WriteHandleReply reply;
     try {
-      reply = calls.allocate(path, method, id -> request.apply(id, taking.missing(id)));
+      reply = calls.allocate(path, method, id -> request.apply(id, checkout.chunksToAllocate(id)));
     } catch (SkerryException e) {
-      taking.failed();
+      checkout.cancel();
       throw e;
     }
     List<LocatedChunk> granted =
-        LocatedChunk.of(taking.session(), reply.getGrantsList(), reply.getNodesList());
+        LocatedChunk.of(checkout.session(), reply.getGrantsList(), reply.getNodesList());
     return WriteHandle.of(
         FileStatusMapper.status(path, reply.getAttributes()),
         reply,
-        taking.with(granted),
+        checkout.with(granted),
         created,
-        taking.session());
+        checkout.session());
   }
 }

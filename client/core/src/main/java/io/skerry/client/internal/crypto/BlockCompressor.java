@@ -11,17 +11,17 @@ public final class BlockCompressor {
   private static final int MIN_BYTES = 512;
 
   /// A block must shrink by this fraction to justify decompressing it on every read.
-  private static final int MIN_SAVED_PART = 8;
+  private static final int MIN_SAVING_DIVISOR = 8;
 
-  private static final int MAX_PAUSE = 15;
+  private static final int MAX_SKIPPED_BLOCKS = 15;
 
-  private final boolean wanted;
-  private int pause;
-  private int untried;
+  private final boolean enabled;
+  private int backoffBlocks;
+  private int blocksToSkip;
 
   /// @param compression the algorithm's wire value; unknown values disable compression
   public BlockCompressor(int compression) {
-    this.wanted = Compression.ofNumber(compression).filter(Compression.ZSTD::equals).isPresent();
+    this.enabled = Compression.ofNumber(compression).filter(Compression.ZSTD::equals).isPresent();
   }
 
   /// Compresses a block if that is worthwhile.
@@ -29,20 +29,20 @@ public final class BlockCompressor {
   /// @param target may be overwritten from `offset` to its end, regardless of the result
   /// @return the compressed length, or 0 if the block should be stored uncompressed
   public int compress(byte[] plain, int from, int count, byte[] target, int offset) {
-    if (!wanted || count < MIN_BYTES || !Zstandard.available()) {
+    if (!enabled || count < MIN_BYTES || !Zstandard.isAvailable()) {
       return 0;
     }
-    if (untried > 0) {
-      untried--;
+    if (blocksToSkip > 0) {
+      blocksToSkip--;
       return 0;
     }
     int bytes = Zstandard.compress(plain, from, count, target, offset);
-    if (bytes > 0 && bytes <= count - count / MIN_SAVED_PART) {
-      pause = 0;
+    if (bytes > 0 && bytes <= count - count / MIN_SAVING_DIVISOR) {
+      backoffBlocks = 0;
       return bytes;
     }
-    pause = Math.min(MAX_PAUSE, 2 * pause + 1);
-    untried = pause;
+    backoffBlocks = Math.min(MAX_SKIPPED_BLOCKS, 2 * backoffBlocks + 1);
+    blocksToSkip = backoffBlocks;
     return 0;
   }
 }

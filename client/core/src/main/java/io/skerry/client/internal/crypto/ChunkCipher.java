@@ -19,8 +19,8 @@ public final class ChunkCipher {
   /// Creating a cipher costs as much as encrypting 4 KiB.
   private static final ThreadLocal<Cipher> CIPHER = ThreadLocal.withInitial(ChunkCipher::cipher);
 
-  private static final CipherWarmup SEALING = new CipherWarmup(Cipher.ENCRYPT_MODE);
-  private static final CipherWarmup OPENING = new CipherWarmup(Cipher.DECRYPT_MODE);
+  private static final CipherWarmup ENCRYPT_WARMUP = new CipherWarmup(Cipher.ENCRYPT_MODE);
+  private static final CipherWarmup DECRYPT_WARMUP = new CipherWarmup(Cipher.DECRYPT_MODE);
 
   private final ChunkId chunk;
   private final SecretKeySpec key;
@@ -36,7 +36,7 @@ public final class ChunkCipher {
   /// @param target must fit the plaintext length plus 16 bytes at `offset`
   public void encrypt(int block, ByteBuffer plain, byte[] target, int offset) {
     byte[] context = BlockLayout.associatedData(chunk, block);
-    encrypt(prepared(Cipher.ENCRYPT_MODE, block, context), plain, target, offset);
+    encrypt(initCipher(Cipher.ENCRYPT_MODE, block, context), plain, target, offset);
   }
 
   /// Encrypts a compressed block, which the associated data marks as such.
@@ -44,12 +44,12 @@ public final class ChunkCipher {
   /// @param frame may be located in `target` at `offset`
   public void encryptCompressed(int block, ByteBuffer frame, byte[] target, int offset) {
     byte[] context = BlockLayout.associatedDataOfCompressed(chunk, block);
-    encrypt(prepared(Cipher.ENCRYPT_MODE, block, context), frame, target, offset);
+    encrypt(initCipher(Cipher.ENCRYPT_MODE, block, context), frame, target, offset);
   }
 
   private void encrypt(Cipher cipher, ByteBuffer plain, byte[] target, int offset) {
     try {
-      finish(cipher, plain, target, offset, SEALING);
+      finish(cipher, plain, target, offset, ENCRYPT_WARMUP);
     } catch (GeneralSecurityException e) {
       throw new IllegalStateException("a block of " + chunk + " cannot be encrypted", e);
     }
@@ -59,20 +59,20 @@ public final class ChunkCipher {
   ///
   /// @param encrypted a heap buffer, read from its position to its limit
   /// @return false if authentication fails
-  public boolean open(int block, ByteBuffer encrypted, byte[] target, int offset) {
+  public boolean decrypt(int block, ByteBuffer encrypted, byte[] target, int offset) {
     byte[] context = BlockLayout.associatedData(chunk, block);
-    return open(prepared(Cipher.DECRYPT_MODE, block, context), encrypted, target, offset);
+    return decrypt(initCipher(Cipher.DECRYPT_MODE, block, context), encrypted, target, offset);
   }
 
   /// Decrypts a compressed block without decompressing it.
-  public boolean openCompressed(int block, ByteBuffer encrypted, byte[] target) {
+  public boolean decryptCompressed(int block, ByteBuffer encrypted, byte[] target) {
     byte[] context = BlockLayout.associatedDataOfCompressed(chunk, block);
-    return open(prepared(Cipher.DECRYPT_MODE, block, context), encrypted, target, 0);
+    return decrypt(initCipher(Cipher.DECRYPT_MODE, block, context), encrypted, target, 0);
   }
 
-  private boolean open(Cipher cipher, ByteBuffer encrypted, byte[] target, int offset) {
+  private boolean decrypt(Cipher cipher, ByteBuffer encrypted, byte[] target, int offset) {
     try {
-      finish(cipher, encrypted, target, offset, OPENING);
+      finish(cipher, encrypted, target, offset, DECRYPT_WARMUP);
       return true;
     } catch (AEADBadTagException e) {
       return false;
@@ -82,15 +82,15 @@ public final class ChunkCipher {
   }
 
   private static void finish(
-      Cipher cipher, ByteBuffer source, byte[] target, int offset, CipherWarmup practice)
+      Cipher cipher, ByteBuffer source, byte[] target, int offset, CipherWarmup warmup)
       throws GeneralSecurityException {
-    long began = System.nanoTime();
+    long startNanos = System.nanoTime();
     int start = source.arrayOffset() + source.position();
     int bytes = cipher.doFinal(source.array(), start, source.remaining(), target, offset);
-    practice.took(bytes, System.nanoTime() - began);
+    warmup.recordBlock(bytes, System.nanoTime() - startNanos);
   }
 
-  private Cipher prepared(int mode, int block, byte[] context) {
+  private Cipher initCipher(int mode, int block, byte[] context) {
     try {
       Cipher cipher = CIPHER.get();
       cipher.init(mode, key, new GCMParameterSpec(TAG_BITS, BlockLayout.nonce(block)));

@@ -21,10 +21,10 @@ final class CipherWarmup {
   static final int MAX_ROUNDS = 20;
 
   /// Setup cost dominates the time for smaller blocks.
-  private static final int MIN_JUDGED_BYTES = 2 << 10;
+  private static final int MIN_SAMPLE_BYTES = 2 << 10;
 
   /// Allowance for per-block overhead while the calling code is not yet compiled.
-  private static final long PREPARATION_NANOS = 20_000;
+  private static final long SETUP_NANOS = 20_000;
 
   /// Intrinsics take under 1 ns per byte, the fallback more than 10.
   private static final int SLOW_NANOS_PER_BYTE = 6;
@@ -49,11 +49,11 @@ final class CipherWarmup {
   /// Records the time taken by a block, and warms up if needed.
   ///
   /// @return whether a warmup ran
-  boolean took(int bytes, long nanos) {
-    if (bytes < MIN_JUDGED_BYTES || rounds.get() >= MAX_ROUNDS) {
+  boolean recordBlock(int bytes, long nanos) {
+    if (bytes < MIN_SAMPLE_BYTES || rounds.get() >= MAX_ROUNDS) {
       return false;
     }
-    if (nanos < PREPARATION_NANOS + (long) SLOW_NANOS_PER_BYTE * bytes) {
+    if (nanos < SETUP_NANOS + (long) SLOW_NANOS_PER_BYTE * bytes) {
       slowBytes.set(0); // isolated slow blocks are scheduling noise
       return false;
     }

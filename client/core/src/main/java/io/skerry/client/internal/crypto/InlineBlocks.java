@@ -18,13 +18,13 @@ public final class InlineBlocks {
   ///
   /// @param chunkLength plaintext length of the whole chunk
   /// @param endBlock end of the block range, exclusive
-  public Optional<byte[]> open(
-      ChunkCipher cipher, int chunkLength, int blockBytes, int first, int last)
+  public Optional<byte[]> decrypt(
+      ChunkCipher cipher, int chunkLength, int blockBytes, int firstBlock, int endBlock)
       throws UnreadableBlockException {
-    int from = Math.multiplyExact(first, blockBytes + BlockLayout.TAG_BYTES);
-    int end = (int) Math.min(chunkLength, (long) last * blockBytes);
-    PlaintextBlocks plain = new PlaintextBlocks(cipher, new byte[end - first * blockBytes], 0);
-    for (int block = first; block < last; block++) {
+    int from = Math.multiplyExact(firstBlock, blockBytes + BlockLayout.TAG_BYTES);
+    int end = (int) Math.min(chunkLength, (long) endBlock * blockBytes);
+    PlaintextBlocks plain = new PlaintextBlocks(cipher, new byte[end - firstBlock * blockBytes], 0);
+    for (int block = firstBlock; block < endBlock; block++) {
       int bytes = BlockLayout.plainBytes(chunkLength, blockBytes, block);
       int size = chunkLength <= blockBytes ? encrypted.length : bytes + BlockLayout.TAG_BYTES;
       if (from + size > encrypted.length

@@ -9,14 +9,14 @@ public final class PlaintextBlocks {
   private final ChunkCipher cipher;
   private final byte[] bytes;
   private byte[] frame = {};
-  private int at;
+  private int position;
 
   /// @param bytes the destination, large enough for all blocks
   /// @param from offset of the first block in `bytes`
   public PlaintextBlocks(ChunkCipher cipher, byte[] bytes, int from) {
     this.cipher = cipher;
     this.bytes = bytes;
-    this.at = from;
+    this.position = from;
   }
 
   /// Decrypts the next block. A wrong length from a storage node also fails authentication.
@@ -25,35 +25,37 @@ public final class PlaintextBlocks {
   /// @return false if authentication fails
   public boolean add(int block, ByteBuffer encrypted, int plainBytes)
       throws UnreadableBlockException {
-    if (!BlockLayout.possible(encrypted.remaining(), plainBytes)) {
+    if (!BlockLayout.isValidEncryptedLength(encrypted.remaining(), plainBytes)) {
       return false;
     }
     boolean compressed = encrypted.remaining() - BlockLayout.TAG_BYTES < plainBytes;
-    boolean opened =
+    boolean decrypted =
         compressed
-            ? decompressed(block, encrypted, plainBytes)
-            : cipher.open(block, encrypted, bytes, at);
-    if (opened) {
-      at += plainBytes;
+            ? decryptAndDecompress(block, encrypted, plainBytes)
+            : cipher.decrypt(block, encrypted, bytes, position);
+    if (decrypted) {
+      position += plainBytes;
     }
-    return opened;
+    return decrypted;
   }
 
-  private boolean decompressed(int block, ByteBuffer encrypted, int plainBytes)
+  private boolean decryptAndDecompress(int block, ByteBuffer encrypted, int plainBytes)
       throws UnreadableBlockException {
     if (frame.length < plainBytes) {
       frame = new byte[plainBytes];
     }
-    if (!cipher.openCompressed(block, encrypted, frame)) {
+    if (!cipher.decryptCompressed(block, encrypted, frame)) {
       return false;
     }
-    if (!Zstandard.available()) {
+    if (!Zstandard.isAvailable()) {
       throw new UnreadableBlockException(
           ErrorCode.NOT_SUPPORTED,
-          "the data is compressed, but the Zstandard native library cannot be loaded (com.github.luben:zstd-jni must support this platform, and the temporary directory must not be mounted noexec)");
+          "the data is compressed, but the Zstandard native library cannot be loaded"
+              + " (com.github.luben:zstd-jni must support this platform, and the temporary"
+              + " directory must not be mounted noexec)");
     }
     int frameBytes = encrypted.remaining() - BlockLayout.TAG_BYTES;
-    if (!Zstandard.decompress(frame, frameBytes, bytes, at, plainBytes)) {
+    if (!Zstandard.decompress(frame, frameBytes, bytes, position, plainBytes)) {
       throw new UnreadableBlockException(
           ErrorCode.CHECKSUM_MISMATCH,
           "block "

@@ -12,13 +12,13 @@ public final class PlaintextRange {
   private final int length;
 
   /// Whether the array is the caller's destination buffer rather than a pooled one.
-  private final boolean lent;
+  private final boolean inPlace;
 
-  private PlaintextRange(byte[] bytes, int skip, int length, boolean lent) {
+  private PlaintextRange(byte[] bytes, int skip, int length, boolean inPlace) {
     this.bytes = bytes;
     this.skip = skip;
     this.length = length;
-    this.lent = lent;
+    this.inPlace = inPlace;
   }
 
   /// @param bytes a buffer for whole blocks
@@ -38,7 +38,7 @@ public final class PlaintextRange {
 
   /// Returns a decoder that fills this range, starting at its first block.
   public PlaintextBlocks blocks(ChunkCipher cipher) {
-    return new PlaintextBlocks(cipher, bytes, lent ? skip : 0);
+    return new PlaintextBlocks(cipher, bytes, inPlace ? skip : 0);
   }
 
   public int length() {
@@ -47,8 +47,8 @@ public final class PlaintextRange {
 
   /// Returns the array to the pool. The range must not be read afterwards.
   public void release(ArrayPool arrays) {
-    if (bytes.length > 0 && !lent) {
-      arrays.giveBack(bytes);
+    if (bytes.length > 0 && !inPlace) {
+      arrays.release(bytes);
     }
   }
 
@@ -57,7 +57,7 @@ public final class PlaintextRange {
   public void copy(int from, byte[] target, int offset, int count) {
     if (bytes.length == 0) {
       Arrays.fill(target, offset, offset + count, (byte) 0);
-    } else if (!lent) {
+    } else if (!inPlace) {
       System.arraycopy(bytes, skip + from, target, offset, count);
     }
   }

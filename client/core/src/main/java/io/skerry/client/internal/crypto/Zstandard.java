@@ -9,7 +9,7 @@ import java.util.concurrent.BlockingQueue;
 /// Wraps the native Zstandard library. Contexts use several hundred KiB of off-heap memory each and
 /// are pooled.
 public final class Zstandard {
-  /// Higher levels cost far more CPU than they save in space (ADR 0055).
+  /// Higher levels cost far more CPU than they save in space (ADR 0015).
   private static final int LEVEL = 1;
 
   private static final int MAX_IDLE = 16;
@@ -22,9 +22,9 @@ public final class Zstandard {
 
   /// Loads the library on first use, because loading is slow.
   private static final class Library {
-    static final boolean LOADED = loaded();
+    static final boolean LOADED = tryLoad();
 
-    private static boolean loaded() {
+    private static boolean tryLoad() {
       try {
         new ZstdDecompressCtx().close();
         return true;
@@ -35,7 +35,7 @@ public final class Zstandard {
   }
 
   /// Returns whether the native library could be loaded.
-  static boolean available() {
+  static boolean isAvailable() {
     return Library.LOADED;
   }
 

@@ -2,17 +2,17 @@ package io.skerry.client.internal.layout;
 
 import com.google.protobuf.ByteString;
 import io.skerry.client.ContentLocation;
-import io.skerry.client.ContentLocation.Holder;
+import io.skerry.client.ContentLocation.StorageNode;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.crypto.ContentKey;
 import io.skerry.client.internal.crypto.InlineBlocks;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.time.SuspendAwareClock;
-import io.skerry.proto.rpc.CodedChunk;
+import io.skerry.proto.rpc.ErasureCodedChunkInfo;
 import io.skerry.proto.rpc.Extent;
 import io.skerry.proto.rpc.FileKey;
-import io.skerry.proto.rpc.HoldChunksReply;
 import io.skerry.proto.rpc.InlineChunk;
+import io.skerry.proto.rpc.LeaseChunksReply;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.types.ChunkId;
 import io.skerry.proto.types.ErasureScheme;
@@ -37,7 +37,7 @@ import java.util.concurrent.TimeUnit;
 public record ExtentPage(
     long from,
     long to,
-    NavigableMap<Long, PlacedExtent> extents,
+    NavigableMap<Long, LocatedExtent> extents,
     long grantedAtNanos,
     List<ChunkId> chunks,
     ByteString proof,
@@ -50,17 +50,17 @@ public record ExtentPage(
   /// @param offset offset in the file
   /// @param chunkOffset offset in the chunk
   /// @param chunkLength plaintext length of the whole chunk
-  public record PlacedExtent(
+  public record LocatedExtent(
       long offset,
       int length,
       int chunkOffset,
       int chunkLength,
-      LocatedChunk placed,
+      LocatedChunk located,
       ContentKey key,
       int blockBytes) {
-    private PlacedExtent in(Map<ChunkId, LocatedChunk> fresh) {
-      return new PlacedExtent(
-          offset, length, chunkOffset, chunkLength, placed.renewed(fresh), key, blockBytes);
+    private LocatedExtent withGrants(Map<ChunkId, LocatedChunk> fresh) {
+      return new LocatedExtent(
+          offset, length, chunkOffset, chunkLength, located.withGrants(fresh), key, blockBytes);
     }
   }
 
@@ -69,25 +69,26 @@ public record ExtentPage(
       throws SkerryException {
     Map<ChunkId, LocatedChunk> chunks = new HashMap<>();
     LocatedChunk.of(reply.getGrantsList(), reply.getNodesList())
-        .forEach(placed -> chunks.put(placed.chunk(), placed));
-    for (InlineChunk inline : reply.getInlineList()) {
-      InlineBlocks blocks = new InlineBlocks(inline.getSealed());
-      chunks.computeIfPresent(id(inline.getChunk()), (id, placed) -> placed.with(blocks));
+        .forEach(located -> chunks.put(located.chunk(), located));
+    for (InlineChunk inline : reply.getInlineChunksList()) {
+      InlineBlocks blocks = new InlineBlocks(inline.getCiphertext());
+      chunks.computeIfPresent(id(inline.getChunk()), (id, located) -> located.with(blocks));
     }
-    for (CodedChunk coded : reply.getCodedList()) {
-      chunks.computeIfPresent(id(coded.getChunk()), (id, it) -> it.with(places(coded, chunks)));
+    for (ErasureCodedChunkInfo coded : reply.getErasureCodedChunksList()) {
+      chunks.computeIfPresent(
+          id(coded.getChunk()), (id, it) -> it.with(shardLocations(coded, chunks)));
     }
     Map<Long, ContentKey> keys = new HashMap<>();
     for (FileKey key : reply.getKeysList()) {
       keys.put(key.getId(), new ContentKey(key.getKey()));
     }
-    NavigableMap<Long, PlacedExtent> extents = new TreeMap<>();
+    NavigableMap<Long, LocatedExtent> extents = new TreeMap<>();
     long end = from;
     for (Extent extent : reply.getExtentsList()) {
       ChunkId chunk = id(extent.getChunk());
-      LocatedChunk placed = chunks.get(chunk);
+      LocatedChunk located = chunks.get(chunk);
       ContentKey key = keys.get(extent.getKey());
-      if (placed == null || key == null || !plausible(extent, reply)) {
+      if (located == null || key == null || !isValid(extent, reply)) {
         throw new SkerryException(
             ErrorCode.INTERNAL,
             path.toString(),
@@ -95,12 +96,12 @@ public record ExtentPage(
       }
       extents.put(
           extent.getOffset(),
-          new PlacedExtent(
+          new LocatedExtent(
               extent.getOffset(),
               extent.getLength(),
               extent.getChunkOffset(),
               extent.getChunkLength(),
-              placed,
+              located,
               key,
               reply.getBlockBytes()));
       end = Math.max(end, extent.getOffset() + extent.getLength());
@@ -115,18 +116,19 @@ public record ExtentPage(
         SuspendAwareClock.nanos(),
         inOrder,
         reply.getChunksProof(),
-        reply.getLayout());
+        reply.getLayoutVersion());
   }
 
-  private static ShardLocations places(CodedChunk coded, Map<ChunkId, LocatedChunk> chunks) {
-    ErasureScheme coding = new ErasureScheme(coded.getData(), coded.getParity());
-    ChunkId first = id(coded.getFirst());
-    List<LocatedChunk> shards = new ArrayList<>(coding.shards());
-    for (int i = 0; i < coding.shards(); i++) {
+  private static ShardLocations shardLocations(
+      ErasureCodedChunkInfo coded, Map<ChunkId, LocatedChunk> chunks) {
+    ErasureScheme scheme = new ErasureScheme(coded.getDataShards(), coded.getParityShards());
+    ChunkId first = id(coded.getFirstShard());
+    List<LocatedChunk> shards = new ArrayList<>(scheme.shards());
+    for (int i = 0; i < scheme.shards(); i++) {
       ChunkId id = new ChunkId(first.high(), first.low() + i);
-      shards.add(chunks.getOrDefault(id, LocatedChunk.nowhere(id)));
+      shards.add(chunks.getOrDefault(id, LocatedChunk.unavailable(id)));
     }
-    return new ShardLocations(coding, shards);
+    return new ShardLocations(scheme, shards);
   }
 
   private static ChunkId id(io.skerry.proto.rpc.ChunkId chunk) {
@@ -134,12 +136,12 @@ public record ExtentPage(
   }
 
   /// Returns a copy with renewed grants for the chunks that still exist.
-  public ExtentPage with(HoldChunksReply reply) {
+  public ExtentPage with(LeaseChunksReply reply) {
     Map<ChunkId, LocatedChunk> fresh = new HashMap<>();
     LocatedChunk.of(reply.getGrantsList(), reply.getNodesList())
-        .forEach(placed -> fresh.put(placed.chunk(), placed));
-    NavigableMap<Long, PlacedExtent> renewed = new TreeMap<>();
-    extents.forEach((offset, extent) -> renewed.put(offset, extent.in(fresh)));
+        .forEach(located -> fresh.put(located.chunk(), located));
+    NavigableMap<Long, LocatedExtent> renewed = new TreeMap<>();
+    extents.forEach((offset, extent) -> renewed.put(offset, extent.withGrants(fresh)));
     return new ExtentPage(from, to, renewed, SuspendAwareClock.nanos(), chunks, proof, layout);
   }
 
@@ -149,7 +151,7 @@ public record ExtentPage(
     return new ExtentPage(from, to, extents, longAgo, chunks, proof, layout);
   }
 
-  private static boolean plausible(Extent extent, OpenFileReply reply) {
+  private static boolean isValid(Extent extent, OpenFileReply reply) {
     return reply.getBlockBytes() > 0
         && extent.getOffset() >= 0
         && extent.getLength() > 0
@@ -158,35 +160,38 @@ public record ExtentPage(
   }
 
   /// Returns whether the position is within this page.
-  public boolean reaches(long position) {
+  public boolean contains(long position) {
     return from <= position && position < to;
   }
 
   /// Returns whether the position can be read without renewing the page. Holes and inline data need
   /// no grant.
-  public boolean covers(long position) {
-    if (!reaches(position)) {
+  public boolean canRead(long position) {
+    if (!contains(position)) {
       return false;
     }
-    boolean stored = at(position).filter(run -> run.placed().inline().isEmpty()).isPresent();
-    return stored ? readable(grantedAtNanos) : LocatedChunk.usable(grantedAtNanos);
+    boolean stored =
+        extentAt(position).filter(extent -> extent.located().inline().isEmpty()).isPresent();
+    return stored ? isGrantValid(grantedAtNanos) : LocatedChunk.isUsable(grantedAtNanos);
   }
 
   /// Returns whether this page has newer grants for a range than the range itself.
-  public boolean newerThan(FileRange range) {
-    long used = range.run().placed().grantedAtNanos();
-    return covers(range.position())
-        && at(range.position()).filter(run -> run.placed().grantedAtNanos() - used > 0).isPresent();
+  public boolean hasNewerGrants(FileRange range) {
+    long used = range.dataExtent().located().grantedAtNanos();
+    return canRead(range.position())
+        && extentAt(range.position())
+            .filter(extent -> extent.located().grantedAtNanos() - used > 0)
+            .isPresent();
   }
 
   /// Returns whether a read may still start with grants received at this time.
-  public static boolean readable(long grantedAtNanos) {
+  public static boolean isGrantValid(long grantedAtNanos) {
     return SuspendAwareClock.nanos() - grantedAtNanos < READABLE_NANOS;
   }
 
   /// Returns the extent at a position; empty in a hole.
-  Optional<PlacedExtent> at(long position) {
-    Map.Entry<Long, PlacedExtent> floor = extents.floorEntry(position);
+  Optional<LocatedExtent> extentAt(long position) {
+    Map.Entry<Long, LocatedExtent> floor = extents.floorEntry(position);
     return Optional.ofNullable(floor)
         .map(Map.Entry::getValue)
         .filter(extent -> position < extent.offset() + extent.length());
@@ -201,20 +206,20 @@ public record ExtentPage(
   /// Returns the location of the bytes from `position` to the next extent or shard boundary, or to
   /// `end` if that is sooner.
   public ContentLocation location(long position, long end) {
-    Optional<PlacedExtent> extent = at(position);
-    long to = extent.isPresent() ? placeEnd(extent.get(), position) : holeEnd(position);
-    List<Holder> nodes = extent.isPresent() ? holders(extent.get(), position) : List.of();
+    Optional<LocatedExtent> extent = extentAt(position);
+    long to = extent.isPresent() ? locationEnd(extent.get(), position) : holeEnd(position);
+    List<StorageNode> nodes = extent.isPresent() ? storageNodes(extent.get(), position) : List.of();
     return new ContentLocation(position, Math.min(to, end) - position, nodes, extent.isEmpty());
   }
 
-  private static long placeEnd(PlacedExtent extent, long at) {
-    return Math.min(extent.offset() + extent.length(), FileRange.shardEnd(extent, at));
+  private static long locationEnd(LocatedExtent extent, long position) {
+    return Math.min(extent.offset() + extent.length(), FileRange.shardEnd(extent, position));
   }
 
-  private static List<Holder> holders(PlacedExtent extent, long at) {
-    return new FileRange(at, 1, Optional.of(extent))
+  private static List<StorageNode> storageNodes(LocatedExtent extent, long position) {
+    return new FileRange(position, 1, Optional.of(extent))
         .request().members().stream()
-            .map(member -> new Holder(member.name(), member.address(), member.site()))
+            .map(member -> new StorageNode(member.name(), member.address(), member.site()))
             .toList();
   }
 }

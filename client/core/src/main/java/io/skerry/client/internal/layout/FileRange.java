@@ -1,6 +1,6 @@
 package io.skerry.client.internal.layout;
 
-import io.skerry.client.internal.layout.ExtentPage.PlacedExtent;
+import io.skerry.client.internal.layout.ExtentPage.LocatedExtent;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ErasureScheme;
 import java.util.ArrayList;
@@ -12,26 +12,28 @@ import java.util.Optional;
 /// @param position byte offset in the file
 /// @param length requested length in bytes
 /// @param extent empty for a hole
-public record FileRange(long position, int length, Optional<PlacedExtent> extent) {
+public record FileRange(long position, int length, Optional<LocatedExtent> extent) {
   /// Maximum range length; large enough to keep a connection busy.
   public static final int MAX_BYTES = 1 << 20;
 
   /// Returns the range to fetch at a position.
   ///
   /// @param requested maximum length in bytes, at least 1
-  public static FileRange plan(ExtentPage page, long position, long wanted) {
-    int most = (int) Math.min(wanted, MAX_BYTES);
-    Optional<PlacedExtent> extent = page.at(position);
+  public static FileRange plan(ExtentPage page, long position, long requested) {
+    int max = (int) Math.min(requested, MAX_BYTES);
+    Optional<LocatedExtent> extent = page.extentAt(position);
     if (extent.isEmpty()) {
       return new FileRange(
-          position, (int) Math.min(most, page.holeEnd(position) - position), extent);
+          position, (int) Math.min(max, page.holeEnd(position) - position), extent);
     }
-    PlacedExtent run = extent.get();
-    int inChunk = inChunk(run, position);
+    LocatedExtent dataExtent = extent.get();
+    int chunkOffset = chunkOffset(dataExtent, position);
     // Align subsequent ranges to blocks, so that no block is fetched twice.
-    int toMark = MAX_BYTES - inChunk % run.blockBytes();
-    long left = Math.min(run.offset() + run.length(), shardEnd(run, position)) - position;
-    return new FileRange(position, (int) Math.min(Math.min(most, toMark), left), extent);
+    int toBoundary = MAX_BYTES - chunkOffset % dataExtent.blockBytes();
+    long remaining =
+        Math.min(dataExtent.offset() + dataExtent.length(), shardEnd(dataExtent, position))
+            - position;
+    return new FileRange(position, (int) Math.min(Math.min(max, toBoundary), remaining), extent);
   }
 
   /// Shortens this range to the last block boundary within `bytes`, keeping at least one block.
@@ -39,9 +41,9 @@ public record FileRange(long position, int length, Optional<PlacedExtent> extent
     if (extent.isEmpty()) {
       return this;
     }
-    long blocks = Math.max(1, (skip() + (long) bytes) / run().blockBytes());
+    long blocks = Math.max(1, (skip() + (long) bytes) / dataExtent().blockBytes());
     return new FileRange(
-        position, (int) Math.min(length, blocks * run().blockBytes() - skip()), extent);
+        position, (int) Math.min(length, blocks * dataExtent().blockBytes() - skip()), extent);
   }
 
   /// Returns this range and the following ones that a single request can fetch. They must be in the
@@ -49,90 +51,101 @@ public record FileRange(long position, int length, Optional<PlacedExtent> extent
   ///
   /// @param max maximum number of ranges
   /// @param limit file offset at which to stop
-  public List<FileRange> withFollowing(int most, long limit) {
+  public List<FileRange> withFollowing(int max, long limit) {
     List<FileRange> ranges = new ArrayList<>(List.of(this));
     if (extent.isEmpty()
-        || run().placed().inline().isPresent()
-        || run().placed().coded().isPresent()) {
+        || dataExtent().located().inline().isPresent()
+        || dataExtent().located().erasureCoded().isPresent()) {
       return ranges;
     }
-    long end = Math.min(limit, run().offset() + run().length());
-    long at = position + length;
-    while (ranges.size() < most && at < end && inChunk(run(), at) % run().blockBytes() == 0) {
-      int bytes = (int) Math.min(MAX_BYTES, end - at);
-      ranges.add(new FileRange(at, bytes, extent));
-      at += bytes;
+    long end = Math.min(limit, dataExtent().offset() + dataExtent().length());
+    long next = position + length;
+    while (ranges.size() < max
+        && next < end
+        && chunkOffset(dataExtent(), next) % dataExtent().blockBytes() == 0) {
+      int bytes = (int) Math.min(MAX_BYTES, end - next);
+      ranges.add(new FileRange(next, bytes, extent));
+      next += bytes;
     }
     return ranges;
   }
 
-  private static int inChunk(PlacedExtent run, long position) {
-    return run.chunkOffset() + (int) (position - run.offset());
+  private static int chunkOffset(LocatedExtent dataExtent, long position) {
+    return dataExtent.chunkOffset() + (int) (position - dataExtent.offset());
   }
 
   /// Returns the file offset at which the shard containing `position` ends, or the chunk if it is
   /// replicated.
-  static long shardEnd(PlacedExtent run, long position) {
-    int blocks = blocksOf(run);
+  static long shardEnd(LocatedExtent dataExtent, long position) {
+    int blocks = blocksOf(dataExtent);
     int end =
-        run.placed()
-            .coded()
-            .map(ShardLocations::coding)
+        dataExtent
+            .located()
+            .erasureCoded()
+            .map(ShardLocations::scheme)
             .map(
-                coding -> {
-                  int shard = coding.shardOf(blocks, inChunk(run, position) / run.blockBytes());
-                  return coding.firstBlock(blocks, shard + 1);
+                scheme -> {
+                  int shard =
+                      scheme.shardOf(
+                          blocks, chunkOffset(dataExtent, position) / dataExtent.blockBytes());
+                  return scheme.firstBlock(blocks, shard + 1);
                 })
             .orElse(blocks);
-    return run.offset() - run.chunkOffset() + (long) end * run.blockBytes();
+    return dataExtent.offset() - dataExtent.chunkOffset() + (long) end * dataExtent.blockBytes();
   }
 
-  private static int blocksOf(PlacedExtent run) {
-    return BlockLayout.blocks(run.chunkLength(), run.blockBytes());
+  private static int blocksOf(LocatedExtent dataExtent) {
+    return BlockLayout.blocks(dataExtent.chunkLength(), dataExtent.blockBytes());
   }
 
   /// Returns the number of blocks in the whole chunk.
   public int chunkBlocks() {
-    return blocksOf(run());
+    return blocksOf(dataExtent());
   }
 
   /// Returns the index of the shard that contains this range. The chunk must be erasure-coded.
   public int shard() {
-    return run().placed().coded().orElseThrow().coding().shardOf(chunkBlocks(), firstBlock());
+    return dataExtent()
+        .located()
+        .erasureCoded()
+        .orElseThrow()
+        .scheme()
+        .shardOf(chunkBlocks(), firstBlock());
   }
 
   /// Returns the storage node request for this range.
   public BlockRequest request() {
-    PlacedExtent run = run();
-    if (run.placed().coded().isEmpty()) {
-      return new BlockRequest(run.placed().members(), firstBlock(), blocks(), run.blockBytes());
+    LocatedExtent dataExtent = dataExtent();
+    if (dataExtent.located().erasureCoded().isEmpty()) {
+      return new BlockRequest(
+          dataExtent.located().members(), firstBlock(), blocks(), dataExtent.blockBytes());
     }
-    ShardLocations places = run.placed().coded().get();
+    ShardLocations locations = dataExtent.located().erasureCoded().get();
     return new BlockRequest(
-        places.shards().get(shard()).members(),
-        firstBlock() - places.coding().firstBlock(chunkBlocks(), shard()),
+        locations.shards().get(shard()).members(),
+        firstBlock() - locations.scheme().firstBlock(chunkBlocks(), shard()),
         blocks(),
-        ErasureScheme.shardBlockBytes(run.blockBytes()));
+        ErasureScheme.shardBlockBytes(dataExtent.blockBytes()));
   }
 
   public int firstBlock() {
-    return start() / run().blockBytes();
+    return start() / dataExtent().blockBytes();
   }
 
   public int blocks() {
-    return (start() + length - 1) / run().blockBytes() - firstBlock() + 1;
+    return (start() + length - 1) / dataExtent().blockBytes() - firstBlock() + 1;
   }
 
   /// Returns the number of bytes in the first block that precede the range.
   public int skip() {
-    return start() % run().blockBytes();
+    return start() % dataExtent().blockBytes();
   }
 
-  public PlacedExtent run() {
+  public LocatedExtent dataExtent() {
     return extent.orElseThrow();
   }
 
   private int start() {
-    return inChunk(run(), position);
+    return chunkOffset(dataExtent(), position);
   }
 }

@@ -31,7 +31,7 @@ public record LocatedChunk(
     List<ChunkReplica> members,
     long grantedAtNanos,
     Optional<InlineBlocks> inline,
-    Optional<ShardLocations> coded,
+    Optional<ShardLocations> erasureCoded,
     int writeQuorum) {
   /// Write grants last five minutes, which leaves one minute for the request.
   private static final long USABLE_NANOS = TimeUnit.MINUTES.toNanos(4);
@@ -51,11 +51,11 @@ public record LocatedChunk(
     Map<Integer, NodeAddress> byId = new HashMap<>();
     nodes.forEach(node -> byId.put(node.getNode(), node));
     long now = SuspendAwareClock.nanos();
-    List<LocatedChunk> placed = new ArrayList<>(grants.size());
+    List<LocatedChunk> located = new ArrayList<>(grants.size());
     for (ChunkGrant grant : grants) {
-      placed.add(of(session, grant, byId, now));
+      located.add(of(session, grant, byId, now));
     }
-    return placed;
+    return located;
   }
 
   private static LocatedChunk of(
@@ -111,7 +111,7 @@ public record LocatedChunk(
         members,
         grantedAtNanos,
         Optional.of(blocks),
-        coded,
+        erasureCoded,
         writeQuorum);
   }
 
@@ -130,14 +130,14 @@ public record LocatedChunk(
   }
 
   /// Returns a copy with the grants from `fresh`, where present.
-  LocatedChunk renewed(Map<ChunkId, LocatedChunk> fresh) {
-    return coded
-        .map(places -> with(places.with(fresh)))
+  LocatedChunk withGrants(Map<ChunkId, LocatedChunk> fresh) {
+    return erasureCoded
+        .map(locations -> with(locations.with(fresh)))
         .orElseGet(() -> fresh.getOrDefault(chunk, this));
   }
 
   /// Returns a chunk without any known replica.
-  static LocatedChunk nowhere(ChunkId chunk) {
+  static LocatedChunk unavailable(ChunkId chunk) {
     return new LocatedChunk(
         0,
         chunk,
@@ -150,11 +150,11 @@ public record LocatedChunk(
         0);
   }
 
-  public boolean usable() {
-    return usable(grantedAtNanos);
+  public boolean isUsable() {
+    return isUsable(grantedAtNanos);
   }
 
-  static boolean usable(long grantedAtNanos) {
+  static boolean isUsable(long grantedAtNanos) {
     return SuspendAwareClock.nanos() - grantedAtNanos < USABLE_NANOS;
   }
 }

@@ -8,7 +8,7 @@ import java.util.Map;
 /// The shards of an erasure-coded chunk.
 ///
 /// @param shards data shards followed by parity shards
-public record ShardLocations(ErasureScheme coding, List<LocatedChunk> shards) {
+public record ShardLocations(ErasureScheme scheme, List<LocatedChunk> shards) {
   public ShardLocations {
     shards = List.copyOf(shards);
   }
@@ -16,6 +16,6 @@ public record ShardLocations(ErasureScheme coding, List<LocatedChunk> shards) {
   /// Returns a copy with the grants from `fresh`, where present.
   ShardLocations with(Map<ChunkId, LocatedChunk> fresh) {
     return new ShardLocations(
-        coding, shards.stream().map(it -> fresh.getOrDefault(it.chunk(), it)).toList());
+        scheme, shards.stream().map(it -> fresh.getOrDefault(it.chunk(), it)).toList());
   }
 }

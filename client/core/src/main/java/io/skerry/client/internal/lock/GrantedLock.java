@@ -4,7 +4,7 @@ import io.skerry.client.FileLock;
 import io.skerry.client.FileLocks;
 import io.skerry.client.LockSpec;
 import io.skerry.client.error.SkerryException;
-import io.skerry.client.internal.lock.HandleLocks.Before;
+import io.skerry.client.internal.lock.HandleLocks.BeforeRelease;
 import java.util.function.Supplier;
 
 /// A lock acquired through an open file.
@@ -12,16 +12,21 @@ final class GrantedLock implements FileLock {
   private final FileLocks locks;
   private final Supplier<String> path;
   private final LockSpec spec;
-  private final long fence;
-  private final Before before;
+  private final long fencingToken;
+  private final BeforeRelease beforeRelease;
   private boolean closed;
 
-  GrantedLock(FileLocks locks, Supplier<String> path, LockSpec spec, long fence, Before before) {
+  GrantedLock(
+      FileLocks locks,
+      Supplier<String> path,
+      LockSpec spec,
+      long fencingToken,
+      BeforeRelease beforeRelease) {
     this.locks = locks;
     this.path = path;
     this.spec = spec;
-    this.fence = fence;
-    this.before = before;
+    this.fencingToken = fencingToken;
+    this.beforeRelease = beforeRelease;
   }
 
   @Override
@@ -30,8 +35,8 @@ final class GrantedLock implements FileLock {
   }
 
   @Override
-  public long fence() {
-    return fence;
+  public long fencingToken() {
+    return fencingToken;
   }
 
   @Override
@@ -40,7 +45,7 @@ final class GrantedLock implements FileLock {
       return false;
     }
     try {
-      locks.require(path.get());
+      locks.checkHeld(path.get());
       return true;
     } catch (SkerryException e) {
       return false;
@@ -54,7 +59,7 @@ final class GrantedLock implements FileLock {
     }
     closed = true;
     try {
-      before.run();
+      beforeRelease.run();
     } finally {
       locks.release(path.get(), spec);
     }

@@ -14,60 +14,60 @@ import java.util.function.Supplier;
 public final class HandleLocks {
   private final FileLocks locks;
   private final Supplier<String> path;
-  private final Before beforeRelease;
+  private final BeforeRelease beforeRelease;
   private final long owner;
   private volatile boolean used;
-  private volatile boolean ended;
+  private volatile boolean closed;
 
   /// Work that must finish before a lock is released.
   @FunctionalInterface
-  public interface Before {
+  public interface BeforeRelease {
     void run() throws SkerryException;
   }
 
   /// @param path supplies the file's inode-based path
-  public HandleLocks(FileLocks locks, Supplier<String> path, Before beforeRelease) {
+  public HandleLocks(FileLocks locks, Supplier<String> path, BeforeRelease beforeRelease) {
     this.locks = locks;
     this.path = path;
     this.beforeRelease =
         () -> {
-          if (!ended) {
+          if (!closed) {
             beforeRelease.run();
           }
         };
     this.owner = locks.newOwner();
   }
 
-  public Optional<FileLock> tryLock(LockSpec wanted) throws SkerryException {
-    LockSpec own = owned(wanted);
-    return lock(own, locks.tryTake(path.get(), own));
+  public Optional<FileLock> tryLock(LockSpec spec) throws SkerryException {
+    LockSpec owned = withDefaultOwner(spec);
+    return lock(owned, locks.tryAcquire(path.get(), owned));
   }
 
-  public Optional<FileLock> lock(LockSpec wanted, Duration timeout)
+  public Optional<FileLock> lock(LockSpec spec, Duration timeout)
       throws SkerryException, InterruptedException {
-    LockSpec own = owned(wanted);
-    return lock(own, locks.take(path.get(), own, timeout));
+    LockSpec owned = withDefaultOwner(spec);
+    return lock(owned, locks.acquire(path.get(), owned, timeout));
   }
 
-  private LockSpec owned(LockSpec wanted) {
+  private LockSpec withDefaultOwner(LockSpec spec) {
     used = true;
-    return wanted.owner().isPresent() ? wanted : wanted.ownedBy(owner);
+    return spec.owner().isPresent() ? spec : spec.withOwner(owner);
   }
 
-  private Optional<FileLock> lock(LockSpec spec, OptionalLong fence) {
-    return fence.isEmpty()
+  private Optional<FileLock> lock(LockSpec spec, OptionalLong fencingToken) {
+    return fencingToken.isEmpty()
         ? Optional.empty()
-        : Optional.of(new GrantedLock(locks, path, spec, fence.getAsLong(), beforeRelease));
+        : Optional.of(new GrantedLock(locks, path, spec, fencingToken.getAsLong(), beforeRelease));
   }
 
   /// Releases all remaining locks, now or once the server is reachable.
-  public void end() {
-    ended = true;
+  public void close() {
+    closed = true;
     if (!used) {
       return;
     }
-    LockSpec bytes = LockSpec.shared(0, Long.MAX_VALUE).ownedBy(owner);
-    LockSpec file = LockSpec.wholeFile(/* exclusive= */ false).ownedBy(owner);
+    LockSpec bytes = LockSpec.shared(0, Long.MAX_VALUE).withOwner(owner);
+    LockSpec file = LockSpec.wholeFile(/* exclusive= */ false).withOwner(owner);
     for (LockSpec spec : List.of(bytes, file)) {
       try {
         locks.release(path.get(), spec);

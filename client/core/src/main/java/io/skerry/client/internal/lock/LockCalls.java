@@ -14,17 +14,17 @@ import io.skerry.client.internal.session.HeldLocks;
 import io.skerry.client.internal.session.Mutation;
 import io.skerry.client.internal.session.Session;
 import io.skerry.client.internal.session.Sessions;
+import io.skerry.proto.rpc.AcquireLockReply;
+import io.skerry.proto.rpc.AcquireLockRequest;
 import io.skerry.proto.rpc.AwaitLockReply;
 import io.skerry.proto.rpc.AwaitLockRequest;
 import io.skerry.proto.rpc.FindLockReply;
 import io.skerry.proto.rpc.FindLockRequest;
+import io.skerry.proto.rpc.LockInfo;
 import io.skerry.proto.rpc.LockKind;
 import io.skerry.proto.rpc.LockServiceGrpc;
-import io.skerry.proto.rpc.LockWish;
 import io.skerry.proto.rpc.ReleaseLocksReply;
 import io.skerry.proto.rpc.ReleaseLocksRequest;
-import io.skerry.proto.rpc.TakeLockReply;
-import io.skerry.proto.rpc.TakeLockRequest;
 import io.skerry.proto.types.ErrorCode;
 import java.time.Duration;
 import java.util.List;
@@ -41,118 +41,119 @@ public final class LockCalls implements FileLocks {
 
   private final MetadataCalls calls;
   private final Sessions sessions;
-  private final HeldLocks held;
+  private final HeldLocks heldLocks;
 
   public LockCalls(MetadataCalls calls) {
     this.calls = calls;
     this.sessions = calls.sessions();
-    this.held = sessions.heldLocks();
+    this.heldLocks = sessions.heldLocks();
   }
 
   @Override
-  public Optional<LockHolder> find(String path, LockSpec wanted) throws SkerryException {
+  public Optional<LockHolder> findConflict(String path, LockSpec spec) throws SkerryException {
     RemotePath parsed = RemotePath.parse(path);
     FindLockRequest request =
         FindLockRequest.newBuilder()
             .setFile(parsed.reference(LinkPolicy.FOLLOW))
-            .setLock(wish(wanted))
+            .setLock(toProto(spec))
             .build();
-    AtomicLong own = new AtomicLong();
+    AtomicLong localSession = new AtomicLong();
     FindLockReply reply =
         calls.queryInSession(
             parsed,
             LockServiceGrpc.getFindLockMethod(),
             session -> {
-              own.set(session);
+              localSession.set(session);
               return request.toBuilder().setSession(session).build();
             });
     if (!reply.getFound()) {
       return Optional.empty();
     }
-    LockWish lock = reply.getLock();
-    LockSpec found =
+    LockInfo lock = reply.getLock();
+    LockSpec conflict =
         new LockSpec(
-            wanted.kind(),
+            spec.kind(),
             lock.getStart(),
             lock.getEnd(),
             lock.getExclusive(),
             OptionalLong.of(lock.getOwner()),
-            lock.getProcess());
+            lock.getPid());
     return Optional.of(
-        new LockHolder(found, reply.getSession() == own.get(), reply.getPrincipal()));
+        new LockHolder(conflict, reply.getSession() == localSession.get(), reply.getPrincipal()));
   }
 
-  private static LockWish wish(LockSpec spec) {
-    return LockWish.newBuilder()
+  private static LockInfo toProto(LockSpec spec) {
+    return LockInfo.newBuilder()
         .setKind(spec.kind() == LockSpec.Kind.FILE ? LockKind.LOCK_FILE : LockKind.LOCK_RANGE)
         .setOwner(spec.owner().orElse(0))
         .setStart(spec.start())
         .setEnd(spec.end())
         .setExclusive(spec.exclusive())
-        .setProcess(spec.process())
+        .setPid(spec.pid())
         .build();
   }
 
   @Override
-  public OptionalLong tryTake(String path, LockSpec wanted) throws SkerryException {
-    return tryTake(RemotePath.parse(path), wanted);
+  public OptionalLong tryAcquire(String path, LockSpec spec) throws SkerryException {
+    return tryAcquire(RemotePath.parse(path), spec);
   }
 
-  private OptionalLong tryTake(RemotePath path, LockSpec spec) throws SkerryException {
+  private OptionalLong tryAcquire(RemotePath path, LockSpec spec) throws SkerryException {
     HeldLocks.FileId file = file(path);
     while (true) {
-      List<LockSpec> owed;
-      try (HeldLocks.Use use = held.enter(file, /* exclusively= */ false)) {
-        owed = held.owed(use, owner(spec));
-        if (owed.isEmpty()) {
-          return tryTake(path, spec, use);
+      List<LockSpec> pendingReleases;
+      try (HeldLocks.Pin use = heldLocks.pin(file, /* exclusively= */ false)) {
+        pendingReleases = heldLocks.pendingReleases(use, owner(spec));
+        if (pendingReleases.isEmpty()) {
+          return tryAcquire(path, spec, use);
         }
       } catch (CallFailedException e) {
-        throw e.about(path.toString());
+        throw e.forPath(path.toString());
       }
       // Complete pending releases first; sent later, they would release the new lock too.
-      for (LockSpec earlier : owed) {
+      for (LockSpec earlier : pendingReleases) {
         release(path, file, earlier, /* onlyIfPending= */ true);
       }
     }
   }
 
-  private OptionalLong tryTake(RemotePath path, LockSpec spec, HeldLocks.Use use)
+  private OptionalLong tryAcquire(RemotePath path, LockSpec spec, HeldLocks.Pin use)
       throws CallFailedException {
-    boolean perhaps = true;
-    held.asks(use, owner(spec));
+    boolean mayBeHeld = true;
+    heldLocks.beginAcquire(use, owner(spec));
     try {
-      return OptionalLong.of(taken(path, spec, use));
+      return OptionalLong.of(sendAcquire(path, spec, use));
     } catch (CallFailedException e) {
-      perhaps = e.mayHaveRun();
+      mayBeHeld = e.mayHaveRun();
       if (e.code() == ErrorCode.LOCKED) {
         return OptionalLong.empty();
       }
       throw e;
     } finally {
-      held.answered(use, spec, perhaps);
+      heldLocks.endAcquire(use, spec, mayBeHeld);
     }
   }
 
-  private long taken(RemotePath path, LockSpec spec, HeldLocks.Use use) throws CallFailedException {
-    AtomicReference<@Nullable Session> by = new AtomicReference<>();
-    TakeLockRequest request =
-        TakeLockRequest.newBuilder()
+  private long sendAcquire(RemotePath path, LockSpec spec, HeldLocks.Pin use)
+      throws CallFailedException {
+    AtomicReference<@Nullable Session> grantedIn = new AtomicReference<>();
+    AcquireLockRequest request =
+        AcquireLockRequest.newBuilder()
             .setFile(path.reference(LinkPolicy.FOLLOW))
-            .setLock(wish(spec))
+            .setLock(toProto(spec))
             .build();
-    TakeLockReply reply =
+    AcquireLockReply reply =
         sessions.mutate(
             new Mutation<>(
                 path.namespace(),
-                LockServiceGrpc.getTakeLockMethod(),
+                LockServiceGrpc.getAcquireLockMethod(),
                 id -> request.toBuilder().setId(id).build(),
                 calls.impersonation()),
             Optional.of(use),
-            by::set);
-    held.granted(use, requireNonNull(by.get()), reply.getHolding());
+            grantedIn::set);
+    heldLocks.recordGrant(use, requireNonNull(grantedIn.get()), reply.getFencingToken());
     // the previous holder's writes must be visible despite any staleness bound
-    calls.changed(path); 
+    calls.invalidateUndelegated(path);
     return reply.getFence();
   }
 
@@ -160,43 +161,43 @@ public final class LockCalls implements FileLocks {
     return HeldLocks.Owner.of(spec);
   }
 
-  private void release(RemotePath path, HeldLocks.FileId file, LockSpec spec, boolean onlyIfOwed)
+  private void release(RemotePath path, HeldLocks.FileId file, LockSpec spec, boolean onlyIfPending)
       throws SkerryException {
-    try (HeldLocks.Use use = held.enter(file, /* exclusively= */ true)) {
-      if (!onlyIfOwed || held.owed(use, owner(spec)).contains(spec)) {
+    try (HeldLocks.Pin use = heldLocks.pin(file, /* exclusively= */ true)) {
+      if (!onlyIfPending || heldLocks.pendingReleases(use, owner(spec)).contains(spec)) {
         release(path, spec, use);
       }
     } catch (CallFailedException e) {
-      throw e.about(path.toString());
+      throw e.forPath(path.toString());
     }
   }
 
-  private void release(RemotePath path, LockSpec spec, HeldLocks.Use use)
+  private void release(RemotePath path, LockSpec spec, HeldLocks.Pin use)
       throws CallFailedException {
     try {
-      if (!held.lost(use)) {
+      if (!heldLocks.isLost(use)) {
         // Release even an unconfirmed lock: the acquire response may have been lost.
-        released(path, spec, use);
+        sendRelease(path, spec, use);
         return;
       }
     } catch (CallFailedException e) {
       if (e.code() != ErrorCode.LOCK_LOST) {
-        if (held.owe(use, spec)) {
+        if (heldLocks.addPendingRelease(use, spec)) {
           releaseLater(path, use.file(), spec);
         }
         throw e;
       }
     }
-    held.released(use, spec, /* all= */ false); // it ended with its session
+    heldLocks.recordRelease(use, spec, /* all= */ false); // it ended with its session
   }
 
-  private void released(RemotePath path, LockSpec spec, HeldLocks.Use use)
+  private void sendRelease(RemotePath path, LockSpec spec, HeldLocks.Pin use)
       throws CallFailedException {
     ReleaseLocksRequest request =
         ReleaseLocksRequest.newBuilder()
             .setNamespace(path.namespace())
             .setInode(use.file().inode())
-            .setLock(wish(spec))
+            .setLock(toProto(spec))
             .build();
     ReleaseLocksReply reply =
         sessions.mutate(
@@ -207,14 +208,14 @@ public final class LockCalls implements FileLocks {
                 Optional.empty()),
             Optional.of(use),
             session -> {});
-    if (reply.getHolding() == 0) {
-      held.over(use);
+    if (reply.getFencingToken() == 0) {
+      heldLocks.clearToken(use);
     }
-    held.released(use, spec, /* all= */ reply.getLeft() == 0);
+    heldLocks.recordRelease(use, spec, /* all= */ reply.getRemaining() == 0);
   }
 
   private void releaseLater(RemotePath path, HeldLocks.FileId file, LockSpec spec) {
-    held.later(
+    heldLocks.scheduleRetry(
         () -> {
           try {
             release(path, file, spec, /* onlyIfPending= */ true);
@@ -226,48 +227,48 @@ public final class LockCalls implements FileLocks {
 
   /// Resolves a path to its inode, with a stat unless the path is inode-based.
   private HeldLocks.FileId file(RemotePath path) throws SkerryException {
-    Optional<Long> numbered = path.numbered();
+    Optional<Long> inodeId = path.inodeId();
     long inode =
-        numbered.isPresent() ? numbered.get() : calls.stat(path, LinkPolicy.FOLLOW, 0).inode();
+        inodeId.isPresent() ? inodeId.get() : calls.stat(path, LinkPolicy.FOLLOW, 0).inode();
     return new HeldLocks.FileId(path.namespace(), inode);
   }
 
   @Override
-  public OptionalLong take(String path, LockSpec wanted, Duration timeout)
+  public OptionalLong acquire(String path, LockSpec spec, Duration timeout)
       throws SkerryException, InterruptedException {
     RemotePath parsed = RemotePath.parse(path);
-    long began = System.nanoTime();
-    long place = 0;
+    long startNanos = System.nanoTime();
+    long queuePosition = 0;
     while (true) {
-      OptionalLong fence = tryTakeInterrupted(parsed, wanted);
-      if (fence.isPresent()) {
-        return fence;
+      OptionalLong fencingToken = tryAcquireInterruptibly(parsed, spec);
+      if (fencingToken.isPresent()) {
+        return fencingToken;
       }
-      if (wanted.kind() == LockSpec.Kind.FILE && held.has(file(parsed), owner(wanted))) {
-        release(parsed, wanted);
+      if (spec.kind() == LockSpec.Kind.FILE && heldLocks.mayHold(file(parsed), owner(spec))) {
+        release(parsed, spec);
       }
       boolean free = false;
       while (!free) {
-        long left = timeout.minusNanos(System.nanoTime() - began).toMillis();
-        if (left <= 0) {
+        long remaining = timeout.minusNanos(System.nanoTime() - startNanos).toMillis();
+        if (remaining <= 0) {
           return OptionalLong.empty();
         }
-        AwaitLockReply reply = await(parsed, wanted, left, place);
-        free = reply.getFree();
-        place = reply.getPlace();
+        AwaitLockReply reply = await(parsed, spec, remaining, queuePosition);
+        free = reply.getAvailable();
+        queuePosition = reply.getQueuePosition();
       }
     }
   }
 
   /// If an interrupt leaves the outcome unknown, repeats the request to resolve it. If the lock is
   /// then held, returns it with the interrupt flag set.
-  private OptionalLong tryTakeInterrupted(RemotePath path, LockSpec spec)
+  private OptionalLong tryAcquireInterruptibly(RemotePath path, LockSpec spec)
       throws SkerryException, InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
     try {
-      return tryTake(path, spec);
+      return tryAcquire(path, spec);
     } catch (SkerryException e) {
       if (!Thread.interrupted()) {
         throw e;
@@ -276,24 +277,25 @@ public final class LockCalls implements FileLocks {
         throw new InterruptedException();
       }
     }
-    OptionalLong fence = tryTake(path, spec);
-    if (fence.isEmpty()) {
+    OptionalLong fencingToken = tryAcquire(path, spec);
+    if (fencingToken.isEmpty()) {
       throw new InterruptedException();
     }
     Thread.currentThread().interrupt();
-    return fence;
+    return fencingToken;
   }
 
-  private AwaitLockReply await(RemotePath path, LockSpec spec, long leftMillis, long place)
+  private AwaitLockReply await(
+      RemotePath path, LockSpec spec, long remainingMillis, long queuePosition)
       throws SkerryException, InterruptedException {
     long callMillis = sessions.callTimeout().toMillis();
-    long millis = Math.min(Math.min(leftMillis, MAX_WAIT_MILLIS), Math.max(1, callMillis / 2));
+    long millis = Math.min(Math.min(remainingMillis, MAX_WAIT_MILLIS), Math.max(1, callMillis / 2));
     AwaitLockRequest request =
         AwaitLockRequest.newBuilder()
             .setFile(path.reference(LinkPolicy.FOLLOW))
-            .setLock(wish(spec))
+            .setLock(toProto(spec))
             .setWaitMillis((int) millis)
-            .setPlace(place)
+            .setQueuePosition(queuePosition)
             .build();
     try {
       return calls.queryInSession(
@@ -310,30 +312,30 @@ public final class LockCalls implements FileLocks {
 
   private void release(RemotePath path, LockSpec spec) throws SkerryException {
     HeldLocks.FileId file = file(path);
-    if (held.has(file, owner(spec))) {
+    if (heldLocks.mayHold(file, owner(spec))) {
       release(path, file, spec, /* onlyIfPending= */ false);
     }
   }
 
   @Override
-  public void release(String path, LockSpec given) throws SkerryException {
-    release(RemotePath.parse(path), given);
+  public void release(String path, LockSpec spec) throws SkerryException {
+    release(RemotePath.parse(path), spec);
   }
 
   @Override
-  public boolean has(String path, LockSpec.Kind kind, long owner) throws SkerryException {
+  public boolean mayHold(String path, LockSpec.Kind kind, long owner) throws SkerryException {
     RemotePath parsed = RemotePath.parse(path);
-    return held.has(file(parsed), new HeldLocks.Owner(kind, owner));
+    return heldLocks.mayHold(file(parsed), new HeldLocks.Owner(kind, owner));
   }
 
   @Override
-  public void require(String path) throws SkerryException {
+  public void checkHeld(String path) throws SkerryException {
     RemotePath parsed = RemotePath.parse(path);
     sessions.requireLocks(parsed, file(parsed).inode());
   }
 
   @Override
   public long newOwner() {
-    return held.newOwner();
+    return heldLocks.newOwner();
   }
 }

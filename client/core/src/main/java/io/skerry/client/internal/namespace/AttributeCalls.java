@@ -24,7 +24,7 @@ import java.util.List;
 /// Implements [FileAttributes] with metadata requests.
 public final class AttributeCalls implements FileAttributes {
   /// Prefix that maps {@link AclEntry.Tag} names to protobuf enum names.
-  private static final String ON_WIRE = "ACL_";
+  private static final String PROTO_TAG_PREFIX = "ACL_";
 
   private final MetadataCalls calls;
 
@@ -62,8 +62,7 @@ public final class AttributeCalls implements FileAttributes {
   }
 
   @Override
-  public void set(String path, String name, byte[] value, Existing existing)
-      throws SkerryException {
+  public void set(String path, String name, byte[] value, SetMode mode) throws SkerryException {
     RemotePath parsed = parse(path);
     ByteString bytes = ByteString.copyFrom(value);
     calls.mutate(
@@ -75,8 +74,8 @@ public final class AttributeCalls implements FileAttributes {
                 .setFile(parsed.reference(LinkPolicy.FOLLOW))
                 .setName(name)
                 .setValue(bytes)
-                .setCreate(existing == Existing.MUST_NOT_EXIST)
-                .setReplace(existing == Existing.MUST_EXIST)
+                .setCreate(mode == SetMode.MUST_NOT_EXIST)
+                .setReplace(mode == SetMode.MUST_EXIST)
                 .build());
   }
 
@@ -98,7 +97,7 @@ public final class AttributeCalls implements FileAttributes {
   public FileAcls acl(String path) throws SkerryException {
     RemotePath parsed = parse(path);
     GetAclReply reply =
-        calls.queryPresent(
+        calls.queryLinearizable(
             parsed,
             CacheableQuery.ACL,
             GetAclRequest.newBuilder().setFile(parsed.reference(LinkPolicy.FOLLOW)).build());
@@ -113,15 +112,15 @@ public final class AttributeCalls implements FileAttributes {
     List<AclEntry> entries = new ArrayList<>(messages.size());
     for (io.skerry.proto.rpc.AclEntry message : messages) {
       entries.add(
-          new AclEntry(tag(path, message.getTag()), message.getName(), message.getRights()));
+          new AclEntry(tag(path, message.getTag()), message.getName(), message.getPermissions()));
     }
     return entries;
   }
 
   private static AclEntry.Tag tag(RemotePath path, AclTag tag) throws SkerryException {
-    for (AclEntry.Tag known : AclEntry.Tag.values()) {
-      if (tag.name().equals(ON_WIRE + known.name())) {
-        return known;
+    for (AclEntry.Tag candidate : AclEntry.Tag.values()) {
+      if (tag.name().equals(PROTO_TAG_PREFIX + candidate.name())) {
+        return candidate;
       }
     }
     throw new SkerryException(
@@ -135,18 +134,18 @@ public final class AttributeCalls implements FileAttributes {
     setAcl(parse(path), /* defaultAcl= */ false, entries);
   }
 
-  private void setAcl(RemotePath path, boolean byDefault, List<AclEntry> entries)
+  private void setAcl(RemotePath path, boolean defaultAcl, List<AclEntry> entries)
       throws SkerryException {
     SetAclRequest.Builder request =
         SetAclRequest.newBuilder()
             .setFile(path.reference(LinkPolicy.FOLLOW))
-            .setByDefault(byDefault);
+            .setDefaultAcl(defaultAcl);
     for (AclEntry entry : entries) {
       request.addEntries(
           io.skerry.proto.rpc.AclEntry.newBuilder()
-              .setTag(AclTag.valueOf(ON_WIRE + entry.tag().name()))
+              .setTag(AclTag.valueOf(PROTO_TAG_PREFIX + entry.tag().name()))
               .setName(entry.name())
-              .setRights(entry.rights()));
+              .setPermissions(entry.permissions()));
     }
     calls.mutate(path, AttributeServiceGrpc.getSetAclMethod(), id -> request.setId(id).build());
   }
@@ -158,7 +157,7 @@ public final class AttributeCalls implements FileAttributes {
 
   private static RemotePath parse(String path) throws SkerryException {
     RemotePath parsed = RemotePath.parse(path);
-    if (parsed.isTop()) {
+    if (parsed.isClusterRoot()) {
       throw new SkerryException(
           ErrorCode.NOT_SUPPORTED, path, path + ": the list of namespaces has no attributes");
     }

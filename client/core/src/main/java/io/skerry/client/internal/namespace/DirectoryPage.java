@@ -17,11 +17,11 @@ import java.util.Map;
 /// @param locations storage locations by entry name, if requested and returned
 public record DirectoryPage(
     List<FileStatus> entries,
-    boolean more,
+    boolean hasMore,
     String last,
     Map<String, List<ContentLocation>> locations) {
-  public DirectoryPage(List<FileStatus> entries, boolean more, String last) {
-    this(entries, more, last, Map.of());
+  public DirectoryPage(List<FileStatus> entries, boolean hasMore, String last) {
+    this(entries, hasMore, last, Map.of());
   }
 
   public static ListRequest.Builder request(RemotePath directory, String after) {

@@ -11,14 +11,14 @@ public final class IncrementalExtentRemoval {
 
   /// Sends one truncate request.
   @FunctionalInterface
-  public interface Cut {
+  public interface Truncate {
     FileStatus to(long size) throws SkerryException;
   }
 
   /// Fetches the current file size.
   @FunctionalInterface
-  public interface Size {
-    long now() throws SkerryException;
+  public interface SizeQuery {
+    long get() throws SkerryException;
   }
 
   /// Sends one hole punch request.
@@ -28,32 +28,33 @@ public final class IncrementalExtentRemoval {
   }
 
   /// Truncates a file, in one step if possible.
-  public static FileStatus truncate(long size, Cut cut, Size before) throws SkerryException {
-    SkerryException tooMuch;
+  public static FileStatus truncate(long size, Truncate truncate, SizeQuery currentSize)
+      throws SkerryException {
+    SkerryException firstFailure;
     try {
-      return cut.to(size);
+      return truncate.to(size);
     } catch (SkerryException e) {
-      tooMuch = e;
+      firstFailure = e;
     }
-    long end = tooMuch.errorCode() == ErrorCode.FILE_TOO_LARGE ? before.now() : size;
-    long part = (end - size) / 2;
-    while (part > 0) {
-      long next = Math.max(size, end - part);
+    long end = firstFailure.errorCode() == ErrorCode.FILE_TOO_LARGE ? currentSize.get() : size;
+    long step = (end - size) / 2;
+    while (step > 0) {
+      long next = Math.max(size, end - step);
       try {
-        FileStatus status = cut.to(next);
+        FileStatus status = truncate.to(next);
         if (next == size) {
           return status;
         }
         end = next;
-        part = Math.min(2 * part, end - size);
+        step = Math.min(2 * step, end - size);
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.FILE_TOO_LARGE) {
           throw e;
         }
-        part /= 2;
+        step /= 2;
       }
     }
-    throw tooMuch;
+    throw firstFailure;
   }
 
   /// Punches a hole, in one step if possible.

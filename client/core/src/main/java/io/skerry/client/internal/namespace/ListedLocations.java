@@ -1,11 +1,11 @@
 package io.skerry.client.internal.namespace;
 
 import io.skerry.client.ContentLocation;
-import io.skerry.client.ContentLocation.Holder;
-import io.skerry.proto.rpc.ContentRun;
+import io.skerry.client.ContentLocation.StorageNode;
 import io.skerry.proto.rpc.Entry;
 import io.skerry.proto.rpc.ListReply;
 import io.skerry.proto.rpc.NodeAddress;
+import io.skerry.proto.rpc.RangeLocation;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -18,28 +18,29 @@ final class ListedLocations {
 
   /// Returns locations by entry name, omitting entries that have none in the response.
   static Map<String, List<ContentLocation>> of(ListReply reply) {
-    Map<Integer, Holder> holders = new HashMap<>();
+    Map<Integer, StorageNode> nodesById = new HashMap<>();
     for (NodeAddress node : reply.getNodesList()) {
       if (!node.getAddress().isEmpty()) {
-        holders.put(node.getNode(), new Holder(node.getName(), node.getAddress(), node.getSite()));
+        nodesById.put(
+            node.getNode(), new StorageNode(node.getName(), node.getAddress(), node.getSite()));
       }
     }
     Map<String, List<ContentLocation>> located = new HashMap<>();
     for (Entry entry : reply.getEntriesList()) {
-      if (entry.hasContent()) {
-        located.put(entry.getName(), locations(entry.getContent().getRunsList(), holders));
+      if (entry.hasLocations()) {
+        located.put(entry.getName(), locations(entry.getLocations().getRangesList(), nodesById));
       }
     }
     return located;
   }
 
   private static List<ContentLocation> locations(
-      List<ContentRun> runs, Map<Integer, Holder> holders) {
+      List<RangeLocation> runs, Map<Integer, StorageNode> nodesById) {
     List<ContentLocation> locations = new ArrayList<>(runs.size());
     long position = 0;
-    for (ContentRun run : runs) {
-      List<Holder> nodes =
-          run.getNodesList().stream().map(holders::get).filter(Objects::nonNull).toList();
+    for (RangeLocation run : runs) {
+      List<StorageNode> nodes =
+          run.getNodesList().stream().map(nodesById::get).filter(Objects::nonNull).toList();
       locations.add(new ContentLocation(position, run.getLength(), nodes, run.getHole()));
       position += run.getLength();
     }

@@ -34,7 +34,7 @@ import java.util.function.Supplier;
 /// [SkerryException].
 public final class MetadataCalls {
   /// Backoff limit for allocation retries; each rejected attempt adds a Raft log entry.
-  private static final long ALLOCATE_AGAIN_MILLIS = 1_500;
+  private static final long ALLOCATE_BACKOFF_MILLIS = 1_500;
 
   private static final long NO_INODE = 0;
 
@@ -45,7 +45,7 @@ public final class MetadataCalls {
   private final Principal principal;
 
   /// The cache, if this principal may use it. Impersonated users have not opted in to stale reads.
-  private final Optional<Delegations> memory;
+  private final Optional<Delegations> readCache;
 
   /// @param delegations the metadata cache; empty if disabled
   public MetadataCalls(
@@ -63,11 +63,11 @@ public final class MetadataCalls {
     this.delegations = delegations;
     this.impersonation = impersonation;
     this.principal = new Principal(impersonation);
-    this.memory = delegations.filter(kept -> impersonation.isEmpty() || kept.linearizable());
+    this.readCache = delegations.filter(cache -> impersonation.isEmpty() || cache.isLinearizable());
   }
 
   /// Returns a view whose file operations impersonate a user.
-  public MetadataCalls actingFor(PosixUser user) {
+  public MetadataCalls impersonate(PosixUser user) {
     Impersonation other = new Impersonation(user.uid(), user.gid(), user.groups());
     return new MetadataCalls(router, sessions, delegations, Optional.of(other));
   }
@@ -75,30 +75,30 @@ public final class MetadataCalls {
   /// Runs a query that may be served from the cache.
   public <Q extends Message, R extends Message> R query(
       RemotePath path, CacheableQuery<Q, R> kind, Q request) throws SkerryException {
-    if (memory.isEmpty() || path.pinned()) {
+    if (readCache.isEmpty() || path.isPinned()) {
       return query(path, kind.method(), request);
     }
     try {
-      return memory.get().ask(path.namespace(), principal, kind, request);
+      return readCache.get().query(path.namespace(), principal, kind, request);
     } catch (CallFailedException e) {
-      throw e.about(path.toString());
+      throw e.forPath(path.toString());
     }
   }
 
   /// Runs a query that ignores the staleness bound, for read-modify-write callers.
-  public <Q extends Message, R extends Message> R queryPresent(
+  public <Q extends Message, R extends Message> R queryLinearizable(
       RemotePath path, CacheableQuery<Q, R> kind, Q request) throws SkerryException {
-    return delegations.filter(Delegations::linearizable).isPresent()
+    return delegations.filter(Delegations::isLinearizable).isPresent()
         ? query(path, kind, request)
         : query(path, kind.method(), request);
   }
 
   /// Returns the time until which an external cache may serve a response of [#query]; a past time
   /// if it may not.
-  public long keptUntilNanos(RemotePath path, Message request, Message response) {
-    return memory.isEmpty()
+  public long leasedUntilNanos(RemotePath path, Message request, Message response) {
+    return readCache.isEmpty()
         ? System.nanoTime()
-        : memory.get().keptUntilNanos(path.namespace(), principal, request, response);
+        : readCache.get().leasedUntilNanos(path.namespace(), principal, request, response);
   }
 
   /// Sends an idempotent query to the leader.
@@ -109,7 +109,7 @@ public final class MetadataCalls {
           new RoutedCall<>(
               path.namespace(), method, request, false, router.deadline(), impersonation));
     } catch (CallFailedException e) {
-      throw e.about(path.toString());
+      throw e.forPath(path.toString());
     }
   }
 
@@ -122,16 +122,19 @@ public final class MetadataCalls {
       MethodDescriptor<Q, R> method,
       Function<RequestId, Q> request)
       throws SkerryException {
-    Optional<SelfInvalidation> own = memory.flatMap(kept -> kept.changing(principal, path, method));
-    Function<RequestId, Q> telling = id -> request.apply(own.map(it -> it.on(id)).orElse(id));
-    Mutation<Q, R> wanted = new Mutation<>(path.namespace(), method, telling, impersonation);
+    Optional<SelfInvalidation> invalidation =
+        readCache.flatMap(cache -> cache.beforeMutation(principal, path, method));
+    Function<RequestId, Q> annotated =
+        id -> request.apply(invalidation.map(it -> it.attachTo(id)).orElse(id));
+    Mutation<Q, R> mutation = new Mutation<>(path.namespace(), method, annotated, impersonation);
     try {
-      R reply = mutate(wanted, path.numbered().orElse(NO_INODE), subject);
-      own.ifPresent(SelfInvalidation::decided);
+      R reply = mutate(mutation, path.inodeId().orElse(NO_INODE), subject);
+      invalidation.ifPresent(SelfInvalidation::complete);
       return reply;
     } catch (SkerryException e) {
-      own.filter(it -> e.errorCode() == ErrorCode.ALREADY_EXISTS)
-          .ifPresent(SelfInvalidation::decided);
+      invalidation
+          .filter(it -> e.errorCode() == ErrorCode.ALREADY_EXISTS)
+          .ifPresent(SelfInvalidation::complete);
       throw e;
     }
   }
@@ -141,38 +144,38 @@ public final class MetadataCalls {
   public <Q, R> R mutateFile(
       RemotePath path, long inode, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
-    Mutation<Q, R> wanted = new Mutation<>(path.namespace(), method, request, impersonation);
-    return mutate(wanted, inode, path::toString);
+    Mutation<Q, R> mutation = new Mutation<>(path.namespace(), method, request, impersonation);
+    return mutate(mutation, inode, path::toString);
   }
 
-  private <Q, R> R mutate(Mutation<Q, R> wanted, long inode, Supplier<String> subject)
+  private <Q, R> R mutate(Mutation<Q, R> mutation, long inode, Supplier<String> subject)
       throws SkerryException {
     try {
-      Optional<HeldLocks.Use> locks = sessions.heldLocks().use(wanted.scope(), inode);
+      Optional<HeldLocks.Pin> locks = sessions.heldLocks().pinIfLocked(mutation.scope(), inode);
       try {
-        return sessions.mutate(wanted, locks, session -> {});
+        return sessions.mutate(mutation, locks, session -> {});
       } finally {
-        locks.ifPresent(HeldLocks.Use::close);
+        locks.ifPresent(HeldLocks.Pin::close);
       }
     } catch (CallFailedException e) {
-      throw e.about(subject.get());
+      throw e.forPath(subject.get());
     } finally {
-      changed(wanted.scope());
+      invalidateUndelegated(mutation.scope());
     }
   }
 
   /// Evicts the namespace's cached responses that no delegation covers.
-  public void changed(RemotePath path) {
-    changed(path.namespace());
+  public void invalidateUndelegated(RemotePath path) {
+    invalidateUndelegated(path.namespace());
   }
 
-  private void changed(String scope) {
-    delegations.ifPresent(kept -> kept.changed(scope));
+  private void invalidateUndelegated(String scope) {
+    delegations.ifPresent(cache -> cache.afterMutation(scope));
   }
 
   /// Returns whether a session can still commit its allocations, according to local state.
-  public boolean lives(String namespace, long session) {
-    return sessions.lives(namespace, session);
+  public boolean isSessionAlive(String namespace, long session) {
+    return sessions.isAlive(namespace, session);
   }
 
   /// Returns the writers that session heartbeats report.
@@ -197,20 +200,20 @@ public final class MetadataCalls {
   }
 
   /// Applies a mutation that allocates chunks, retrying until the call timeout while too few
-  /// storage nodes are up (ADR 0131).
+  /// storage nodes are up (ADR 0011).
   public <Q, R> R allocate(
       RemotePath path, MethodDescriptor<Q, R> method, Function<RequestId, Q> request)
       throws SkerryException {
     Deadline deadline = router.deadline();
-    Backoff pause = new Backoff(ALLOCATE_AGAIN_MILLIS);
+    Backoff backoff = new Backoff(ALLOCATE_BACKOFF_MILLIS);
     while (true) {
       try {
         return mutate(path, method, request);
       } catch (SkerryException e) {
-        if (e.errorCode() != ErrorCode.NOT_ENOUGH_COPIES) {
+        if (e.errorCode() != ErrorCode.NOT_ENOUGH_REPLICAS) {
           throw e;
         }
-        pause.take(deadline);
+        backoff.sleep(deadline);
         if (deadline.isExpired() || Thread.currentThread().isInterrupted()) {
           throw e;
         }
@@ -220,12 +223,13 @@ public final class MetadataCalls {
 
   /// Sends an idempotent request in a namespace's session, without impersonation. Opens the session
   /// if necessary.
-  public <Q, R> R state(String namespace, MethodDescriptor<Q, R> method, LongFunction<Q> request)
+  public <Q, R> R callInSession(
+      String namespace, MethodDescriptor<Q, R> method, LongFunction<Q> request)
       throws SkerryException {
     try {
-      return sessions.state(namespace, method, request, Optional.empty());
+      return sessions.callInSession(namespace, method, request, Optional.empty());
     } catch (CallFailedException e) {
-      throw e.about(namespace);
+      throw e.forPath(namespace);
     }
   }
 
@@ -234,9 +238,9 @@ public final class MetadataCalls {
       RemotePath path, MethodDescriptor<Q, R> method, LongFunction<Q> request)
       throws SkerryException {
     try {
-      return sessions.state(path.namespace(), method, request, impersonation);
+      return sessions.callInSession(path.namespace(), method, request, impersonation);
     } catch (CallFailedException e) {
-      throw e.about(path.toString());
+      throw e.forPath(path.toString());
     }
   }
 
@@ -245,7 +249,7 @@ public final class MetadataCalls {
     try {
       return router.call(new RoutedCall<>("", method, request, false, router.deadline()));
     } catch (CallFailedException e) {
-      throw e.plain();
+      throw e.withoutPath();
     }
   }
 
@@ -256,7 +260,7 @@ public final class MetadataCalls {
     try {
       return sessions.mutate("", method, request);
     } catch (CallFailedException e) {
-      throw e.about(subject);
+      throw e.forPath(subject);
     }
   }
 
@@ -273,16 +277,20 @@ public final class MetadataCalls {
     try {
       return sessions.mutate(namespace, method, request);
     } catch (CallFailedException e) {
-      throw e.plain();
+      throw e.withoutPath();
     }
   }
 
   /// Returns the status of a file, from the cache if possible.
   ///
   /// @param permissions required permissions: read 4, write 2, execute 1
-  public FileStatus stat(RemotePath path, LinkPolicy links, int rights) throws SkerryException {
+  public FileStatus stat(RemotePath path, LinkPolicy links, int permissions)
+      throws SkerryException {
     StatRequest request =
-        StatRequest.newBuilder().setFile(path.reference(links)).setRights(rights).build();
+        StatRequest.newBuilder()
+            .setFile(path.reference(links))
+            .setRequiredPermissions(permissions)
+            .build();
     StatReply reply = query(path, CacheableQuery.STAT, request);
     return FileStatusMapper.status(path, reply.getAttributes());
   }
@@ -293,7 +301,7 @@ public final class MetadataCalls {
 
   /// Returns the metadata cache, if there is one and this caller may use it.
   public Optional<Delegations> cache() {
-    return memory;
+    return readCache;
   }
 
   public Principal principal() {

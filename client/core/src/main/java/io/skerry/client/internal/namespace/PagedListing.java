@@ -33,7 +33,7 @@ public final class PagedListing implements DirectoryListing {
   public List<FileStatus> toList() throws SkerryException {
     List<FileStatus> all = new ArrayList<>(first.entries());
     DirectoryPage page = first;
-    while (page.more()) {
+    while (page.hasMore()) {
       page = pages.after(page.last());
       all.addAll(page.entries());
     }
@@ -47,7 +47,7 @@ public final class PagedListing implements DirectoryListing {
 
     @Override
     public boolean hasNext() {
-      while (position >= page.entries().size() && page.more()) {
+      while (position >= page.entries().size() && page.hasMore()) {
         try {
           page = pages.after(page.last());
         } catch (SkerryException e) {

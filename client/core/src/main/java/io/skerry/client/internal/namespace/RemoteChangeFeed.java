@@ -5,12 +5,12 @@ import io.skerry.client.ChangeFeed;
 import io.skerry.client.LinkPolicy;
 import io.skerry.client.error.SkerryException;
 import io.skerry.client.internal.path.RemotePath;
+import io.skerry.proto.rpc.ChangeFeedCursor;
 import io.skerry.proto.rpc.FeedEvent;
-import io.skerry.proto.rpc.FeedPlace;
 import io.skerry.proto.rpc.FeedServiceGrpc;
 import io.skerry.proto.rpc.FileRef;
-import io.skerry.proto.rpc.FollowReply;
-import io.skerry.proto.rpc.FollowRequest;
+import io.skerry.proto.rpc.WatchReply;
+import io.skerry.proto.rpc.WatchRequest;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.FileType;
 import java.time.Duration;
@@ -33,8 +33,8 @@ public final class RemoteChangeFeed implements ChangeFeed {
   private final MetadataCalls calls;
   private final RemotePath path;
   private final long root;
-  private volatile Place place;
-  private volatile long behind;
+  private volatile Cursor cursor;
+  private volatile long backlog;
   private @Nullable Thread reader;
   private boolean closed;
 
@@ -45,23 +45,23 @@ public final class RemoteChangeFeed implements ChangeFeed {
     this.path = path;
     Page first =
         locate(
-            path, cursor.isPresent() ? Optional.of(Place.parse(cursor.get())) : Optional.empty());
+            path, cursor.isPresent() ? Optional.of(Cursor.parse(cursor.get())) : Optional.empty());
     this.root = first.root();
-    this.place = first.place();
-    this.behind = first.behind();
+    this.cursor = first.cursor();
+    this.backlog = first.backlog();
   }
 
   @Override
   public List<ChangeEvent> next(Duration timeout) throws SkerryException, InterruptedException {
-    begin();
+    beginRead();
     try {
-      long began = System.nanoTime();
+      long startNanos = System.nanoTime();
       while (true) {
-        long left = Math.max(0, timeout.minusNanos(System.nanoTime() - began).toMillis());
-        Page page = follow(path, root, place, (int) Math.min(left, MAX_WAIT_MILLIS));
-        place = page.place();
-        behind = page.behind();
-        if (!page.events().isEmpty() || (left == 0 && behind == 0)) {
+        long remaining = Math.max(0, timeout.minusNanos(System.nanoTime() - startNanos).toMillis());
+        Page page = poll(path, root, cursor, (int) Math.min(remaining, MAX_WAIT_MILLIS));
+        cursor = page.cursor();
+        backlog = page.backlog();
+        if (!page.events().isEmpty() || (remaining == 0 && backlog == 0)) {
           return page.events();
         }
       }
@@ -71,11 +71,11 @@ public final class RemoteChangeFeed implements ChangeFeed {
       }
       throw e;
     } finally {
-      end();
+      endRead();
     }
   }
 
-  private synchronized void begin() throws InterruptedException {
+  private synchronized void beginRead() throws InterruptedException {
     if (Thread.interrupted()) {
       throw new InterruptedException();
     }
@@ -86,7 +86,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
     reader = Thread.currentThread();
   }
 
-  private synchronized void end() {
+  private synchronized void endRead() {
     reader = null;
     if (closed) {
       Thread.interrupted(); // clear the interrupt sent by close()
@@ -101,18 +101,18 @@ public final class RemoteChangeFeed implements ChangeFeed {
   }
 
   @Override
-  public String place() {
-    return place.text();
+  public String cursor() {
+    return cursor.text();
   }
 
   @Override
-  public long number() {
-    return place.number();
+  public long sequence() {
+    return cursor.sequence();
   }
 
   @Override
-  public long behind() {
-    return behind;
+  public long backlog() {
+    return backlog;
   }
 
   @Override
@@ -124,28 +124,28 @@ public final class RemoteChangeFeed implements ChangeFeed {
   }
 
   /// The position after the event with this sequence number.
-  private record Place(long incarnation, int namespace, long number) {
+  private record Cursor(long incarnation, int namespace, long sequence) {
     private static final Pattern TEXT = Pattern.compile("([0-9a-f]{1,12})-(\\d{1,9})-(\\d{1,18})");
 
     /// Parses the output of [#text].
-    static Place parse(String text) throws SkerryException {
+    static Cursor parse(String text) throws SkerryException {
       Matcher parts = TEXT.matcher(text);
       if (!parts.matches()) {
         throw new SkerryException(
             ErrorCode.INVALID_ARGUMENT, "", "\"" + text + "\" is not a valid change feed cursor");
       }
-      return new Place(
+      return new Cursor(
           Long.parseLong(parts.group(1), 16),
           Integer.parseInt(parts.group(2)),
           Long.parseLong(parts.group(3)));
     }
 
     String text() {
-      return Long.toHexString(incarnation) + '-' + namespace + '-' + number;
+      return Long.toHexString(incarnation) + '-' + namespace + '-' + sequence;
     }
 
-    private Place at(long other) {
-      return new Place(incarnation, namespace, other);
+    private Cursor at(long other) {
+      return new Cursor(incarnation, namespace, other);
     }
   }
 
@@ -153,7 +153,7 @@ public final class RemoteChangeFeed implements ChangeFeed {
   ///
   /// @param root ID of the watched inode
   /// @param backlog number of events after the cursor
-  private record Page(long root, Place place, List<ChangeEvent> events, long behind) {
+  private record Page(long root, Cursor cursor, List<ChangeEvent> events, long backlog) {
     Page {
       events = List.copyOf(events);
     }
@@ -162,77 +162,80 @@ public final class RemoteChangeFeed implements ChangeFeed {
   /// Resolves the watched path without consuming events.
   ///
   /// @param from the starting cursor; empty for the current end of the feed
-  private Page locate(RemotePath path, Optional<Place> from) throws SkerryException {
-    FollowRequest.Builder request =
-        FollowRequest.newBuilder().setFile(path.reference(LinkPolicy.FOLLOW));
-    Page now = page(path, ask(path, request.build()));
+  private Page locate(RemotePath path, Optional<Cursor> from) throws SkerryException {
+    WatchRequest.Builder request =
+        WatchRequest.newBuilder().setFile(path.reference(LinkPolicy.FOLLOW));
+    Page now = page(path, send(path, request.build()));
     if (from.isEmpty()) {
       return now;
     }
     // Validate the cursor now rather than on the first poll.
-    ask(path, request.setRoot(now.root()).setPlace(message(from.get())).setLimit(1).build());
-    return new Page(now.root(), from.get(), List.of(), now.place().number() - from.get().number());
+    send(path, request.setRoot(now.root()).setCursor(toProto(from.get())).setLimit(1).build());
+    return new Page(
+        now.root(), from.get(), List.of(), now.cursor().sequence() - from.get().sequence());
   }
 
   /// Long-polls for the events after a cursor.
-  private Page follow(RemotePath path, long root, Place place, int waitMillis)
+  private Page poll(RemotePath path, long root, Cursor cursor, int waitMillis)
       throws SkerryException {
     return page(
         path,
-        ask(
+        send(
             path,
-            FollowRequest.newBuilder()
+            WatchRequest.newBuilder()
                 .setFile(FileRef.newBuilder().setNamespace(path.namespace()))
                 .setRoot(root)
-                .setPlace(message(place))
+                .setCursor(toProto(cursor))
                 .setWaitMillis(waitMillis)
                 .build()));
   }
 
-  private FollowReply ask(RemotePath path, FollowRequest request) throws SkerryException {
-    return calls.query(path, FeedServiceGrpc.getFollowMethod(), request);
+  private WatchReply send(RemotePath path, WatchRequest request) throws SkerryException {
+    return calls.query(path, FeedServiceGrpc.getWatchMethod(), request);
   }
 
-  private static FeedPlace message(Place place) {
-    return FeedPlace.newBuilder()
-        .setIncarnation(place.incarnation())
-        .setNamespace(place.namespace())
-        .setNumber(place.number())
+  private static ChangeFeedCursor toProto(Cursor cursor) {
+    return ChangeFeedCursor.newBuilder()
+        .setIncarnation(cursor.incarnation())
+        .setNamespace(cursor.namespace())
+        .setSequence(cursor.sequence())
         .build();
   }
 
-  private static Page page(RemotePath path, FollowReply reply) {
-    FeedPlace told = reply.getPlace();
-    Place place = new Place(told.getIncarnation(), told.getNamespace(), told.getNumber());
+  private static Page page(RemotePath path, WatchReply reply) {
+    ChangeFeedCursor position = reply.getCursor();
+    Cursor cursor =
+        new Cursor(position.getIncarnation(), position.getNamespace(), position.getSequence());
     List<ChangeEvent> events = new ArrayList<>(reply.getEventsCount());
-    reply.getEventsList().forEach(event -> events.add(event(path.toString(), event, place)));
-    return new Page(reply.getRoot(), place, events, reply.getBehind());
+    reply.getEventsList().forEach(event -> events.add(event(path.toString(), event, cursor)));
+    return new Page(reply.getRoot(), cursor, events, reply.getLag());
   }
 
-  private static ChangeEvent event(String watched, FeedEvent event, Place place) {
+  private static ChangeEvent event(String watched, FeedEvent event, Cursor cursor) {
     return new ChangeEvent(
-        event.getNumber(),
+        event.getSequence(),
         kind(event),
-        below(watched, event.getPath()),
+        resolve(watched, event.getPath()),
         event.getFromParent() == 0
             ? Optional.empty()
             : Optional.of(
-                new ChangeEvent.Origin(below(watched, event.getFromPath()), event.getFromParent())),
+                new ChangeEvent.Origin(
+                    resolve(watched, event.getFromPath()), event.getFromParent())),
         new ChangeEvent.Subject(
             event.getInode(),
             event.getParent(),
             FileType.ofNumber(event.getTypeValue()),
             event.getSize(),
             event.getVersion(),
-            event.getFilled()),
+            event.getNonEmpty()),
         Instant.ofEpochSecond(
             Math.floorDiv(event.getTimeNanos(), NANOS_PER_SECOND),
             Math.floorMod(event.getTimeNanos(), NANOS_PER_SECOND)),
-        event.getWho(),
-        place.at(event.getNumber()).text());
+        event.getPrincipal(),
+        cursor.at(event.getSequence()).text());
   }
 
-  private static String below(String watched, String path) {
+  private static String resolve(String watched, String path) {
     return path.isEmpty() ? watched : watched + '/' + path;
   }
 

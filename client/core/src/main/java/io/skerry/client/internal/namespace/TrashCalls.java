@@ -26,7 +26,7 @@ import java.util.Optional;
 /// Implements [Trash] with metadata requests.
 public final class TrashCalls implements Trash {
   /// Maximum number of entries listed or purged per request.
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
 
   private final MetadataCalls calls;
 
@@ -36,32 +36,34 @@ public final class TrashCalls implements Trash {
 
   @Override
   public Iterable<TrashedFile> list(String path) throws SkerryException {
-    RemotePath below = CheckedPaths.settable(path);
-    Page first = page(below, 0);
-    return () -> new Things(below, first);
+    RemotePath root = CheckedPaths.parseInNamespace(path);
+    Page first = page(root, 0);
+    return () -> new EntryIterator(root, first);
   }
 
   /// @param before `next` of the previous page; 0 for the first page
-  private Page page(RemotePath below, long before) throws SkerryException {
+  private Page page(RemotePath root, long before) throws SkerryException {
     ListTrashReply reply =
         calls.query(
-            below,
+            root,
             TrashServiceGrpc.getListTrashMethod(),
             ListTrashRequest.newBuilder()
-                .setNamespace(below.namespace())
-                .addAllNames(below.names())
+                .setNamespace(root.namespace())
+                .addAllNames(root.names())
                 .setBefore(before)
-                .setLimit(PAGE)
+                .setLimit(PAGE_SIZE)
                 .build());
     List<TrashedFile> files = new ArrayList<>(reply.getEntriesCount());
-    reply.getEntriesList().forEach(entry -> files.add(file(below.namespace(), entry)));
+    reply.getEntriesList().forEach(entry -> files.add(file(root.namespace(), entry)));
     return new Page(files, reply.getNext());
   }
 
   private static TrashedFile file(String namespace, TrashEntry entry) {
     // The path of a purged ancestor is unknown.
-    String known = entry.getPath().startsWith("/") ? entry.getPath() : "/?/" + entry.getPath();
-    List<String> names = Arrays.stream(known.split("/")).filter(name -> !name.isEmpty()).toList();
+    String displayPath =
+        entry.getPath().startsWith("/") ? entry.getPath() : "/?/" + entry.getPath();
+    List<String> names =
+        Arrays.stream(displayPath.split("/")).filter(name -> !name.isEmpty()).toList();
     RemotePath path = new RemotePath(namespace, names);
     return new TrashedFile(
         namespace,
@@ -71,7 +73,7 @@ public final class TrashCalls implements Trash {
         FileStatusMapper.instant(entry.getRemovedNanos()),
         entry.getRemovedBy(),
         entry.getParent(),
-        entry.getInPlace());
+        entry.getParentExists());
   }
 
   @Override
@@ -98,7 +100,7 @@ public final class TrashCalls implements Trash {
                 RestoreTrashRequest.newBuilder()
                     .setId(id)
                     .setNamespace(file.namespace())
-                    .setNumber(file.number())
+                    .setNumber(file.id())
                     .setTarget(reference)
                     .build());
     return FileStatusMapper.status(path, reply.getAttributes());
@@ -106,29 +108,29 @@ public final class TrashCalls implements Trash {
 
   @Override
   public FileStatus restore(TrashedFile file, String target) throws SkerryException {
-    return restore(file, Optional.of(CheckedPaths.changeable(target)));
+    return restore(file, Optional.of(CheckedPaths.parseBelowRoot(target)));
   }
 
   @Override
-  public long empty(String namespace, List<TrashedFile> files) throws SkerryException {
+  public long purge(String namespace, List<TrashedFile> files) throws SkerryException {
     // Purge oldest first: an entry's permissions cannot be checked once its parent is purged.
-    List<Long> numbers = new ArrayList<>(files.stream().map(TrashedFile::number).sorted().toList());
-    long went = 0;
-    for (int i = 0; i < numbers.size(); i += PAGE) {
-      int end = Math.min(numbers.size(), i + PAGE);
-      went += purge(namespace, numbers.subList(i, end));
+    List<Long> ids = new ArrayList<>(files.stream().map(TrashedFile::id).sorted().toList());
+    long purged = 0;
+    for (int i = 0; i < ids.size(); i += PAGE_SIZE) {
+      int end = Math.min(ids.size(), i + PAGE_SIZE);
+      purged += purgeBatch(namespace, ids.subList(i, end));
     }
-    return went;
+    return purged;
   }
 
   /// Iterates with one page in memory at a time.
-  private final class Things implements Iterator<TrashedFile> {
-    private final RemotePath below;
+  private final class EntryIterator implements Iterator<TrashedFile> {
+    private final RemotePath root;
     private Page page;
     private int position;
 
-    private Things(RemotePath below, Page first) {
-      this.below = below;
+    private EntryIterator(RemotePath root, Page first) {
+      this.root = root;
       this.page = first;
     }
 
@@ -136,7 +138,7 @@ public final class TrashCalls implements Trash {
     public boolean hasNext() {
       while (position >= page.files().size() && page.next() != 0) {
         try {
-          page = page(below, page.next());
+          page = page(root, page.next());
         } catch (SkerryException e) {
           throw new UncheckedIOException(e);
         }
@@ -164,7 +166,7 @@ public final class TrashCalls implements Trash {
   }
 
   /// @param ids at most [#PAGE_SIZE] entry IDs
-  private int purge(String namespace, List<Long> numbers) throws SkerryException {
+  private int purgeBatch(String namespace, List<Long> ids) throws SkerryException {
     return calls
         .mutate(
             new RemotePath(namespace, List.of()),
@@ -173,8 +175,8 @@ public final class TrashCalls implements Trash {
                 EmptyTrashRequest.newBuilder()
                     .setId(id)
                     .setNamespace(namespace)
-                    .addAllNumbers(numbers)
+                    .addAllNumbers(ids)
                     .build())
-        .getEmptied();
+        .getDeleted();
   }
 }

@@ -22,29 +22,29 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 
 /// Prefetches the first pages of the directories that a depth-first traversal will visit next (ADR
-/// 0122). Prefetching stops when the caller stops iterating.
+/// 0031). Prefetching stops when the caller stops iterating.
 public final class TreeWalk {
   static final int MAX_CALLS = 16;
   static final int MAX_PAGES = 1_024;
 
   /// Soft limit on the entries and locations in prefetched pages; requests in flight may exceed it.
-  static final int MAX_HELD = 20_000;
+  static final int MAX_BUFFERED = 20_000;
 
   /// The traversal never waits for a free thread: it runs unstarted prefetches itself.
-  public static final Executor THREADS = Timers.daemons("skerry-walk", 2 * MAX_CALLS, MAX_PAGES);
+  public static final Executor THREADS = Timers.newPool("skerry-walk", 2 * MAX_CALLS, MAX_PAGES);
 
   private final Pages pages;
   private final int levels;
   private final Executor threads;
 
   // Keyed by tree position: the entry index at each level.
-  private final NavigableMap<long[], String> known = new TreeMap<>(Arrays::compare);
-  private final NavigableMap<long[], Ahead> ahead = new TreeMap<>(Arrays::compare);
+  private final NavigableMap<long[], String> queued = new TreeMap<>(Arrays::compare);
+  private final NavigableMap<long[], Prefetch> prefetches = new TreeMap<>(Arrays::compare);
 
   /// Grows as the traversal advances, because many callers stop at the first file.
   private int maxPages;
 
-  private int held;
+  private int buffered;
   private int calls;
 
   public interface Pages {
@@ -63,82 +63,85 @@ public final class TreeWalk {
   }
 
   /// Advances to a position, discards earlier prefetches and returns the one for that position.
-  private synchronized Optional<Ahead> reached(long[] place) {
-    Optional<Ahead> there = Optional.ofNullable(ahead.get(place));
-    Map<long[], Ahead> passed = ahead.headMap(place, true);
-    passed.values().forEach(page -> held -= page.weight);
+  private synchronized Optional<Prefetch> advanceTo(long[] position) {
+    Optional<Prefetch> current = Optional.ofNullable(prefetches.get(position));
+    Map<long[], Prefetch> passed = prefetches.headMap(position, true);
+    passed.values().forEach(page -> buffered -= page.weight);
     passed.clear();
-    known.headMap(place, true).clear();
+    queued.headMap(position, true).clear();
     maxPages = Math.min(MAX_PAGES, maxPages + MAX_CALLS);
-    goAhead();
-    return there;
+    startPrefetches();
+    return current;
   }
 
   /// Queues the subdirectories in a page for prefetching.
   ///
   /// @param first index of the page's first entry in its directory
-  private synchronized void found(long[] place, long first, DirectoryPage page) {
-    long number = first;
+  private synchronized void queueSubdirectories(long[] position, long first, DirectoryPage page) {
+    long index = first;
     for (FileStatus entry : page.entries()) {
-      if (entry.isDirectory() && place.length + 1 < levels) {
-        long[] its = below(place, number);
-        if (!ahead.containsKey(its)) {
-          known.put(its, entry.path());
+      if (entry.isDirectory() && position.length + 1 < levels) {
+        long[] child = childPosition(position, index);
+        if (!prefetches.containsKey(child)) {
+          queued.put(child, entry.path());
         }
       }
-      number++;
+      index++;
     }
-    goAhead();
+    startPrefetches();
   }
 
-  private static long[] below(long[] place, long number) {
-    long[] below = Arrays.copyOf(place, place.length + 1);
-    below[place.length] = number;
-    return below;
+  private static long[] childPosition(long[] position, long index) {
+    long[] child = Arrays.copyOf(position, position.length + 1);
+    child[position.length] = index;
+    return child;
   }
 
-  private synchronized void goAhead() {
-    while (!known.isEmpty() && calls < MAX_CALLS && ahead.size() < maxPages && held < MAX_HELD) {
-      Map.Entry<long[], String> next = known.pollFirstEntry();
-      Ahead page = new Ahead(next.getKey(), next.getValue());
+  private synchronized void startPrefetches() {
+    while (!queued.isEmpty()
+        && calls < MAX_CALLS
+        && prefetches.size() < maxPages
+        && buffered < MAX_BUFFERED) {
+      Map.Entry<long[], String> next = queued.pollFirstEntry();
+      Prefetch page = new Prefetch(next.getKey(), next.getValue());
       try {
         threads.execute(page.call);
       } catch (RejectedExecutionException e) {
         return; // it will be listed on demand
       }
-      ahead.put(next.getKey(), page);
+      prefetches.put(next.getKey(), page);
       calls++;
     }
   }
 
   /// The prefetch of a directory's first page.
-  private final class Ahead {
+  private final class Prefetch {
     private final String directory;
     private final FutureTask<DirectoryPage> call;
     private int weight;
 
-    Ahead(long[] place, String directory) {
+    Prefetch(long[] position, String directory) {
       this.directory = directory;
-      call = new FutureTask<>(() -> fetch(place));
+      call = new FutureTask<>(() -> fetch(position));
     }
 
-    private DirectoryPage fetch(long[] place) throws SkerryException {
+    private DirectoryPage fetch(long[] position) throws SkerryException {
       try {
         DirectoryPage page = pages.after(directory, "");
         synchronized (TreeWalk.this) {
-          if (equals(ahead.get(place))) {
+          if (equals(prefetches.get(position))) {
             weight =
                 page.entries().size()
                     + page.locations().values().stream().mapToInt(List::size).sum();
-            held += weight;
-            found(place, 0, page);
+            buffered += weight;
+            queueSubdirectories(position, 0, page);
           }
         }
         return page;
       } finally {
         synchronized (TreeWalk.this) {
           calls--;
-          goAhead();
+          startPrefetches();
         }
       }
     }
@@ -159,12 +162,12 @@ public final class TreeWalk {
   }
 
   private final class Entry implements TreeEntry {
-    private final long[] place;
+    private final long[] position;
     private final FileStatus status;
     private final Optional<List<ContentLocation>> locations;
 
-    Entry(long[] place, FileStatus status, DirectoryPage page) {
-      this.place = place;
+    Entry(long[] position, FileStatus status, DirectoryPage page) {
+      this.position = position;
       this.status = status;
       this.locations = Optional.ofNullable(page.locations().get(status.name()));
     }
@@ -181,45 +184,45 @@ public final class TreeWalk {
 
     @Override
     public Iterator<TreeEntry> entries() throws SkerryException {
-      return new Entries(place, status.path());
+      return new Entries(position, status.path());
     }
   }
 
   /// Iterates over one directory, with one page in memory at a time.
   private final class Entries implements Iterator<TreeEntry> {
-    private final long[] place;
+    private final long[] position;
     private final String directory;
-    private final Queue<TreeEntry> left = new ArrayDeque<>();
+    private final Queue<TreeEntry> remaining = new ArrayDeque<>();
     private Optional<String> moreAfter = Optional.empty();
     private long count;
 
-    Entries(long[] place, String directory) throws SkerryException {
-      this.place = place;
+    Entries(long[] position, String directory) throws SkerryException {
+      this.position = position;
       this.directory = directory;
       // If the parent was listed again, this position may now be another directory.
       Optional<DirectoryPage> fetched =
-          reached(place).filter(it -> it.directory.equals(directory)).flatMap(Ahead::await);
-      take(fetched.isPresent() ? fetched.get() : pages.after(directory, ""));
+          advanceTo(position).filter(it -> it.directory.equals(directory)).flatMap(Prefetch::await);
+      addPage(fetched.isPresent() ? fetched.get() : pages.after(directory, ""));
     }
 
-    private void take(DirectoryPage page) {
-      found(place, count, page);
+    private void addPage(DirectoryPage page) {
+      queueSubdirectories(position, count, page);
       for (FileStatus status : page.entries()) {
-        left.add(new Entry(below(place, count++), status, page));
+        remaining.add(new Entry(childPosition(position, count++), status, page));
       }
-      moreAfter = page.more() ? Optional.of(page.last()) : Optional.empty();
+      moreAfter = page.hasMore() ? Optional.of(page.last()) : Optional.empty();
     }
 
     @Override
     public boolean hasNext() {
-      while (left.isEmpty() && moreAfter.isPresent()) {
+      while (remaining.isEmpty() && moreAfter.isPresent()) {
         try {
-          take(pages.after(directory, moreAfter.get()));
+          addPage(pages.after(directory, moreAfter.get()));
         } catch (SkerryException e) {
           throw new UncheckedIOException(e);
         }
       }
-      return !left.isEmpty();
+      return !remaining.isEmpty();
     }
 
     @Override
@@ -227,7 +230,7 @@ public final class TreeWalk {
       if (!hasNext()) {
         throw new NoSuchElementException();
       }
-      return left.remove();
+      return remaining.remove();
     }
   }
 }

@@ -7,8 +7,8 @@ import io.skerry.proto.types.ErrorCode;
 public final class CheckedPaths {
   private CheckedPaths() {}
 
-  public static RemotePath changeable(String path) throws SkerryException {
-    RemotePath parsed = settable(path);
+  public static RemotePath parseBelowRoot(String path) throws SkerryException {
+    RemotePath parsed = parseInNamespace(path);
     if (parsed.isNamespaceRoot()) {
       throw new SkerryException(
           ErrorCode.INVALID_ARGUMENT, path, path + ": is the root of a namespace");
@@ -16,9 +16,9 @@ public final class CheckedPaths {
     return parsed;
   }
 
-  public static RemotePath settable(String path) throws SkerryException {
+  public static RemotePath parseInNamespace(String path) throws SkerryException {
     RemotePath parsed = RemotePath.parse(path);
-    if (parsed.isTop()) {
+    if (parsed.isClusterRoot()) {
       throw new SkerryException(
           ErrorCode.INVALID_ARGUMENT, path, path + ": path must start with /NAMESPACE");
     }

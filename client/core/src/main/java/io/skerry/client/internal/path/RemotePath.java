@@ -52,35 +52,36 @@ public record RemotePath(
       long directory = Long.parseLong(text.substring(comma + 1));
       return parseNames(text.substring(0, pin)).with(new Pin(inode, directory));
     } catch (NumberFormatException | IndexOutOfBoundsException e) {
-      throw refused(printable(text.substring(0, pin)), "cannot append to a pinned path");
+      throw invalidPath(printable(text.substring(0, pin)), "cannot append to a pinned path");
     }
   }
 
   private static RemotePath parseNames(String text) throws SkerryException {
     if (!text.startsWith("/")) {
-      throw refused(text, "path must start with /NAMESPACE");
+      throw invalidPath(text, "path must start with /NAMESPACE");
     }
     List<String> parts = new ArrayList<>();
     Optional<StartInode> start = Optional.empty();
     for (String part : text.split("/", -1)) {
-      if (parts.size() == 1 && start.isEmpty() && StartInode.is(part)) {
+      if (parts.size() == 1 && start.isEmpty() && StartInode.hasPrefix(part)) {
         start =
             Optional.of(
-                StartInode.parse(part).orElseThrow(() -> refused(printable(text), "invalid inode reference")));
+                StartInode.parse(part)
+                    .orElseThrow(() -> invalidPath(printable(text), "invalid inode reference")));
         continue;
       }
       if (part.isEmpty() || part.equals(".")) {
         continue;
       }
       if (part.equals("..")) {
-        throw refused(text, "'..' is not allowed in a path");
+        throw invalidPath(text, "'..' is not allowed in a path");
       }
-      Optional<ErrorCode> problem = Name.problem(part);
+      Optional<ErrorCode> problem = Name.validate(part);
       if (problem.isPresent() && problem.get() == ErrorCode.NAME_TOO_LONG) {
         throw SkerryException.of(ErrorCode.NAME_TOO_LONG, text);
       }
       if (problem.isPresent()) {
-        throw refused(printable(text), "a name is not valid UTF-8 or contains NUL");
+        throw invalidPath(printable(text), "a name is not valid UTF-8 or contains NUL");
       }
       parts.add(part);
     }
@@ -106,16 +107,17 @@ public record RemotePath(
 
   private RemotePath with(Pin expected) throws SkerryException {
     if (names.isEmpty() || Math.max(expected.inode(), expected.directory()) <= 0) {
-      throw refused(toString(), "pinning requires a path below a namespace root and a positive inode ID");
+      throw invalidPath(
+          toString(), "pinning requires a path below a namespace root and a positive inode ID");
     }
     return new RemotePath(namespace, names, start, expected);
   }
 
-  public boolean pinned() {
+  public boolean isPinned() {
     return !pin.equals(Pin.NONE);
   }
 
-  private static SkerryException refused(String path, String reason) {
+  private static SkerryException invalidPath(String path, String reason) {
     return new SkerryException(ErrorCode.INVALID_ARGUMENT, path, path + ": " + reason);
   }
 
@@ -129,12 +131,12 @@ public record RemotePath(
   }
 
   /// Returns whether this is `/`, which lists the namespaces.
-  public boolean isTop() {
+  public boolean isClusterRoot() {
     return namespace.isEmpty();
   }
 
   public boolean isNamespaceRoot() {
-    return !isTop() && names.isEmpty() && start.isEmpty();
+    return !isClusterRoot() && names.isEmpty() && start.isEmpty();
   }
 
   /// Returns the parent path. The parent of `/` is `/`.
@@ -152,20 +154,20 @@ public record RemotePath(
   }
 
   public RemotePath child(String name) {
-    if (isTop()) {
+    if (isClusterRoot()) {
       return new RemotePath(name, List.of());
     }
-    List<String> longer = new ArrayList<>(names);
-    longer.add(name);
-    return new RemotePath(namespace, longer, start);
+    List<String> childNames = new ArrayList<>(names);
+    childNames.add(name);
+    return new RemotePath(namespace, childNames, start);
   }
 
   public FileRef reference() {
-    return reference(LinkPolicy.KEEP);
+    return reference(LinkPolicy.NO_FOLLOW);
   }
 
   /// Returns the inode ID if the path consists only of a starting inode.
-  public Optional<Long> numbered() {
+  public Optional<Long> inodeId() {
     return names.isEmpty() ? start.map(StartInode::inode) : Optional.empty();
   }
 
@@ -175,9 +177,9 @@ public record RemotePath(
         FileRef.newBuilder()
             .setNamespace(namespace)
             .addAllNames(names)
-            .setExpected(pin.inode())
-            .setExpectedDirectory(pin.directory())
-            .setFollow(links == LinkPolicy.FOLLOW && !pinned());
+            .setExpectedInode(pin.inode())
+            .setExpectedParent(pin.directory())
+            .setFollow(links == LinkPolicy.FOLLOW && !isPinned());
     start.ifPresent(inode -> file.setBase(inode.inode()));
     if (names.isEmpty()) {
       start.ifPresent(inode -> file.setHandle(inode.handle()));
@@ -187,16 +189,16 @@ public record RemotePath(
 
   /// Returns the lossless form that [#parse] accepts.
   public String text() {
-    String text = written(start.map(StartInode::text));
-    return pinned() ? text + PIN + pin.inode() + ',' + pin.directory() : text;
+    String text = format(start.map(StartInode::text));
+    return isPinned() ? text + PIN + pin.inode() + ',' + pin.directory() : text;
   }
 
   @Override
   public String toString() {
-    return written(start.map(StartInode::toString));
+    return format(start.map(StartInode::toString));
   }
 
-  private String written(Optional<String> from) {
+  private String format(Optional<String> from) {
     StringBuilder text = new StringBuilder("/").append(namespace);
     from.ifPresent(inode -> text.append('/').append(inode));
     names.forEach(name -> text.append('/').append(name));

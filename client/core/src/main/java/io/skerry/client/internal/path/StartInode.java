@@ -9,20 +9,20 @@ import java.util.Optional;
 ///
 /// @param handle an open handle of the file; empty for a directory
 public record StartInode(long inode, ByteString handle) {
-  private static final char MARK = '\0';
-  private static final char BEFORE_HANDLE = ':';
+  private static final char PREFIX = '\0';
+  private static final char HANDLE_SEPARATOR = ':';
 
   /// Creates a reference without a handle.
   public StartInode(long inode) {
     this(inode, ByteString.EMPTY);
   }
 
-  static boolean is(String part) {
-    return !part.isEmpty() && part.charAt(0) == MARK;
+  static boolean hasPrefix(String part) {
+    return !part.isEmpty() && part.charAt(0) == PREFIX;
   }
 
   static Optional<StartInode> parse(String part) {
-    int colon = part.indexOf(BEFORE_HANDLE);
+    int colon = part.indexOf(HANDLE_SEPARATOR);
     String number = part.substring(1, colon < 0 ? part.length() : colon);
     String handle = colon < 0 ? "" : part.substring(colon + 1);
     try {
@@ -37,10 +37,10 @@ public record StartInode(long inode, ByteString handle) {
   }
 
   String text() {
-    String number = MARK + Long.toString(inode);
+    String number = PREFIX + Long.toString(inode);
     return handle.isEmpty()
         ? number
-        : number + BEFORE_HANDLE + Base64.getUrlEncoder().encodeToString(handle.toByteArray());
+        : number + HANDLE_SEPARATOR + Base64.getUrlEncoder().encodeToString(handle.toByteArray());
   }
 
   /// Returns the display form, which omits the handle.

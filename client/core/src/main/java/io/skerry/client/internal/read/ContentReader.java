@@ -35,19 +35,19 @@ public final class ContentReader {
   private final DataContext context;
   private final RemotePath path;
   private final FileStatus status;
-  private final ReadLease hold;
+  private final ReadLease lease;
   private final ExtentPages pages = new ExtentPages();
-  private final SequentialReadDetector streak = new SequentialReadDetector();
+  private final SequentialReadDetector accessPattern = new SequentialReadDetector();
 
   /// The fetches that threads are blocked on, so that closing can cancel them. The value tests
   /// whether the fetch's stream is closed.
   private final Map<RangeFetch, BooleanSupplier> awaited = new ConcurrentHashMap<>();
 
   private final Set<ReadCursor> cursors = ConcurrentHashMap.newKeySet();
-  private final AtomicBoolean renewalWaits = new AtomicBoolean();
+  private final AtomicBoolean refreshQueued = new AtomicBoolean();
 
   /// Start offsets of the pages whose chunk lease request is queued or in flight.
-  private final Set<Long> beingHeld = ConcurrentHashMap.newKeySet();
+  private final Set<Long> pendingChunkLeases = ConcurrentHashMap.newKeySet();
 
   private volatile boolean closed;
 
@@ -59,24 +59,25 @@ public final class ContentReader {
   /// Opens a file and acquires its lease immediately, so that it survives an unlink.
   ///
   /// @param position offset of the first expected read
-  public static ContentReader openHeld(
+  public static ContentReader openWithLease(
       DataContext context, RemotePath path, long position, int length) throws SkerryException {
-    OpenFileReply reply = context.calls().openHeld(path, ExtentPageRequest.over(position, length));
+    OpenFileReply reply =
+        context.calls().openWithLease(path, ExtentPageRequest.covering(position, length));
     return of(context, path, reply, position, /* leased= */ true);
   }
 
   /// @param from start offset of the extents in `reply`
   /// @param leased whether the open request has already acquired the lease
   public static ContentReader of(
-      DataContext context, RemotePath path, OpenFileReply reply, long from, boolean held)
+      DataContext context, RemotePath path, OpenFileReply reply, long from, boolean leased)
       throws SkerryException {
     FileStatus status = FileStatusMapper.status(path, reply.getAttributes());
     if (status.type() == FileType.DIRECTORY) {
       throw SkerryException.of(ErrorCode.IS_A_DIRECTORY, path.toString());
     }
     ContentReader reader = new ContentReader(context, path, status, reply);
-    reader.pages.keep(ExtentPage.of(path, reply, from));
-    context.open().add(reader.hold, reply.getHoldMillis(), held);
+    reader.pages.put(ExtentPage.of(path, reply, from));
+    context.leases().add(reader.lease, reply.getOpenFileLeaseMillis(), leased);
     return reader;
   }
 
@@ -85,7 +86,7 @@ public final class ContentReader {
     this.context = context;
     this.path = path;
     this.status = status;
-    this.hold = new ReadLease(context, path, status, opened, this::told);
+    this.lease = new ReadLease(context, path, status, opened, this::onLeaseRenewed);
   }
 
   public FileStatus status() {
@@ -93,8 +94,8 @@ public final class ContentReader {
   }
 
   /// Returns a path that survives renames and unlinks while the file is open.
-  public RemotePath byNumber() {
-    return path.from(new StartInode(status.inode(), hold.handle()));
+  public RemotePath inodePath() {
+    return path.from(new StartInode(status.inode(), lease.handle()));
   }
 
   DataContext context() {
@@ -105,31 +106,35 @@ public final class ContentReader {
   ///
   /// @return bytes read, -1 at the end of the file
   public int read(long position, byte[] bytes, int offset, int length) throws SkerryException {
-    usable();
+    checkOpen();
     if (length == 0) {
       return 0;
     }
     if (position >= status.size()) {
       return -1;
     }
-    int wanted = (int) Math.min(length, status.size() - position);
-    try (RangeQueue queue = new RangeQueue(this, streak)) {
-      queue.add(position, ByteBuffer.wrap(bytes, offset, wanted));
+    int requested = (int) Math.min(length, status.size() - position);
+    try (RangeQueue queue = new RangeQueue(this, accessPattern)) {
+      queue.add(position, ByteBuffer.wrap(bytes, offset, requested));
       queue.awaitAll();
     }
-    return wanted;
+    return requested;
   }
 
   /// Fills all target buffers. Their positions advance only if every read succeeds.
   public void read(List<ReadRange> ranges) throws SkerryException {
-    usable();
+    checkOpen();
     for (ReadRange range : ranges) {
       if (range.position() > status.size() - range.target().remaining()) {
-        String reason = ": the range at " + range.position() + " extends past the file size of " + status.size();
+        String reason =
+            ": the range at "
+                + range.position()
+                + " extends past the file size of "
+                + status.size();
         throw new SkerryException(ErrorCode.OUT_OF_RANGE, path.toString(), path + reason);
       }
     }
-    try (RangeQueue queue = new RangeQueue(this, streak)) {
+    try (RangeQueue queue = new RangeQueue(this, accessPattern)) {
       for (ReadRange range : ranges) {
         queue.add(range.position(), range.target());
       }
@@ -145,11 +150,11 @@ public final class ContentReader {
     return cursor;
   }
 
-  public boolean streams() {
+  public boolean hasOpenStreams() {
     return !cursors.isEmpty();
   }
 
-  void forget(ReadCursor cursor) {
+  void removeCursor(ReadCursor cursor) {
     cursors.remove(cursor);
     awaited.entrySet().stream()
         .filter(it -> it.getValue().getAsBoolean())
@@ -158,60 +163,61 @@ public final class ContentReader {
 
   /// Returns the storage locations of a range, clipped to the file size.
   public List<ContentLocation> locations(long position, long length) throws SkerryException {
-    usable();
+    checkOpen();
     long end = position + Math.min(length, Math.max(0, status.size() - position));
     List<ContentLocation> locations = new ArrayList<>();
-    long at = position;
-    while (at < end) {
-      ContentLocation next = page(at).location(at, end);
+    long offset = position;
+    while (offset < end) {
+      ContentLocation next = page(offset).location(offset, end);
       locations.add(next);
-      at += next.length();
+      offset += next.length();
     }
     return locations;
   }
 
   /// Returns the number of bytes from a position within the file to the end of its extent page.
-  public long onePage(long position) throws SkerryException {
+  public long bytesToPageEnd(long position) throws SkerryException {
     return page(position).to() - position;
   }
 
   /// Returns the range to fetch at a position, at most `requested` bytes long.
-  FileRange plan(long position, long wanted) throws SkerryException {
-    return FileRange.plan(page(position), position, wanted);
+  FileRange plan(long position, long requested) throws SkerryException {
+    return FileRange.plan(page(position), position, requested);
   }
 
-  private RangeFetch start(long position, long wanted) throws SkerryException {
-    return RangeFetch.start(plan(position, wanted), context);
+  private RangeFetch start(long position, long requested) throws SkerryException {
+    return RangeFetch.start(plan(position, requested), context);
   }
 
   /// Waits for a range. If all replicas fail, retries with new locations and grants for the same
   /// version until the call deadline.
   PlaintextRange await(RangeFetch first, BooleanSupplier streamClosed) throws SkerryException {
     Deadline deadline = Deadline.after(context.callTimeout().toNanos(), TimeUnit.NANOSECONDS);
-    Backoff pause = new Backoff();
+    Backoff backoff = new Backoff();
     RangeFetch fetch = first;
     FileRange range = first.range();
     try {
       while (true) {
-        Optional<PlaintextRange> plain = waited(fetch, streamClosed);
+        Optional<PlaintextRange> plain = awaitFetch(fetch, streamClosed);
         if (plain.isPresent()) {
           context.calls().requireLocks(path, status.inode());
           return plain.get();
         }
         // On a slow link, the grants may expire before the other replicas are tried.
-        boolean outlived =
-            fetch == first && !ExtentPage.readable(range.run().placed().grantedAtNanos());
-        if (deadline.isExpired() && !outlived) {
+        boolean grantExpired =
+            fetch == first
+                && !ExtentPage.isGrantValid(range.dataExtent().located().grantedAtNanos());
+        if (deadline.isExpired() && !grantExpired) {
           // its chunks may have been garbage-collected
-          throw hold.gone() ? changed() : fetch.unreadable(path); 
+          throw lease.isSuperseded() ? versionConflict() : fetch.unreadable(path);
         }
-        if (!placedAnew(fetch.range())) {
-          pause.take(deadline);
+        if (!hasNewerGrants(fetch.range())) {
+          backoff.sleep(deadline);
           expireGrants(range.position());
         }
         fetch = start(range.position(), range.length());
         if (fetch.range().length() != range.length()) {
-          return joined(fetch, range, streamClosed); // the data moved to other chunks
+          return readInParts(fetch, range, streamClosed); // the data moved to other chunks
         }
       }
     } catch (InterruptedException e) {
@@ -225,8 +231,8 @@ public final class ContentReader {
   /// Reads a range that now spans several extents.
   ///
   /// @param first the fetch of its first part
-  private PlaintextRange joined(RangeFetch first, FileRange range, BooleanSupplier streamClosed)
-      throws SkerryException {
+  private PlaintextRange readInParts(
+      RangeFetch first, FileRange range, BooleanSupplier streamClosed) throws SkerryException {
     byte[] bytes = new byte[range.length()];
     RangeFetch fetch = first;
     int done = 0;
@@ -242,16 +248,16 @@ public final class ContentReader {
     }
   }
 
-  private Optional<PlaintextRange> waited(RangeFetch fetch, BooleanSupplier streamClosed)
+  private Optional<PlaintextRange> awaitFetch(RangeFetch fetch, BooleanSupplier streamClosed)
       throws SkerryException, InterruptedException {
     awaited.put(fetch, streamClosed);
     try {
       if (closed || streamClosed.getAsBoolean()) {
         fetch.cancel();
       }
-      Optional<PlaintextRange> plain = fetch.plain();
+      Optional<PlaintextRange> plain = fetch.awaitPlaintext();
       if (closed || streamClosed.getAsBoolean()) {
-        throw closedFile();
+        throw closedException();
       }
       return plain;
     } catch (UnreadableBlockException e) {
@@ -263,102 +269,105 @@ public final class ContentReader {
   }
 
   private synchronized ExtentPage page(long position) throws SkerryException {
-    Optional<ExtentPage> kept = pages.first(page -> page.covers(position));
-    if (kept.isPresent()) {
-      return kept.get();
+    Optional<ExtentPage> cached = pages.first(page -> page.canRead(position));
+    if (cached.isPresent()) {
+      return cached.get();
     }
     // Reload an expired page from its original start; new overlapping pages could evict that part.
-    Optional<ExtentPage> old = pages.first(page -> page.reaches(position));
-    if (old.isPresent()) {
-      ExtentPage again = load(old.get().from(), ExtentPages.wantedAgain(old.get()));
-      pages.keep(again);
-      if (again.reaches(position)) {
-        return again;
+    Optional<ExtentPage> expired = pages.first(page -> page.contains(position));
+    if (expired.isPresent()) {
+      ExtentPage reloaded = load(expired.get().from(), ExtentPages.reloadSize(expired.get()));
+      pages.put(reloaded);
+      if (reloaded.contains(position)) {
+        return reloaded;
       }
     }
-    ExtentPage loaded = load(position, pages.wantedAt(position));
-    pages.keep(loaded);
+    ExtentPage loaded = load(position, pages.pageSizeAt(position));
+    pages.put(loaded);
     return loaded;
   }
 
   private ExtentPage load(long position, int extents) throws SkerryException {
     OpenFileReply reply;
     try {
-      reply = hold.load(new ExtentPageRequest(position, extents));
+      reply = lease.load(new ExtentPageRequest(position, extents));
     } catch (SkerryException e) {
-      if (hold.gone()) {
-        return loadGone(position);
+      if (lease.isSuperseded()) {
+        return loadSuperseded(position);
       }
-      throw e.errorCode() == ErrorCode.VERSION_CONFLICT ? changed() : e;
+      throw e.errorCode() == ErrorCode.VERSION_CONFLICT ? versionConflict() : e;
     }
     ExtentPage page = ExtentPage.of(path, reply, position);
-    if (!page.covers(position)) {
+    if (!page.canRead(position)) {
       throw new SkerryException(
-          ErrorCode.INTERNAL, path.toString(), path + ": the server's extents do not cover offset " + position);
+          ErrorCode.INTERNAL,
+          path.toString(),
+          path + ": the server's extents do not cover offset " + position);
     }
     return page;
   }
 
   /// Renews a cached page of a superseded version, which stays readable while its chunks are
   /// leased.
-  private ExtentPage loadGone(long position) throws SkerryException {
-    return renewed(pages.first(page -> page.reaches(position)).orElseThrow(this::changed));
+  private ExtentPage loadSuperseded(long position) throws SkerryException {
+    return renewOrFail(
+        pages.first(page -> page.contains(position)).orElseThrow(this::versionConflict));
   }
 
-  private ExtentPage renewed(ExtentPage page) throws SkerryException {
+  private ExtentPage renewOrFail(ExtentPage page) throws SkerryException {
     try {
-      return hold.renewed(page);
+      return lease.renewPage(page);
     } catch (SkerryException e) {
       if (e.errorCode() == ErrorCode.UNAVAILABLE) {
         throw e;
       }
-      SkerryException changed = changed();
-      changed.addSuppressed(e);
-      throw changed;
+      SkerryException conflict = versionConflict();
+      conflict.addSuppressed(e);
+      throw conflict;
     }
   }
 
   /// Chunk leases are urgent. Location refreshes are not, and may be due for every open file, so
   /// they are queued.
-  private void told() {
-    if (hold.gone()) {
-      lapsing().forEach(this::holdChunks);
-    } else if (!renewalWaits.getAndSet(true)) {
+  private void onLeaseRenewed() {
+    if (lease.isSuperseded()) {
+      pagesToRenew().forEach(this::scheduleChunkLease);
+    } else if (!refreshQueued.getAndSet(true)) {
       context
-          .open()
-          .later(
+          .leases()
+          .runInBackground(
               () -> {
-                renewalWaits.set(false);
-                lapsing().forEach(this::keep);
+                refreshQueued.set(false);
+                pagesToRenew().forEach(this::renewPage);
               });
     }
   }
 
-  private synchronized List<ExtentPage> lapsing() {
-    return pages.all(page -> !closed && hold.lapses(page));
+  private synchronized List<ExtentPage> pagesToRenew() {
+    return pages.all(page -> !closed && lease.needsRenewal(page));
   }
 
-  private void holdChunks(ExtentPage page) {
-    if (beingHeld.add(page.from())) {
+  private void scheduleChunkLease(ExtentPage page) {
+    if (pendingChunkLeases.add(page.from())) {
       Runnable call =
           () -> {
             try {
-              keep(page);
+              renewPage(page);
             } finally {
-              beingHeld.remove(page.from());
+              pendingChunkLeases.remove(page.from());
             }
           };
-      context.open().holdChunks(hold, call);
+      context.leases().submitChunkLease(lease, call);
     }
   }
 
   /// Renews the chunk lease of a superseded version, or fetches the new locations of a current one.
-  private void keep(ExtentPage page) {
+  private void renewPage(ExtentPage page) {
     if (closed) {
       return;
     }
     try {
-      ExtentPage renewed = hold.renewed(page);
+      ExtentPage renewed = lease.renewPage(page);
       synchronized (this) {
         pages.replace(page, renewed);
       }
@@ -368,8 +377,8 @@ public final class ContentReader {
   }
 
   /// Lets read-ahead ranges that failed together share the first one's refresh.
-  private synchronized boolean placedAnew(FileRange range) {
-    return pages.first(page -> page.newerThan(range)).isPresent();
+  private synchronized boolean hasNewerGrants(FileRange range) {
+    return pages.first(page -> page.hasNewerGrants(range)).isPresent();
   }
 
   /// Forces the next read at this position to fetch new locations and grants.
@@ -377,20 +386,20 @@ public final class ContentReader {
     pages.expire(position);
   }
 
-  private SkerryException changed() {
+  private SkerryException versionConflict() {
     return new SkerryException(
         ErrorCode.VERSION_CONFLICT,
         path.toString(),
         path + ": the file was modified by another writer during the read; open it again");
   }
 
-  void usable() throws SkerryException {
+  void checkOpen() throws SkerryException {
     if (closed) {
-      throw closedFile();
+      throw closedException();
     }
   }
 
-  SkerryException closedFile() {
+  SkerryException closedException() {
     return new SkerryException(
         ErrorCode.INVALID_ARGUMENT, path.toString(), path + ": the file is closed");
   }
@@ -398,7 +407,7 @@ public final class ContentReader {
   /// Closes the reader and cancels reads in progress.
   public void close() {
     closed = true;
-    context.open().forget(hold);
+    context.leases().release(lease);
     awaited.keySet().forEach(RangeFetch::cancel);
     cursors.forEach(ReadCursor::close); // frees their share of the memory budget
   }

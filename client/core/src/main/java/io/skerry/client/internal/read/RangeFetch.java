@@ -11,7 +11,7 @@ import io.skerry.client.internal.crypto.PlaintextRange;
 import io.skerry.client.internal.crypto.UnreadableBlockException;
 import io.skerry.client.internal.layout.BlockRequest;
 import io.skerry.client.internal.layout.ChunkReplica;
-import io.skerry.client.internal.layout.ExtentPage.PlacedExtent;
+import io.skerry.client.internal.layout.ExtentPage.LocatedExtent;
 import io.skerry.client.internal.layout.FileRange;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.storage.CoalescedRead;
@@ -32,7 +32,7 @@ import java.util.Optional;
 /// Fetches and decrypts one file range, from a cache or from the first replica that returns
 /// authentic blocks.
 public final class RangeFetch {
-  private static final BlockRequest NOBODY = new BlockRequest(List.of(), 0, 0, 0);
+  private static final BlockRequest NO_REQUEST = new BlockRequest(List.of(), 0, 0, 0);
 
   private final FileRange range;
   private final StorageNodeTracker nodes;
@@ -40,20 +40,20 @@ public final class RangeFetch {
   private final BlockRequest request;
 
   /// Empty if the cache is disabled or the range is inline or a hole.
-  private final Optional<DiskBlockCache> cache;
+  private final Optional<DiskBlockCache> diskCache;
 
-  private final Optional<MemoryBlockCache> memory;
+  private final Optional<MemoryBlockCache> memoryCache;
 
   /// The blocks found in either cache.
-  private final List<BlockRun> kept;
+  private final List<BlockRun> cachedBlocks;
 
   private final boolean inMemory;
 
   /// The request shared with adjacent ranges, if any.
-  private final Optional<CoalescedRead> joint;
+  private final Optional<CoalescedRead> coalesced;
 
   private final List<String> failures = new ArrayList<>();
-  private volatile HedgedRead race;
+  private volatile HedgedRead hedgedRead;
   private volatile boolean cancelled;
 
   /// The caller's destination buffer, if set.
@@ -62,30 +62,32 @@ public final class RangeFetch {
   private RangeFetch(
       FileRange range,
       DataContext context,
-      Optional<MemoryBlockCache> memory,
-      Optional<CoalescedRead> joint) {
+      Optional<MemoryBlockCache> memoryCache,
+      Optional<CoalescedRead> coalesced) {
     this.range = range;
-    this.joint = joint;
+    this.coalesced = coalesced;
     this.nodes = context.nodes();
     this.arrays = context.ranges();
-    boolean stored = range.extent().isPresent() && range.run().placed().inline().isEmpty();
-    this.cache = stored ? context.kept() : Optional.empty();
-    this.memory = stored ? memory : Optional.empty();
-    this.request = range.extent().isPresent() ? range.request() : NOBODY;
-    Optional<List<BlockRun>> remembered =
-        this.memory.flatMap(it -> it.read(range, request.firstBlock()));
-    this.inMemory = remembered.isPresent();
-    this.kept =
-        remembered
-            .or(() -> cache.map(it -> it.read(place(), request.firstBlock())))
+    boolean stored = range.extent().isPresent() && range.dataExtent().located().inline().isEmpty();
+    this.diskCache = stored ? context.diskCache() : Optional.empty();
+    this.memoryCache = stored ? memoryCache : Optional.empty();
+    this.request = range.extent().isPresent() ? range.request() : NO_REQUEST;
+    Optional<List<BlockRun>> fromMemory =
+        this.memoryCache.flatMap(it -> it.read(range, request.firstBlock()));
+    this.inMemory = fromMemory.isPresent();
+    this.cachedBlocks =
+        fromMemory
+            .or(() -> diskCache.map(it -> it.read(cacheRange(), request.firstBlock())))
             .orElse(List.of());
-    this.race = HedgedRead.start(kept.isEmpty() && joint.isEmpty() ? request : NOBODY, nodes);
+    this.hedgedRead =
+        HedgedRead.start(
+            cachedBlocks.isEmpty() && coalesced.isEmpty() ? request : NO_REQUEST, nodes);
   }
 
-  private DiskBlockCache.Place place() {
-    PlacedExtent run = range.run();
-    return new DiskBlockCache.Place(
-        run.placed().chunk(), range.firstBlock(), range.blocks(), run.blockBytes());
+  private DiskBlockCache.BlockRange cacheRange() {
+    LocatedExtent extent = range.dataExtent();
+    return new DiskBlockCache.BlockRange(
+        extent.located().chunk(), range.firstBlock(), range.blocks(), extent.blockBytes());
   }
 
   /// Starts the fetch without blocking.
@@ -94,19 +96,20 @@ public final class RangeFetch {
   }
 
   /// Starts a fetch that uses and populates the memory cache.
-  static RangeFetch start(FileRange range, DataContext context, Optional<MemoryBlockCache> memory) {
-    return new RangeFetch(range, context, memory, Optional.empty());
+  static RangeFetch start(
+      FileRange range, DataContext context, Optional<MemoryBlockCache> memoryCache) {
+    return new RangeFetch(range, context, memoryCache, Optional.empty());
   }
 
   /// Returns the fetch for one range of a coalesced read. Requires the disk cache to be disabled.
   /// Cancelling any of the ranges cancels the whole request.
-  static RangeFetch within(CoalescedRead joint, FileRange range, DataContext context) {
-    return new RangeFetch(range, context, Optional.empty(), Optional.of(joint));
+  static RangeFetch within(CoalescedRead coalesced, FileRange range, DataContext context) {
+    return new RangeFetch(range, context, Optional.empty(), Optional.of(coalesced));
   }
 
   /// Decrypts directly into this buffer if the range is block-aligned. The buffer may be
   /// overwritten even if the fetch fails.
-  void into(byte[] bytes, int offset) {
+  void setTarget(byte[] bytes, int offset) {
     target = Optional.of(PlaintextRange.inPlace(bytes, offset, range.length()));
   }
 
@@ -117,86 +120,92 @@ public final class RangeFetch {
   /// Waits for the plaintext, trying every replica.
   ///
   /// @return empty if all failed; see [#failures]
-  public Optional<PlaintextRange> plain() throws UnreadableBlockException, InterruptedException {
+  public Optional<PlaintextRange> awaitPlaintext()
+      throws UnreadableBlockException, InterruptedException {
     if (range.extent().isEmpty()) {
       return Optional.of(PlaintextRange.zeros(range.length()));
     }
-    Optional<InlineBlocks> inline = range.run().placed().inline();
+    Optional<InlineBlocks> inline = range.dataExtent().located().inline();
     if (inline.isPresent()) {
-      return open(inline.get());
+      return decrypt(inline.get());
     }
-    if (joint.isPresent()) {
-      return ofJoint(joint.get());
+    if (coalesced.isPresent()) {
+      return readCoalesced(coalesced.get());
     }
-    if (!kept.isEmpty()) {
-      Optional<PlaintextRange> plain = open(kept);
+    if (!cachedBlocks.isEmpty()) {
+      Optional<PlaintextRange> plain = decrypt(cachedBlocks);
       if (plain.isPresent()) {
         return plain;
       }
-      cache.ifPresent(it -> it.forget(range.run().placed().chunk()));
-      askNodes();
+      diskCache.ifPresent(it -> it.invalidate(range.dataExtent().located().chunk()));
+      requestFromNodes();
     }
-    return range.run().placed().coded().isPresent() ? ofShards() : ofMembers();
+    return range.dataExtent().located().erasureCoded().isPresent()
+        ? readErasureCoded()
+        : readFromReplicas();
   }
 
-  private Optional<PlaintextRange> ofJoint(CoalescedRead call)
+  private Optional<PlaintextRange> readCoalesced(CoalescedRead call)
       throws UnreadableBlockException, InterruptedException {
-    Optional<ChunkReplica> sender = call.sender();
+    Optional<ChunkReplica> sender = call.awaitSender();
     if (sender.isEmpty()) {
       failures.addAll(call.failures());
       return Optional.empty();
     }
     Optional<List<BlockRun>> frames = call.take(range);
     Optional<PlaintextRange> plain =
-        frames.isPresent() ? opened(frames.get(), sender.get()) : Optional.empty();
+        frames.isPresent() ? decryptResponse(frames.get(), sender.get()) : Optional.empty();
     if (plain.isPresent()) {
       return plain;
     }
-    call.giveUp();
-    askNodes();
-    return ofMembers();
+    call.discard();
+    requestFromNodes();
+    return readFromReplicas();
   }
 
   /// Falls back to a separate request after cached or coalesced blocks proved unusable.
-  private void askNodes() {
-    race = HedgedRead.start(request, nodes);
+  private void requestFromNodes() {
+    hedgedRead = HedgedRead.start(request, nodes);
     if (cancelled) {
-      race.cancel();
+      hedgedRead.cancel();
     }
   }
 
   /// Reads a shard, reconstructing it from the others if it is slow or unreadable.
-  private Optional<PlaintextRange> ofShards()
+  private Optional<PlaintextRange> readErasureCoded()
       throws UnreadableBlockException, InterruptedException {
     long since = System.nanoTime();
-    Optional<PlaintextRange> plain = opened(race.nextUnlessSlow(since));
-    if (plain.isPresent() || race.cancelled()) {
+    Optional<PlaintextRange> plain = decryptResponse(hedgedRead.nextUnlessSlow(since));
+    if (plain.isPresent() || hedgedRead.isCancelled()) {
       return plain;
     }
-    plain = recovered();
+    plain = reconstruct();
     if (plain.isPresent()) {
       return plain;
     }
-    boolean overtaken = race.decided();
-    plain = ofMembers();
-    return plain.isEmpty() && overtaken ? recovered() : plain;
+    boolean directReadReady = hedgedRead.isReady();
+    plain = readFromReplicas();
+    return plain.isEmpty() && directReadReady ? reconstruct() : plain;
   }
 
-  private Optional<PlaintextRange> recovered()
+  private Optional<PlaintextRange> reconstruct()
       throws UnreadableBlockException, InterruptedException {
     Optional<PlaintextRange> plain =
-        new ShardReconstruction(range, race, nodes, failures).read(made -> open(List.of(made)));
+        new ShardReconstruction(range, hedgedRead, nodes, failures)
+            .read(rebuilt -> decrypt(List.of(rebuilt)));
     if (plain.isPresent()) {
-      race.won();
+      hedgedRead.finish();
     }
     return plain;
   }
 
-  private Optional<PlaintextRange> ofMembers()
+  private Optional<PlaintextRange> readFromReplicas()
       throws UnreadableBlockException, InterruptedException {
     long since = System.nanoTime();
-    for (var ended = race.next(since); ended.isPresent(); ended = race.next(since)) {
-      Optional<PlaintextRange> plain = opened(ended);
+    for (var finished = hedgedRead.next(since);
+        finished.isPresent();
+        finished = hedgedRead.next(since)) {
+      Optional<PlaintextRange> plain = decryptResponse(finished);
       if (plain.isPresent()) {
         return plain;
       }
@@ -205,44 +214,45 @@ public final class RangeFetch {
   }
 
   /// Decrypts the blocks of a finished attempt; empty if it failed or they are corrupt.
-  private Optional<PlaintextRange> opened(Optional<ReadAttempt> ended)
+  private Optional<PlaintextRange> decryptResponse(Optional<ReadAttempt> finished)
       throws UnreadableBlockException {
-    if (ended.isPresent()) {
-      ReadAttempt attempt = ended.get();
+    if (finished.isPresent()) {
+      ReadAttempt attempt = finished.get();
       Optional<List<BlockRun>> frames = attempt.frames();
       if (frames.isEmpty()) {
         failures.add(attempt.failure());
       } else {
-        Optional<PlaintextRange> opened = opened(frames.get(), attempt.member());
-        if (opened.isPresent()) {
-          race.wonBy(attempt);
-          return opened;
+        Optional<PlaintextRange> decrypted = decryptResponse(frames.get(), attempt.member());
+        if (decrypted.isPresent()) {
+          hedgedRead.finishWith(attempt);
+          return decrypted;
         }
       }
     }
     return Optional.empty();
   }
 
-  private Optional<PlaintextRange> opened(List<BlockRun> frames, ChunkReplica sender)
+  private Optional<PlaintextRange> decryptResponse(List<BlockRun> frames, ChunkReplica sender)
       throws UnreadableBlockException {
-    Optional<PlaintextRange> opened = open(frames);
-    if (opened.isEmpty()) {
+    Optional<PlaintextRange> decrypted = decrypt(frames);
+    if (decrypted.isEmpty()) {
       failures.add(sender.name() + ": returned corrupt blocks");
-      nodes.failed(sender);
+      nodes.markSuspect(sender);
       CorruptionReport.send(sender, nodes);
-    } else if (cache.isEmpty()) {
+    } else if (diskCache.isEmpty()) {
       frames.forEach(BulkMethods::release);
     }
-    return opened;
+    return decrypted;
   }
 
   /// Decrypts inline data.
-  private Optional<PlaintextRange> open(InlineBlocks inline) throws UnreadableBlockException {
-    PlacedExtent run = range.run();
-    ChunkCipher cipher = run.key().cipher(run.placed().chunk());
+  private Optional<PlaintextRange> decrypt(InlineBlocks inline) throws UnreadableBlockException {
+    LocatedExtent extent = range.dataExtent();
+    ChunkCipher cipher = extent.key().cipher(extent.located().chunk());
     int first = range.firstBlock();
     Optional<byte[]> plain =
-        inline.open(cipher, run.chunkLength(), run.blockBytes(), first, first + range.blocks());
+        inline.decrypt(
+            cipher, extent.chunkLength(), extent.blockBytes(), first, first + range.blocks());
     if (plain.isEmpty()) {
       failures.add("the metadata server returned corrupt inline data");
     }
@@ -250,16 +260,17 @@ public final class RangeFetch {
   }
 
   /// Validates and decrypts all blocks; empty if any is invalid.
-  private Optional<PlaintextRange> open(List<BlockRun> frames) throws UnreadableBlockException {
-    PlacedExtent run = range.run();
-    ChunkCipher cipher = run.key().cipher(run.placed().chunk());
-    boolean whole = range.skip() == 0 && range.length() == plainBytes(run);
+  private Optional<PlaintextRange> decrypt(List<BlockRun> frames) throws UnreadableBlockException {
+    LocatedExtent extent = range.dataExtent();
+    ChunkCipher cipher = extent.key().cipher(extent.located().chunk());
+    boolean aligned = range.skip() == 0 && range.length() == plainBytes(extent);
     PlaintextRange plain =
         target
-            .filter(room -> whole)
+            .filter(buffer -> aligned)
             .orElseGet(
                 () ->
-                    PlaintextRange.of(arrays.take(plainBytes(run)), range.skip(), range.length()));
+                    PlaintextRange.of(
+                        arrays.acquire(plainBytes(extent)), range.skip(), range.length()));
     PlaintextBlocks blocks = plain.blocks(cipher);
     int expected = range.firstBlock();
     int end = expected + range.blocks();
@@ -271,9 +282,10 @@ public final class RangeFetch {
       }
       int from = frame.offset();
       for (int i = 0; i < frame.blocks(); i++) {
-        int bytes = BlockLayout.plainBytes(run.chunkLength(), run.blockBytes(), expected);
-        int size = frame.measured() ? frame.length(i) : bytes + BlockLayout.TAG_BYTES;
-        if (!BlockLayout.possible(size, bytes) || size > frame.offset() + frame.length() - from) {
+        int bytes = BlockLayout.plainBytes(extent.chunkLength(), extent.blockBytes(), expected);
+        int size = frame.hasLengths() ? frame.length(i) : bytes + BlockLayout.TAG_BYTES;
+        if (!BlockLayout.isValidEncryptedLength(size, bytes)
+            || size > frame.offset() + frame.length() - from) {
           return Optional.empty();
         }
         ByteBuffer block = ByteBuffer.wrap(frame.bytes(), from, size);
@@ -288,21 +300,21 @@ public final class RangeFetch {
     if (expected != end) {
       return Optional.empty();
     }
-    boolean fetched = !frames.equals(kept);
+    boolean fetched = !frames.equals(cachedBlocks);
     if (fetched) {
-      cache.ifPresent(it -> it.keep(place(), encrypted));
+      diskCache.ifPresent(it -> it.put(cacheRange(), encrypted));
     }
     if (fetched || !inMemory) {
-      memory.ifPresent(it -> it.keep(range, encrypted));
+      memoryCache.ifPresent(it -> it.put(range, encrypted));
     }
     return Optional.of(plain);
   }
 
   /// Returns the plaintext length of the blocks that the range touches.
-  private int plainBytes(PlacedExtent run) {
-    long from = (long) range.firstBlock() * run.blockBytes();
-    long to = from + (long) range.blocks() * run.blockBytes();
-    return (int) (Math.min(to, run.chunkLength()) - from);
+  private int plainBytes(LocatedExtent extent) {
+    long from = (long) range.firstBlock() * extent.blockBytes();
+    long to = from + (long) range.blocks() * extent.blockBytes();
+    return (int) (Math.min(to, extent.chunkLength()) - from);
   }
 
   /// Returns the error from each replica.
@@ -322,7 +334,7 @@ public final class RangeFetch {
   /// Cancels the fetch; a waiting thread gets an empty result.
   public void cancel() {
     cancelled = true;
-    race.cancel();
-    joint.ifPresent(CoalescedRead::cancel);
+    hedgedRead.cancel();
+    coalesced.ifPresent(CoalescedRead::cancel);
   }
 }

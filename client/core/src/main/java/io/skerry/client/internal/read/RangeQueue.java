@@ -13,45 +13,48 @@ import java.util.Optional;
 /// decrypts in order. Not thread-safe.
 final class RangeQueue implements AutoCloseable {
   private final ContentReader reader;
-  private final SequentialReadDetector streak;
-  private final Deque<Wanted> underWay = new ArrayDeque<>();
+  private final SequentialReadDetector accessPattern;
+  private final Deque<PendingRange> inFlight = new ArrayDeque<>();
 
-  private record Wanted(RangeFetch fetch, ByteBuffer target) {}
+  private record PendingRange(RangeFetch fetch, ByteBuffer target) {}
 
-  RangeQueue(ContentReader reader, SequentialReadDetector streak) {
+  RangeQueue(ContentReader reader, SequentialReadDetector accessPattern) {
     this.reader = reader;
-    this.streak = streak;
+    this.accessPattern = accessPattern;
   }
 
   /// Starts reading a range within the file, waiting for earlier ranges if the pipeline is full.
   ///
   /// @param target a heap buffer; its position is not changed
   void add(long position, ByteBuffer target) throws SkerryException {
-    Optional<MemoryBlockCache> memory =
-        reader.context().memory().filter(any -> streak.scattered(position, target.remaining()));
+    Optional<MemoryBlockCache> memoryCache =
+        reader
+            .context()
+            .memoryCache()
+            .filter(any -> accessPattern.recordAndCheckRandom(position, target.remaining()));
     int planned = 0;
     while (planned < target.remaining()) {
-      if (underWay.size() >= reader.context().parallelism()) {
+      if (inFlight.size() >= reader.context().parallelism()) {
         awaitFirst();
       }
       FileRange range = reader.plan(position + planned, target.remaining() - planned);
-      RangeFetch fetch = RangeFetch.start(range, reader.context(), memory);
+      RangeFetch fetch = RangeFetch.start(range, reader.context(), memoryCache);
       int length = range.length();
-      underWay.add(new Wanted(fetch, target.slice(target.position() + planned, length)));
+      inFlight.add(new PendingRange(fetch, target.slice(target.position() + planned, length)));
       planned += length;
     }
   }
 
   void awaitAll() throws SkerryException {
-    while (!underWay.isEmpty()) {
+    while (!inFlight.isEmpty()) {
       awaitFirst();
     }
   }
 
   private void awaitFirst() throws SkerryException {
-    Wanted first = underWay.remove();
+    PendingRange first = inFlight.remove();
     ByteBuffer target = first.target();
-    first.fetch().into(target.array(), target.arrayOffset());
+    first.fetch().setTarget(target.array(), target.arrayOffset());
     PlaintextRange plain = reader.await(first.fetch(), () -> false);
     plain.copy(0, target.array(), target.arrayOffset(), plain.length());
     plain.release(reader.context().ranges());
@@ -60,6 +63,6 @@ final class RangeQueue implements AutoCloseable {
   /// Cancels the fetches in flight.
   @Override
   public void close() {
-    underWay.forEach(wanted -> wanted.fetch().cancel());
+    inFlight.forEach(pending -> pending.fetch().cancel());
   }
 }

@@ -31,36 +31,36 @@ public final class ReadCursor extends InputStream {
   private static final int READ_OVER_BYTES = 256 << 10;
 
   /// Maximum number of ranges per request of a fast stream.
-  private static final int MAX_JOINT_RANGES = 4;
+  private static final int MAX_COALESCED_RANGES = 4;
 
   /// Read-ahead multiplier for fast streams while memory is ample, so that disk, network and
-  /// decryption each have a request to work on (ADR 0120).
-  private static final int FAR_FACTOR = 3;
+  /// decryption each have a request to work on (ADR 0022).
+  private static final int FAST_DEPTH_FACTOR = 3;
 
   /// Releases the memory of streams that are never closed.
   private static final Cleaner CLEANER = Cleaner.create();
 
   private final ContentReader reader;
-  private final Cleaner.Cleanable cleaning;
+  private final Cleaner.Cleanable cleanable;
 
   /// Guarded by its own monitor, so that `close` does not wait for a read.
-  private final Deque<Ahead> ahead = new ArrayDeque<>();
+  private final Deque<Prefetch> prefetches = new ArrayDeque<>();
 
   /// Budget reserved for the current range.
-  private final AtomicLong held = new AtomicLong();
+  private final AtomicLong currentReserved = new AtomicLong();
 
   /// Extra budget for the range being decrypted, which exists as both ciphertext and plaintext.
-  private final AtomicLong opening = new AtomicLong();
+  private final AtomicLong decryptReserved = new AtomicLong();
 
-  private final ReadRateTracker pace = new ReadRateTracker(System::nanoTime);
-  private final byte[] one = new byte[1];
+  private final ReadRateTracker rate = new ReadRateTracker(System::nanoTime);
+  private final byte[] singleByte = new byte[1];
   private Optional<PlaintextRange> current = Optional.empty();
-  private int inCurrent;
-  private long planned;
+  private int currentOffset;
+  private long fetchPosition;
   private int depth = 2;
 
   /// Whether nothing was read since a seek; the caller may need only a few bytes.
-  private boolean jumped;
+  private boolean afterSeek;
 
   private volatile boolean closed;
 
@@ -68,25 +68,27 @@ public final class ReadCursor extends InputStream {
   /// @param from offset of the first byte
   ReadCursor(ContentReader reader, long from) {
     this.reader = reader;
-    this.planned = from;
-    this.jumped = from > 0;
-    this.cleaning =
-        CLEANER.register(this, new Drop(ahead, held, opening, reader.context().budget()));
+    this.fetchPosition = from;
+    this.afterSeek = from > 0;
+    this.cleanable =
+        CLEANER.register(
+            this,
+            new Cleanup(prefetches, currentReserved, decryptReserved, reader.context().budget()));
   }
 
   /// A fetch in flight and its reserved budget.
-  private record Ahead(RangeFetch fetch, long reserved) {}
+  private record Prefetch(RangeFetch fetch, long reserved) {}
 
   @Override
   public synchronized int read() throws SkerryException {
-    int count = read(one, 0, 1);
-    return count < 0 ? -1 : one[0] & 0xff;
+    int count = read(singleByte, 0, 1);
+    return count < 0 ? -1 : singleByte[0] & 0xff;
   }
 
   @Override
   public synchronized int read(byte[] bytes, int offset, int length) throws SkerryException {
     Objects.checkFromIndexSize(offset, length, bytes.length);
-    reader.usable();
+    reader.checkOpen();
     if (length == 0) {
       return 0;
     }
@@ -94,60 +96,60 @@ public final class ReadCursor extends InputStream {
       return -1;
     }
     PlaintextRange plain = current.orElseThrow();
-    int count = Math.min(length, plain.length() - inCurrent);
-    plain.copy(inCurrent, bytes, offset, count);
-    inCurrent += count;
-    if (inCurrent == plain.length()) {
+    int count = Math.min(length, plain.length() - currentOffset);
+    plain.copy(currentOffset, bytes, offset, count);
+    currentOffset += count;
+    if (currentOffset == plain.length()) {
       plain.release(reader.context().ranges());
       current = Optional.empty();
-      long unused = waiting() == 0 ? opening.getAndSet(0) : 0;
-      reader.context().budget().giveBackAhead(held.getAndSet(0) + unused);
+      long unused = queuedRanges() == 0 ? decryptReserved.getAndSet(0) : 0;
+      reader.context().budget().releaseReadAhead(currentReserved.getAndSet(0) + unused);
     }
     return count;
   }
 
   /// @param length space in the caller's buffer; a range that fits is decrypted directly into it
   private boolean advance(byte[] bytes, int offset, int length) throws SkerryException {
-    fetchAhead(jumped ? probeEnd(length) : Long.MAX_VALUE, length);
-    jumped = false;
-    Ahead next;
-    synchronized (ahead) {
+    fetchAhead(afterSeek ? probeEnd(length) : Long.MAX_VALUE, length);
+    afterSeek = false;
+    Prefetch next;
+    synchronized (prefetches) {
       if (closed) {
-        throw reader.closedFile(); // must not look like end of file
+        throw reader.closedException(); // must not look like end of file
       }
-      if (ahead.isEmpty()) {
+      if (prefetches.isEmpty()) {
         return false;
       }
-      next = ahead.remove();
-      held.set(next.reserved());
+      next = prefetches.remove();
+      currentReserved.set(next.reserved());
     }
     if (next.fetch().range().length() <= length) {
-      next.fetch().into(bytes, offset);
+      next.fetch().setTarget(bytes, offset);
     }
-    boolean came = false;
+    boolean succeeded = false;
     try {
       current = Optional.of(reader.await(next.fetch(), () -> closed));
-      came = true;
+      succeeded = true;
     } finally {
-      if (!came) {
-        drop();
-        planned = next.fetch().range().position(); // a retry resumes here
+      if (!succeeded) {
+        cancelReadAhead();
+        fetchPosition = next.fetch().range().position(); // a retry resumes here
       }
     }
-    inCurrent = 0;
-    pace.took(next.fetch().range().length());
+    currentOffset = 0;
+    rate.recordBytes(next.fetch().range().length());
     depth = Math.min(maxDepth(), depth + 1);
     return true;
   }
 
   private int maxDepth() {
     DataContext context = reader.context();
-    boolean far = pace.fast() && context.budget().plentyAhead();
-    return context.parallelism() * (far ? FAR_FACTOR : 1);
+    boolean deep = rate.isFast() && context.budget().hasReadAheadHeadroom();
+    return context.parallelism() * (deep ? FAST_DEPTH_FACTOR : 1);
   }
 
   private long probeEnd(int length) {
-    long end = Math.min(planned, reader.status().size()) + length;
+    long end = Math.min(fetchPosition, reader.status().size()) + length;
     return (end + PROBE_BYTES - 1) / PROBE_BYTES * PROBE_BYTES;
   }
 
@@ -158,131 +160,139 @@ public final class ReadCursor extends InputStream {
   private void fetchAhead(long limit, int length) throws SkerryException {
     long size = Math.min(limit, reader.status().size());
     MemoryBudget budget = reader.context().budget();
-    while (planned < size && waiting() <= depth && !closed) {
-      if (pace.fast() && startJoint(size)) {
+    while (fetchPosition < size && queuedRanges() <= depth && !closed) {
+      if (rate.isFast() && tryStartCoalesced(size)) {
         continue;
       }
-      if (waiting() == depth) {
+      if (queuedRanges() == depth) {
         return;
       }
-      FileRange range = reader.plan(planned, size - planned);
-      long reserved = MemoryBudget.rounded(range.length());
-      long more = Math.max(0, reserved - opening.get());
-      if (waiting() > 0) {
-        if (!budget.tryTakeFurther(reserved + more)) {
+      FileRange range = reader.plan(fetchPosition, size - fetchPosition);
+      long reserved = MemoryBudget.roundUp(range.length());
+      long extra = Math.max(0, reserved - decryptReserved.get());
+      if (queuedRanges() > 0) {
+        if (!budget.tryAcquireExtraReadAhead(reserved + extra)) {
           return;
         }
-      } else if (!budget.tryTakeAhead(reserved + more)) {
+      } else if (!budget.tryAcquireReadAhead(reserved + extra)) {
         int floor = (int) Math.min(FLOOR_BYTES, budget.bytes() / FLOORS_IN_BUDGET);
         start(range.blocksWithin(Math.max(length, floor)), 0);
         return;
       }
-      opening.addAndGet(more);
+      decryptReserved.addAndGet(extra);
       start(range, reserved);
     }
   }
 
   /// Tries to fetch several ranges in one request, if their layout and the budget allow.
-  private boolean startJoint(long size) throws SkerryException {
+  private boolean tryStartCoalesced(long size) throws SkerryException {
     DataContext context = reader.context();
-    if (context.kept().isPresent()) {
+    if (context.diskCache().isPresent()) {
       return false; // any of the ranges may be in the disk cache
     }
-    int most = Math.min(MAX_JOINT_RANGES, context.parallelism());
-    List<FileRange> ranges = reader.plan(planned, size - planned).withFollowing(most, size);
-    long reserved = ranges.stream().mapToLong(it -> MemoryBudget.rounded(it.length())).sum();
-    long more = Math.max(0, FileRange.MAX_BYTES - opening.get());
-    if (ranges.size() == 1 || !context.budget().tryTakeFurther(reserved + more)) {
+    int maxRanges = Math.min(MAX_COALESCED_RANGES, context.parallelism());
+    List<FileRange> ranges =
+        reader.plan(fetchPosition, size - fetchPosition).withFollowing(maxRanges, size);
+    long reserved = ranges.stream().mapToLong(it -> MemoryBudget.roundUp(it.length())).sum();
+    long extra = Math.max(0, FileRange.MAX_BYTES - decryptReserved.get());
+    if (ranges.size() == 1 || !context.budget().tryAcquireExtraReadAhead(reserved + extra)) {
       return false;
     }
-    opening.addAndGet(more);
-    CoalescedRead joint = begun(() -> new CoalescedRead(ranges, context.nodes()), reserved);
+    decryptReserved.addAndGet(extra);
+    CoalescedRead coalesced =
+        startOrRelease(() -> new CoalescedRead(ranges, context.nodes()), reserved);
     for (FileRange range : ranges) {
-      add(RangeFetch.within(joint, range, context), MemoryBudget.rounded(range.length()));
+      add(RangeFetch.within(coalesced, range, context), MemoryBudget.roundUp(range.length()));
     }
     return true;
   }
 
   private void start(FileRange range, long reserved) {
-    add(begun(() -> RangeFetch.start(range, reader.context()), reserved), reserved);
+    add(startOrRelease(() -> RangeFetch.start(range, reader.context()), reserved), reserved);
   }
 
-  private <T> T begun(Supplier<T> call, long reserved) {
+  private <T> T startOrRelease(Supplier<T> call, long reserved) {
     try {
       return call.get();
     } catch (RuntimeException e) {
-      reader.context().budget().giveBackAhead(reserved);
+      reader.context().budget().releaseReadAhead(reserved);
       throw e;
     }
   }
 
   private void add(RangeFetch fetch, long reserved) {
-    planned += fetch.range().length();
-    synchronized (ahead) {
-      ahead.add(new Ahead(fetch, reserved));
+    fetchPosition += fetch.range().length();
+    synchronized (prefetches) {
+      prefetches.add(new Prefetch(fetch, reserved));
     }
     if (closed) {
-      drop();
+      cancelReadAhead();
     }
   }
 
   /// Returns the number of ranges in the read-ahead queue.
-  public int waiting() {
-    synchronized (ahead) {
-      return ahead.size();
+  public int queuedRanges() {
+    synchronized (prefetches) {
+      return prefetches.size();
     }
   }
 
   /// Seeks instead of reading if the target is well beyond the ranges in flight.
   @Override
   public synchronized long skip(long count) throws IOException {
-    reader.usable();
-    long at;
-    synchronized (ahead) {
-      at = (ahead.isEmpty() ? planned : ahead.element().fetch().range().position()) - available();
+    reader.checkOpen();
+    long position;
+    synchronized (prefetches) {
+      position =
+          (prefetches.isEmpty() ? fetchPosition : prefetches.element().fetch().range().position())
+              - available();
     }
-    long skipped = Math.max(0, Math.min(count, reader.status().size() - at));
-    if (at + skipped - planned <= READ_OVER_BYTES) {
+    long skipped = Math.max(0, Math.min(count, reader.status().size() - position));
+    if (position + skipped - fetchPosition <= READ_OVER_BYTES) {
       return super.skip(skipped);
     }
     current.ifPresent(plain -> plain.release(reader.context().ranges()));
     current = Optional.empty();
-    drop();
-    planned = at + skipped;
-    jumped = true;
-    pace.restart();
+    cancelReadAhead();
+    fetchPosition = position + skipped;
+    afterSeek = true;
+    rate.restart();
     return skipped;
   }
 
   @Override
   public synchronized int available() {
-    return current.map(plain -> plain.length() - inCurrent).orElse(0);
+    return current.map(plain -> plain.length() - currentOffset).orElse(0);
   }
 
   @Override
   public void close() {
     closed = true;
-    cleaning.clean();
-    reader.forget(this);
+    cleanable.clean();
+    reader.removeCursor(this);
   }
 
-  private void drop() {
-    new Drop(ahead, held, opening, reader.context().budget()).run();
+  private void cancelReadAhead() {
+    new Cleanup(prefetches, currentReserved, decryptReserved, reader.context().budget()).run();
   }
 
   /// Cancels fetches and releases their budget. As a cleaner action, it must not reference the
   /// stream or its reader.
-  private record Drop(Deque<Ahead> ahead, AtomicLong held, AtomicLong opening, MemoryBudget budget)
+  private record Cleanup(
+      Deque<Prefetch> prefetches,
+      AtomicLong currentReserved,
+      AtomicLong decryptReserved,
+      MemoryBudget budget)
       implements Runnable {
     @Override
     public void run() {
-      synchronized (ahead) {
-        for (Ahead next : ahead) {
+      synchronized (prefetches) {
+        for (Prefetch next : prefetches) {
           next.fetch().cancel();
-          budget.giveBackAhead(next.reserved());
+          budget.releaseReadAhead(next.reserved());
         }
-        ahead.clear();
-        budget.giveBackAhead(held.getAndSet(0) + opening.getAndSet(0));
+        prefetches.clear();
+        budget.releaseReadAhead(currentReserved.getAndSet(0) + decryptReserved.getAndSet(0));
       }
     }
   }

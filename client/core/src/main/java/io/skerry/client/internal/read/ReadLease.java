@@ -11,7 +11,7 @@ import io.skerry.client.internal.layout.ExtentPageRequest;
 import io.skerry.client.internal.layout.ExtentPages;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.time.SuspendAwareClock;
-import io.skerry.proto.rpc.HeldFile;
+import io.skerry.proto.rpc.FileLeaseInfo;
 import io.skerry.proto.rpc.OpenFileReply;
 import io.skerry.proto.types.ErrorCode;
 import java.util.Set;
@@ -21,9 +21,9 @@ import java.util.concurrent.TimeUnit;
 /// read handle, which survives renames; a new handle, issued if the file is still accessible; and
 /// the path. For an unlinked file, the server issues new handles to lease holders. Once the version
 /// is superseded, only its chunks remain, for as long as they are leased.
-final class ReadLease implements OpenFileLeaseRenewer.Open {
+final class ReadLease implements OpenFileLeaseRenewer.OpenFile {
   /// Errors indicating that the path no longer refers to this file version.
-  private static final Set<ErrorCode> ELSEWHERE =
+  private static final Set<ErrorCode> PATH_CHANGED_ERRORS =
       Set.of(
           ErrorCode.NOT_FOUND,
           ErrorCode.NOT_A_DIRECTORY,
@@ -33,14 +33,14 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
   private final DataContext context;
   private final RemotePath path;
   private final FileStatus status;
-  private final Runnable whenTold;
+  private final Runnable renewalListener;
 
   /// Volatile, so that reading it does not wait for a request in flight.
   private volatile ByteString handle = ByteString.EMPTY;
 
-  private long handleGivenNanos;
+  private long handleIssuedNanos;
   private long handleUsableNanos;
-  private boolean gone;
+  private boolean superseded;
 
   /// The layout version that the server last reported.
   private long layout;
@@ -51,13 +51,13 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
       RemotePath path,
       FileStatus status,
       OpenFileReply opened,
-      Runnable whenTold) {
+      Runnable renewalListener) {
     this.context = context;
     this.path = path;
     this.status = status;
-    this.whenTold = whenTold;
-    this.layout = opened.getLayout();
-    keep(opened);
+    this.renewalListener = renewalListener;
+    this.layout = opened.getLayoutVersion();
+    updateHandle(opened);
   }
 
   @Override
@@ -76,42 +76,42 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
   }
 
   @Override
-  public void told(HeldFile held) {
-    boolean unused = took(held);
-    whenTold.run();
+  public void onRenewed(FileLeaseInfo state) {
+    boolean unused = applyState(state);
+    renewalListener.run();
   }
 
   /// Returns whether only leases retain a page's chunks, because the version was superseded or its
   /// data has moved.
-  synchronized boolean lapses(ExtentPage page) {
-    return gone || page.layout() != layout;
+  synchronized boolean needsRenewal(ExtentPage page) {
+    return superseded || page.layout() != layout;
   }
 
   /// Applies a renewal response and returns whether the version is superseded.
-  private synchronized boolean took(HeldFile held) {
-    gone |= !held.getCurrent();
-    layout = gone ? layout : held.getLayout();
-    if (!gone && !held.getReadHandle().isEmpty()) {
-      handle = held.getReadHandle();
-      handleGivenNanos = SuspendAwareClock.nanos();
+  private synchronized boolean applyState(FileLeaseInfo state) {
+    superseded |= !state.getCurrent();
+    layout = superseded ? layout : state.getLayoutVersion();
+    if (!superseded && !state.getReadHandle().isEmpty()) {
+      handle = state.getReadHandle();
+      handleIssuedNanos = SuspendAwareClock.nanos();
     }
-    return gone;
+    return superseded;
   }
 
   /// Returns whether the version was replaced or deleted, leaving only its chunks.
-  synchronized boolean gone() {
-    return gone;
+  synchronized boolean isSuperseded() {
+    return superseded;
   }
 
   /// @throws SkerryException VERSION_CONFLICT if the version is superseded or the path refers to
   ///   another file
-  synchronized OpenFileReply load(ExtentPageRequest wanted) throws SkerryException {
-    if (gone) {
+  synchronized OpenFileReply load(ExtentPageRequest request) throws SkerryException {
+    if (superseded) {
       throw conflict();
     }
-    if (handleUsable()) {
+    if (isHandleUsable()) {
       try {
-        return byHandle(wanted);
+        return loadByHandle(request);
       } catch (SkerryException e) {
         if (e.errorCode() != ErrorCode.CAPABILITY_REFUSED) {
           throw e;
@@ -120,26 +120,26 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
       }
     }
     try {
-      return byPath(wanted);
+      return loadByPath(request);
     } catch (SkerryException e) {
-      if (!ELSEWHERE.contains(e.errorCode()) || handle.isEmpty()) {
+      if (!PATH_CHANGED_ERRORS.contains(e.errorCode()) || handle.isEmpty()) {
         throw e;
       }
-      ask(e);
-      return handleUsable() ? byHandle(wanted) : byNumber(wanted, e);
+      refreshState(e);
+      return isHandleUsable() ? loadByHandle(request) : loadByInode(request, e);
     }
   }
 
   /// Renews the lease to learn the state of a file that is no longer at its path.
   ///
   /// @throws SkerryException if the version is no longer accessible
-  private void ask(SkerryException elsewhere) throws SkerryException {
+  private void refreshState(SkerryException pathFailure) throws SkerryException {
     boolean lost;
     try {
-      lost = took(context.open().tell(this));
+      lost = applyState(context.leases().renew(this));
     } catch (SkerryException e) {
-      elsewhere.addSuppressed(e);
-      throw elsewhere;
+      pathFailure.addSuppressed(e);
+      throw pathFailure;
     }
     if (lost) {
       throw conflict();
@@ -148,62 +148,63 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
 
   /// Renews the handle with the caller's permissions, which differ from the client's under
   /// impersonation.
-  private OpenFileReply byNumber(ExtentPageRequest wanted, SkerryException elsewhere)
+  private OpenFileReply loadByInode(ExtentPageRequest request, SkerryException pathFailure)
       throws SkerryException {
     try {
-      OpenFileReply reply = calls().renew(path, status, wanted, handle);
-      keep(reply);
+      OpenFileReply reply = calls().renewHandle(path, status, request, handle);
+      updateHandle(reply);
       return reply;
     } catch (SkerryException e) {
-      elsewhere.addSuppressed(e);
-      throw elsewhere; // the file was moved, not unlinked
+      pathFailure.addSuppressed(e);
+      throw pathFailure; // the file was moved, not unlinked
     }
   }
 
-  private OpenFileReply byHandle(ExtentPageRequest wanted) throws SkerryException {
+  private OpenFileReply loadByHandle(ExtentPageRequest request) throws SkerryException {
     try {
-      return calls().further(path, status, wanted, handle);
+      return calls().fetchExtents(path, status, request, handle);
     } catch (SkerryException e) {
-      gone |= e.errorCode() == ErrorCode.STALE || e.errorCode() == ErrorCode.VERSION_CONFLICT;
+      superseded |= e.errorCode() == ErrorCode.STALE || e.errorCode() == ErrorCode.VERSION_CONFLICT;
       throw e;
     }
   }
 
-  private boolean handleUsable() {
-    return !handle.isEmpty() && SuspendAwareClock.nanos() - handleGivenNanos < handleUsableNanos;
+  private boolean isHandleUsable() {
+    return !handle.isEmpty() && SuspendAwareClock.nanos() - handleIssuedNanos < handleUsableNanos;
   }
 
-  private OpenFileReply byPath(ExtentPageRequest wanted) throws SkerryException {
+  private OpenFileReply loadByPath(ExtentPageRequest request) throws SkerryException {
     OpenFileReply reply;
     try {
-      reply = calls().renew(path, status, wanted, handle);
+      reply = calls().renewHandle(path, status, request, handle);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.PERMISSION_DENIED
           && e.errorCode() != ErrorCode.CAPABILITY_REFUSED) {
         throw e;
       }
-      reply = calls().again(path, status, wanted);
+      reply = calls().reopenByPath(path, status, request);
     }
     if (reply.getAttributes().getInode() != status.inode()) {
       throw conflict();
     }
-    keep(reply);
+    updateHandle(reply);
     return reply;
   }
 
   /// Returns a page with new grants; for a superseded version, grants for its original chunks.
-  ExtentPage renewed(ExtentPage page) throws SkerryException {
-    if (!gone()) {
+  ExtentPage renewPage(ExtentPage page) throws SkerryException {
+    if (!isSuperseded()) {
       try {
-        ExtentPageRequest same = new ExtentPageRequest(page.from(), ExtentPages.wantedAgain(page));
-        return ExtentPage.of(path, load(same), page.from());
+        ExtentPageRequest request =
+            new ExtentPageRequest(page.from(), ExtentPages.reloadSize(page));
+        return ExtentPage.of(path, load(request), page.from());
       } catch (SkerryException e) {
-        if (!gone()) {
+        if (!isSuperseded()) {
           throw e;
         }
       }
     }
-    return page.chunks().isEmpty() ? page : page.with(calls().holdChunks(path, handle(), page));
+    return page.chunks().isEmpty() ? page : page.with(calls().leaseChunks(path, handle(), page));
   }
 
   private ContentCalls calls() {
@@ -215,12 +216,12 @@ final class ReadLease implements OpenFileLeaseRenewer.Open {
   }
 
   /// Stores a new handle. It is used for three quarters of its TTL, to allow for request latency.
-  private void keep(OpenFileReply reply) {
+  private void updateHandle(OpenFileReply reply) {
     if (reply.getReadHandle().isEmpty()) {
       return;
     }
     handle = reply.getReadHandle();
-    handleGivenNanos = SuspendAwareClock.nanos();
-    handleUsableNanos = TimeUnit.MILLISECONDS.toNanos(reply.getReadHandleMillis()) / 4 * 3;
+    handleIssuedNanos = SuspendAwareClock.nanos();
+    handleUsableNanos = TimeUnit.MILLISECONDS.toNanos(reply.getReadHandleTtlMillis()) / 4 * 3;
   }
 }

@@ -4,26 +4,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /// Detects sustained fast streams. Only for these are large requests worth their memory and sure to
-/// finish before their capabilities expire (ADR 0115).
+/// finish before their capabilities expire (ADR 0022).
 public final class ReadRateTracker {
-  public static final int STRETCH_BYTES = 8 << 20;
-  static final long STRETCH_NANOS = TimeUnit.SECONDS.toNanos(2);
+  public static final int WINDOW_BYTES = 8 << 20;
+  static final long WINDOW_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private final LongSupplier clock;
-  private long since;
+  private long windowStartNanos;
   private long bytes;
   private boolean wasFast;
 
   /// @param clock a monotonic clock in nanoseconds
   ReadRateTracker(LongSupplier clock) {
     this.clock = clock;
-    this.since = clock.getAsLong();
+    this.windowStartNanos = clock.getAsLong();
   }
 
   /// Records bytes delivered to the reader.
-  void took(int count) {
+  void recordBytes(int count) {
     bytes += count;
-    if (bytes >= STRETCH_BYTES) {
+    if (bytes >= WINDOW_BYTES) {
       boolean inTime = inTime();
       restart();
       wasFast = inTime;
@@ -32,17 +32,17 @@ public final class ReadRateTracker {
 
   /// Discards the measurement so far.
   void restart() {
-    since = clock.getAsLong();
+    windowStartNanos = clock.getAsLong();
     bytes = 0;
     wasFast = false;
   }
 
   /// Returns whether the previous window completed in time and the current one still can.
-  boolean fast() {
+  boolean isFast() {
     return wasFast && inTime();
   }
 
   private boolean inTime() {
-    return clock.getAsLong() - since <= STRETCH_NANOS;
+    return clock.getAsLong() - windowStartNanos <= WINDOW_NANOS;
   }
 }

@@ -22,18 +22,18 @@ public final class ReaderHandle implements FileReader {
 
   public ReaderHandle(ContentReader content, FileLocks locks) {
     this.content = content;
-    this.locks = new HandleLocks(locks, this::byNumber, () -> {});
+    this.locks = new HandleLocks(locks, this::inodePath, () -> {});
   }
 
   @Override
-  public Optional<FileLock> tryLock(LockSpec wanted) throws SkerryException {
-    return locks.tryLock(wanted);
+  public Optional<FileLock> tryLock(LockSpec spec) throws SkerryException {
+    return locks.tryLock(spec);
   }
 
   @Override
-  public Optional<FileLock> lock(LockSpec wanted, Duration timeout)
+  public Optional<FileLock> lock(LockSpec spec, Duration timeout)
       throws SkerryException, InterruptedException {
-    return locks.lock(wanted, timeout);
+    return locks.lock(spec, timeout);
   }
 
   @Override
@@ -42,8 +42,8 @@ public final class ReaderHandle implements FileReader {
   }
 
   @Override
-  public String byNumber() {
-    return content.byNumber().text();
+  public String inodePath() {
+    return content.inodePath().text();
   }
 
   @Override
@@ -76,14 +76,15 @@ public final class ReaderHandle implements FileReader {
   @Override
   public List<ContentLocation> locations(long position, long length) throws SkerryException {
     if (position < 0 || length < 0) {
-      throw new IllegalArgumentException("invalid range: position " + position + ", length " + length);
+      throw new IllegalArgumentException(
+          "invalid range: position " + position + ", length " + length);
     }
     return content.locations(position, length);
   }
 
   @Override
   public void close() {
-    locks.end();
+    locks.close();
     content.close();
   }
 }

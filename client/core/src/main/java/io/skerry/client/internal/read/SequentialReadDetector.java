@@ -3,7 +3,7 @@ package io.skerry.client.internal.read;
 /// Detects positional reads that form a sequential scan, so that they bypass the block cache as
 /// streams do.
 final class SequentialReadDetector {
-  private static final int MAX_SCATTERED_BYTES = 256 << 10;
+  private static final int MAX_RANDOM_BYTES = 256 << 10;
 
   private long start;
   private long end;
@@ -11,11 +11,11 @@ final class SequentialReadDetector {
   /// Records a read.
   ///
   /// @return whether it counts as random: the contiguous run that it ends is still short
-  synchronized boolean scattered(long position, int length) {
+  synchronized boolean recordAndCheckRandom(long position, int length) {
     if (position != end) {
       start = position;
     }
     end = position + length;
-    return end - start <= MAX_SCATTERED_BYTES;
+    return end - start <= MAX_RANDOM_BYTES;
   }
 }

@@ -27,32 +27,32 @@ import java.util.Set;
 /// Reconstructs blocks of an unreadable shard from the same range of other shards. A slow shard
 /// read is hedged by reading a spare shard.
 final class ShardReconstruction {
-  private final ShardLocations places;
-  private final int missing;
+  private final ShardLocations locations;
+  private final int missingShard;
   private final int chunkBlocks;
-  private final BlockRequest wanted;
+  private final BlockRequest target;
   private final StorageNodeTracker nodes;
   private final HedgedRead direct;
   private final List<String> failures;
-  private final Deque<Integer> order;
-  private final Deque<Part> underWay = new ArrayDeque<>();
+  private final Deque<Integer> candidates;
+  private final Deque<ShardRead> inFlight = new ArrayDeque<>();
 
   /// Slow reads that are still in flight but no longer count toward the required number.
-  private final Set<Part> late = new HashSet<>();
+  private final Set<ShardRead> late = new HashSet<>();
 
-  private final List<Arrived> arrived = new ArrayList<>();
+  private final List<ShardData> arrived = new ArrayList<>();
 
   /// A shard read in flight.
   ///
   /// @param since start time, by `System.nanoTime()`
-  private record Part(int shard, EncryptedBlocks blocks, HedgedRead race, long since) {}
+  private record ShardRead(int shard, EncryptedBlocks blocks, HedgedRead hedgedRead, long since) {}
 
-  private record Arrived(int shard, List<ByteBuffer> blocks) {}
+  private record ShardData(int shard, List<ByteBuffer> blocks) {}
 
   /// Decrypts reconstructed blocks, which have the same form as a storage node's response.
-  interface Opener {
+  interface Decryptor {
     /// @return empty if authentication fails
-    Optional<PlaintextRange> open(BlockRun blocks) throws UnreadableBlockException;
+    Optional<PlaintextRange> decrypt(BlockRun blocks) throws UnreadableBlockException;
   }
 
   /// @param direct the read of the missing shard itself; reconstruction stops if it succeeds or is
@@ -60,49 +60,50 @@ final class ShardReconstruction {
   /// @param failures collects error messages
   ShardReconstruction(
       FileRange range, HedgedRead direct, StorageNodeTracker nodes, List<String> failures) {
-    this.places = range.run().placed().coded().orElseThrow();
-    this.missing = range.shard();
+    this.locations = range.dataExtent().located().erasureCoded().orElseThrow();
+    this.missingShard = range.shard();
     this.chunkBlocks = range.chunkBlocks();
-    this.wanted = range.request();
+    this.target = range.request();
     this.direct = direct;
     this.nodes = nodes;
     this.failures = failures;
-    this.order = order();
+    this.candidates = rankCandidates();
   }
 
   /// Reconstructs and decrypts the range. A corrupt shard is detected only when decryption fails;
   /// one more shard is then fetched, and each of the others is excluded in turn.
   ///
   /// @return empty if too few intact shards are readable
-  Optional<PlaintextRange> read(Opener opener)
+  Optional<PlaintextRange> read(Decryptor decryptor)
       throws UnreadableBlockException, InterruptedException {
-    int needed = places.coding().data();
+    int needed = locations.scheme().data();
     try {
       if (!gather(needed)) {
         return Optional.empty();
       }
-      Optional<PlaintextRange> plain = opener.open(made(arrived));
+      Optional<PlaintextRange> plain = decryptor.decrypt(decode(arrived));
       if (plain.isPresent()) {
         return plain;
       }
       failures.add("the remaining shards are inconsistent");
-      return gather(needed + 1) ? withoutOne(opener) : Optional.empty();
+      return gather(needed + 1) ? excludeEachInTurn(decryptor) : Optional.empty();
     } finally {
       if (arrived.size() >= needed) {
-        late.forEach(part -> part.race().won());
+        late.forEach(read -> read.hedgedRead().finish());
       }
-      underWay.forEach(part -> part.race().cancel());
+      inFlight.forEach(read -> read.hedgedRead().cancel());
     }
   }
 
-  private Optional<PlaintextRange> withoutOne(Opener opener) throws UnreadableBlockException {
-    for (Arrived suspect : arrived.subList(0, arrived.size() - 1)) {
-      List<Arrived> others =
-          arrived.stream().filter(part -> part.shard() != suspect.shard()).toList();
-      Optional<PlaintextRange> plain = opener.open(made(others));
+  private Optional<PlaintextRange> excludeEachInTurn(Decryptor decryptor)
+      throws UnreadableBlockException {
+    for (ShardData suspect : arrived.subList(0, arrived.size() - 1)) {
+      List<ShardData> others =
+          arrived.stream().filter(read -> read.shard() != suspect.shard()).toList();
+      Optional<PlaintextRange> plain = decryptor.decrypt(decode(others));
       if (plain.isPresent()) {
-        for (ChunkReplica member : places.shards().get(suspect.shard()).members()) {
-          nodes.failed(member);
+        for (ChunkReplica member : locations.shards().get(suspect.shard()).members()) {
+          nodes.markSuspect(member);
           CorruptionReport.send(member, nodes);
         }
         return plain;
@@ -114,114 +115,115 @@ final class ShardReconstruction {
   /// Reads until `count` shards have arrived, and returns whether they did.
   private boolean gather(int count) throws InterruptedException {
     while (arrived.size() < count) {
-      if (direct.decided() || arrived.size() + underWay.size() + order.size() < count) {
+      if (direct.isReady() || arrived.size() + inFlight.size() + candidates.size() < count) {
         return false;
       }
-      if (arrived.size() + underWay.size() - late.size() < count && !order.isEmpty()) {
-        start(order.remove());
+      if (arrived.size() + inFlight.size() - late.size() < count && !candidates.isEmpty()) {
+        start(candidates.remove());
       } else {
-        await(mostPromising());
+        await(nextToAwait());
       }
     }
     return true;
   }
 
-  private Part mostPromising() {
-    return answered()
-        .or(() -> underWay.stream().filter(part -> !late.contains(part)).findFirst())
-        .orElseGet(underWay::element);
+  private ShardRead nextToAwait() {
+    return findCompleted()
+        .or(() -> inFlight.stream().filter(read -> !late.contains(read)).findFirst())
+        .orElseGet(inFlight::element);
   }
 
-  private Optional<Part> answered() {
-    return underWay.stream().filter(part -> part.race().decided()).findFirst();
+  private Optional<ShardRead> findCompleted() {
+    return inFlight.stream().filter(read -> read.hedgedRead().isReady()).findFirst();
   }
 
   /// Waits until this read finishes or becomes slow, or another one completes.
-  private void await(Part part) throws InterruptedException {
-    HedgedRead race = part.race();
-    boolean spare = !order.isEmpty() && !late.contains(part);
+  private void await(ShardRead read) throws InterruptedException {
+    HedgedRead hedgedRead = read.hedgedRead();
+    boolean spare = !candidates.isEmpty() && !late.contains(read);
     Optional<ReadAttempt> ended =
-        spare ? race.nextUnlessSlow(part.since()) : race.next(part.since());
-    if (ended.isPresent() && part.blocks().take(race, ended.get())) {
-      arrive(part.shard(), part.blocks().all());
-      forget(part);
-    } else if (race.spent()) {
-      failures.add(part.blocks().failures());
-      forget(part);
-    } else if (spare && ended.isEmpty() && answered().isEmpty()) {
-      late.add(part);
+        spare ? hedgedRead.nextUnlessSlow(read.since()) : hedgedRead.next(read.since());
+    if (ended.isPresent() && read.blocks().tryAccept(hedgedRead, ended.get())) {
+      addShard(read.shard(), read.blocks().all());
+      remove(read);
+    } else if (hedgedRead.isExhausted()) {
+      failures.add(read.blocks().failures());
+      remove(read);
+    } else if (spare && ended.isEmpty() && findCompleted().isEmpty()) {
+      late.add(read);
     }
   }
 
-  private void forget(Part part) {
-    underWay.remove(part);
-    late.remove(part);
+  private void remove(ShardRead read) {
+    inFlight.remove(read);
+    late.remove(read);
   }
 
   /// Orders the other shards with those on healthy nodes first, and data before parity.
-  private Deque<Integer> order() {
+  private Deque<Integer> rankCandidates() {
     List<Integer> others = new ArrayList<>();
-    for (int i = 0; i < places.shards().size(); i++) {
-      if (i != missing && !places.shards().get(i).members().isEmpty()) {
+    for (int i = 0; i < locations.shards().size(); i++) {
+      if (i != missingShard && !locations.shards().get(i).members().isEmpty()) {
         others.add(i);
       }
     }
     others.sort(
         Comparator.comparing(
-            shard -> places.shards().get(shard).members().stream().noneMatch(nodes::seemsWell)));
+            shard -> locations.shards().get(shard).members().stream().noneMatch(nodes::isHealthy)));
     return new ArrayDeque<>(others);
   }
 
   /// Starts reading the same stripe rows from another shard.
   private void start(int shard) {
-    int there = places.coding().blocksIn(chunkBlocks, shard) - wanted.firstBlock();
+    int available = locations.scheme().blocksIn(chunkBlocks, shard) - target.firstBlock();
     BlockRequest request =
         new BlockRequest(
-            places.shards().get(shard).members(),
-            wanted.firstBlock(),
-            Math.max(0, Math.min(there, wanted.blocks())),
-            wanted.blockBytes());
+            locations.shards().get(shard).members(),
+            target.firstBlock(),
+            Math.max(0, Math.min(available, target.blocks())),
+            target.blockBytes());
     if (request.blocks() == 0) {
-      arrive(shard, List.of());
+      addShard(shard, List.of());
       return;
     }
-    HedgedRead race =
-        direct.beside(request, () -> answered().filter(it -> it.shard() != shard).isPresent());
-    underWay.add(new Part(shard, new EncryptedBlocks(request), race, System.nanoTime()));
+    HedgedRead hedgedRead =
+        direct.startRelated(
+            request, () -> findCompleted().filter(it -> it.shard() != shard).isPresent());
+    inFlight.add(new ShardRead(shard, new EncryptedBlocks(request), hedgedRead, System.nanoTime()));
   }
 
   /// Records a shard, padding it with empty blocks if it is shorter than the range.
-  private void arrive(int shard, List<ByteBuffer> sent) {
+  private void addShard(int shard, List<ByteBuffer> sent) {
     List<ByteBuffer> blocks = new ArrayList<>(sent);
-    while (blocks.size() < wanted.blocks()) {
+    while (blocks.size() < target.blocks()) {
       blocks.add(ByteBuffer.allocate(0));
     }
-    arrived.add(new Arrived(shard, blocks));
+    arrived.add(new ShardData(shard, blocks));
   }
 
   /// @return no blocks if the shards have inconsistent lengths
-  private BlockRun made(List<Arrived> used) {
-    int[] present = used.stream().mapToInt(Arrived::shard).toArray();
-    StripeRow row = new StripeRow(places.coding(), missing, present);
-    List<byte[]> made = new ArrayList<>();
+  private BlockRun decode(List<ShardData> used) {
+    int[] present = used.stream().mapToInt(ShardData::shard).toArray();
+    StripeRow row = new StripeRow(locations.scheme(), missingShard, present);
+    List<byte[]> decoded = new ArrayList<>();
     try {
-      for (int i = 0; i < wanted.blocks(); i++) {
-        int at = i;
-        row.block(used.stream().map(part -> part.blocks().get(at)).toArray(ByteBuffer[]::new))
-            .ifPresent(made::add);
+      for (int i = 0; i < target.blocks(); i++) {
+        int index = i;
+        row.block(used.stream().map(read -> read.blocks().get(index)).toArray(ByteBuffer[]::new))
+            .ifPresent(decoded::add);
       }
     } catch (IllegalArgumentException e) {
-      made.clear();
+      decoded.clear();
     }
-    return run(made);
+    return toBlockRun(decoded);
   }
 
-  private BlockRun run(List<byte[]> blocks) {
+  private BlockRun toBlockRun(List<byte[]> blocks) {
     int[] lengths = blocks.stream().mapToInt(block -> block.length).toArray();
     int[] checksums = blocks.stream().mapToInt(BlockLayout::checksum).toArray();
     ByteBuffer all = ByteBuffer.allocate(blocks.stream().mapToInt(block -> block.length).sum());
     blocks.forEach(all::put);
-    return new BlockRun(wanted.firstBlock(), checksums, all.array(), 0, all.capacity())
+    return new BlockRun(target.firstBlock(), checksums, all.array(), 0, all.capacity())
         .withLengths(lengths);
   }
 }

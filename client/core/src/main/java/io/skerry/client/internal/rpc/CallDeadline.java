@@ -13,13 +13,13 @@ public final class CallDeadline extends Deadline.Ticker {
 
   private final LongSupplier nanoClock;
   private final long endNanos;
-  private long lookedNanos;
+  private long lastReadNanos;
   private long pausedNanos;
 
   private CallDeadline(Duration timeout, LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
-    this.lookedNanos = nanoClock.getAsLong();
-    this.endNanos = lookedNanos + timeout.toNanos();
+    this.lastReadNanos = nanoClock.getAsLong();
+    this.endNanos = lastReadNanos + timeout.toNanos();
   }
 
   /// Returns a deadline for use by one thread. Do not compare it with other deadlines or pass it to
@@ -32,10 +32,10 @@ public final class CallDeadline extends Deadline.Ticker {
   @Override
   public long nanoTime() {
     long now = nanoClock.getAsLong();
-    if (now - endNanos > LATE_NANOS && lookedNanos - endNanos < 0) {
-      pausedNanos = now - lookedNanos;
+    if (now - endNanos > LATE_NANOS && lastReadNanos - endNanos < 0) {
+      pausedNanos = now - lastReadNanos;
     }
-    lookedNanos = now;
+    lastReadNanos = now;
     return now - pausedNanos;
   }
 }

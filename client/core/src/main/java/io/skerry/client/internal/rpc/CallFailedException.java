@@ -10,7 +10,7 @@ public final class CallFailedException extends Exception {
   private static final long serialVersionUID = 1L;
 
   /// Codes whose standard text is sufficient next to a path.
-  private static final Set<ErrorCode> PLAIN =
+  private static final Set<ErrorCode> STANDARD_TEXT_CODES =
       EnumSet.of(
           ErrorCode.NOT_FOUND,
           ErrorCode.ALREADY_EXISTS,
@@ -23,7 +23,7 @@ public final class CallFailedException extends Exception {
           ErrorCode.STALE);
 
   /// Codes whose message is self-contained and needs no prefix.
-  private static final Set<ErrorCode> WHOLE =
+  private static final Set<ErrorCode> SELF_CONTAINED_CODES =
       EnumSet.of(
           ErrorCode.UNAVAILABLE,
           ErrorCode.OUTCOME_UNKNOWN,
@@ -56,24 +56,24 @@ public final class CallFailedException extends Exception {
   }
 
   /// Returns the user-facing exception for a path.
-  public SkerryException about(String path) {
-    return new SkerryException(code, path, path + ": " + words(), this);
+  public SkerryException forPath(String path) {
+    return new SkerryException(code, path, path + ": " + describe(), this);
   }
 
   /// Returns the user-facing exception with the server's message unchanged.
-  public SkerryException plain() {
-    String own = String.valueOf(getMessage());
-    return new SkerryException(code, "", own.isEmpty() ? code.text() : own, this);
+  public SkerryException withoutPath() {
+    String detail = String.valueOf(getMessage());
+    return new SkerryException(code, "", detail.isEmpty() ? code.text() : detail, this);
   }
 
-  private String words() {
-    String own = String.valueOf(getMessage());
-    if (own.startsWith(code.text() + ": ")) {
-      return own; // the server added a specific reason
+  private String describe() {
+    String detail = String.valueOf(getMessage());
+    if (detail.startsWith(code.text() + ": ")) {
+      return detail; // the server added a specific reason
     }
-    if (PLAIN.contains(code) || own.isEmpty() || own.equals(code.text())) {
+    if (STANDARD_TEXT_CODES.contains(code) || detail.isEmpty() || detail.equals(code.text())) {
       return code.text();
     }
-    return WHOLE.contains(code) ? own : code.text() + " (" + own + ')';
+    return SELF_CONTAINED_CODES.contains(code) ? detail : code.text() + " (" + detail + ')';
   }
 }

@@ -14,71 +14,71 @@ import java.util.stream.Collectors;
 /// Chooses the server for each attempt of one call: the last leader hint if there is one, otherwise
 /// round-robin.
 final class LeaderSearch {
-  private final List<String> row;
-  private final Set<String> asked = new LinkedHashSet<>();
-  private final Set<String> hopeless = new LinkedHashSet<>();
-  private final Map<String, Integer> silences = new HashMap<>();
+  private final List<String> candidates;
+  private final Set<String> tried = new LinkedHashSet<>();
+  private final Set<String> failedPermanently = new LinkedHashSet<>();
+  private final Map<String, Integer> timeouts = new HashMap<>();
 
   /// The leader that each server reported in its last response.
-  private final Map<String, String> named = new HashMap<>();
+  private final Map<String, String> reportedLeaders = new HashMap<>();
 
   private final Map<String, String> reasons = new LinkedHashMap<>();
   private int position;
   private String next;
-  private Optional<String> postponed = Optional.empty();
+  private Optional<String> retryReason = Optional.empty();
 
-  LeaderSearch(List<String> row) {
-    this.row = row;
-    this.next = row.get(0);
+  LeaderSearch(List<String> candidates) {
+    this.candidates = candidates;
+    this.next = candidates.get(0);
   }
 
   String next() {
-    asked.add(next);
+    tried.add(next);
     return next;
   }
 
   /// Returns how often a server has timed out, capped at three. Its timeout grows each time,
   /// because a large response may be crossing a slow link.
-  int silences(String server) {
-    return Math.min(3, silences.getOrDefault(server, 0));
+  int timeoutCount(String server) {
+    return Math.min(3, timeouts.getOrDefault(server, 0));
   }
 
-  void failed(String server, RetryDecision verdict) {
-    if (verdict.code() == ErrorCode.UNAVAILABLE) {
-      named.remove(server);
+  void recordFailure(String server, RetryDecision decision) {
+    if (decision.code() == ErrorCode.UNAVAILABLE) {
+      reportedLeaders.remove(server);
     } else {
-      named.put(server, verdict.leader().orElse(server));
+      reportedLeaders.put(server, decision.leader().orElse(server));
     }
-    if (verdict.code() == ErrorCode.UNAVAILABLE && verdict.mayHaveRun()) {
-      silences.merge(server, 1, Integer::sum);
+    if (decision.code() == ErrorCode.UNAVAILABLE && decision.mayHaveRun()) {
+      timeouts.merge(server, 1, Integer::sum);
     }
-    if (verdict.next() == Next.OTHER_SERVER_ONCE) {
-      hopeless.add(server);
+    if (decision.next() == Next.OTHER_SERVER_ONCE) {
+      failedPermanently.add(server);
     } else {
-      hopeless.remove(server);
+      failedPermanently.remove(server);
     }
-    if (verdict.next() == Next.SAME_SERVER) {
-      postponed = Optional.of(verdict.message()).filter(reason -> !reason.isEmpty());
+    if (decision.next() == Next.SAME_SERVER) {
+      retryReason = Optional.of(decision.message()).filter(reason -> !reason.isEmpty());
       return;
     }
-    String pointed = verdict.leader().orElse(server);
-    if (!pointed.equals(server)) {
-      if (!row.contains(pointed)) {
-        row.add(pointed);
+    String hinted = decision.leader().orElse(server);
+    if (!hinted.equals(server)) {
+      if (!candidates.contains(hinted)) {
+        candidates.add(hinted);
       }
       // keep the round-robin position, so that a wrong hint cannot starve other servers
-      next = pointed; 
+      next = hinted;
       return;
     }
-    position = (position + 1) % row.size();
-    if (row.get(position).equals(server)) {
-      position = (position + 1) % row.size(); // just tried because of a hint
+    position = (position + 1) % candidates.size();
+    if (candidates.get(position).equals(server)) {
+      position = (position + 1) % candidates.size(); // just tried because of a hint
     }
-    next = row.get(position);
+    next = candidates.get(position);
   }
 
   /// Records why an attempt failed, if a specific reason is known.
-  void noticed(String server, Optional<String> reason) {
+  void recordReason(String server, Optional<String> reason) {
     reason.ifPresent(it -> reasons.put(server, it));
   }
 
@@ -90,23 +90,23 @@ final class LeaderSearch {
   }
 
   /// Returns whether every server failed in a way that retrying will not fix.
-  boolean allHopeless() {
-    return hopeless.containsAll(row);
+  boolean allFailedPermanently() {
+    return failedPermanently.containsAll(candidates);
   }
 
   /// Returns a server that others report as leader but that does not respond to this client.
-  Optional<String> silentLeader() {
-    return named.values().stream()
-        .filter(it -> asked.contains(it) && !named.containsKey(it))
+  Optional<String> unreachableLeader() {
+    return reportedLeaders.values().stream()
+        .filter(it -> tried.contains(it) && !reportedLeaders.containsKey(it))
         .findAny();
   }
 
   /// Returns the reason in the last RETRY or BUSY response.
-  Optional<String> postponed() {
-    return postponed;
+  Optional<String> retryReason() {
+    return retryReason;
   }
 
-  String asked() {
-    return String.join(", ", asked);
+  String triedServers() {
+    return String.join(", ", tried);
   }
 }

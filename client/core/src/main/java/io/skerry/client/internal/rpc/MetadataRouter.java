@@ -36,9 +36,9 @@ public final class MetadataRouter {
   /// A healthy leader responds in milliseconds; an election takes about a second.
   private static final long ATTEMPT_MILLIS = 3_000;
 
-  private static final int REDIRECTS_WITHOUT_PAUSE = 2;
+  private static final int MAX_IMMEDIATE_REDIRECTS = 2;
   private static final String INTERRUPTED = "interrupted while waiting for a metadata server";
-  private static final String MAJORITY = "check that a majority of them is running.";
+  private static final String QUORUM_ADVICE = "check that a majority of them is running.";
 
   private final ChannelPool channels;
   private final ServerDiscovery servers;
@@ -49,7 +49,7 @@ public final class MetadataRouter {
   private final Map<String, String> leaders = new ConcurrentHashMap<>();
 
   /// Time of the last leader response, by scope.
-  private final Map<String, Long> heardNanos = new ConcurrentHashMap<>();
+  private final Map<String, Long> lastResponseNanos = new ConcurrentHashMap<>();
 
   /// @param renewal present if the client certificate can be replaced
   public MetadataRouter(
@@ -77,13 +77,13 @@ public final class MetadataRouter {
 
   /// Acquires a lock that another call may hold while it waits for a server, so a timeout is
   /// reported as UNAVAILABLE.
-  public void awaitTurn(Lock turn, Deadline deadline) throws CallFailedException {
+  public void lockWithDeadline(Lock lock, Deadline deadline) throws CallFailedException {
     try {
-      while (!turn.tryLock(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS)) {
+      while (!lock.tryLock(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS)) {
         if (deadline.isExpired()) {
           throw new CallFailedException(
               ErrorCode.UNAVAILABLE,
-              unanswered(String.join(", ", servers.all())) + MAJORITY,
+              timeoutMessage(String.join(", ", servers.all())) + QUORUM_ADVICE,
               false);
         }
       }
@@ -93,83 +93,89 @@ public final class MetadataRouter {
     }
   }
 
-  private String unanswered(String asked) {
+  private String timeoutMessage(String tried) {
     return "no metadata server responded within "
         + callTimeout.toSeconds()
         + " s (tried "
-        + asked
+        + tried
         + "): ";
   }
 
   public <Q, R> R call(RoutedCall<Q, R> call) throws CallFailedException {
     LeaderSearch search = new LeaderSearch(candidates(call.scope()));
-    Backoff pause = new Backoff();
+    Backoff backoff = new Backoff();
     boolean mayHaveRun = false;
-    int refusals = 0;
+    int authFailures = 0;
     int redirects = 0;
     while (true) {
       String server = search.next();
-      RetryDecision verdict;
-      boolean unexamined;
-      long begun = System.nanoTime();
+      RetryDecision decision;
+      boolean notDeduplicated;
+      long startNanos = System.nanoTime();
       try {
-        R reply = attempt(server, call, ATTEMPT_MILLIS << search.silences(server));
-        answered(call.scope(), server);
+        R reply = attempt(server, call, ATTEMPT_MILLIS << search.timeoutCount(server));
+        onSuccess(call.scope(), server);
         return reply;
       } catch (StatusRuntimeException e) {
-        verdict = RetryDecision.of(e);
-        unexamined = RetryDecision.unexamined(e);
-        search.noticed(server, RetryDecision.reason(e));
+        decision = RetryDecision.of(e);
+        notDeduplicated = RetryDecision.isRejectedBeforeDeduplication(e);
+        search.recordReason(server, RetryDecision.reason(e));
       }
-      mayHaveRun |= verdict.mayHaveRun();
-      if (verdict.code() == ErrorCode.UNAUTHENTICATED && refusals++ == 0 && renewed(call)) {
+      mayHaveRun |= decision.mayHaveRun();
+      if (decision.code() == ErrorCode.UNAUTHENTICATED
+          && authFailures++ == 0
+          && tryRenewCertificate(call)) {
         continue;
       }
-      servers.learn(verdict.servers());
-      search.failed(server, verdict);
-      if (verdict.next() == Next.GIVE_UP) {
-        heardNanos.put(call.scope(), System.nanoTime());
-        throw refusal(verdict, mayHaveRun, call.mutation() && unexamined);
+      servers.update(decision.servers());
+      search.recordFailure(server, decision);
+      if (decision.next() == Next.GIVE_UP) {
+        lastResponseNanos.put(call.scope(), System.nanoTime());
+        throw rejection(decision, mayHaveRun, call.mutation() && notDeduplicated);
       }
-      if (verdict.next() == Next.OTHER_SERVER_ONCE && search.allHopeless()) {
+      if (decision.next() == Next.OTHER_SERVER_ONCE && search.allFailedPermanently()) {
         throw new CallFailedException(
-            verdict.code(), verdict.message() + " (tried " + search.asked() + ')', mayHaveRun);
+            decision.code(),
+            decision.message() + " (tried " + search.triedServers() + ')',
+            mayHaveRun);
       }
       if (call.deadline().isExpired() || Thread.currentThread().isInterrupted()) {
-        throw over(call, search, mayHaveRun);
+        throw timeoutFailure(call, search, mayHaveRun);
       }
-      if (verdict.leader().isPresent() && redirects < REDIRECTS_WITHOUT_PAUSE) {
+      if (decision.leader().isPresent() && redirects < MAX_IMMEDIATE_REDIRECTS) {
         redirects++;
       } else {
         redirects = 0;
-        pause.take(call.deadline(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begun));
+        backoff.sleep(
+            call.deadline(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
       }
     }
   }
 
-  private void answered(String scope, String server) {
-    remember(scope, server);
-    heardNanos.put(scope, System.nanoTime());
-    if (servers.stale()) {
+  private void onSuccess(String scope, String server) {
+    recordLeader(scope, server);
+    lastResponseNanos.put(scope, System.nanoTime());
+    if (servers.tryClaimRefresh()) {
       refresh(server);
     }
-    standby.answered();
+    standby.onResponse();
   }
 
-  private boolean renewed(RoutedCall<?, ?> call) {
-    return renewal.isPresent() && renewal.get().hurry(call.deadline());
+  private boolean tryRenewCertificate(RoutedCall<?, ?> call) {
+    return renewal.isPresent() && renewal.get().renewNow(call.deadline());
   }
 
   /// @param notDeduplicated whether the server rejected a mutation without checking for an earlier
   ///   attempt
-  private static CallFailedException refusal(
-      RetryDecision verdict, boolean mayHaveRun, boolean unexamined) {
-    return mayHaveRun && unexamined
+  private static CallFailedException rejection(
+      RetryDecision decision, boolean mayHaveRun, boolean notDeduplicated) {
+    return mayHaveRun && notDeduplicated
         ? new CallFailedException(
             ErrorCode.OUTCOME_UNKNOWN,
-            "an earlier attempt may have been applied, but the retry was rejected: " + verdict.message(),
+            "an earlier attempt may have been applied, but the retry was rejected: "
+                + decision.message(),
             true)
-        : new CallFailedException(verdict.code(), verdict.message(), mayHaveRun);
+        : new CallFailedException(decision.code(), decision.message(), mayHaveRun);
   }
 
   /// Returns the last known leader of a scope.
@@ -178,17 +184,18 @@ public final class MetadataRouter {
   }
 
   /// Returns the time of the last leader response for a scope.
-  public Optional<Long> heardNanos(String scope) {
-    return Optional.ofNullable(heardNanos.get(scope));
+  public Optional<Long> lastResponseNanos(String scope) {
+    return Optional.ofNullable(lastResponseNanos.get(scope));
   }
 
   /// Returns the addresses of the known metadata servers at a site.
   public List<String> serversAt(String site) {
-    return servers.at(site);
+    return servers.atSite(site);
   }
 
   /// Creates a delegation stream to a server, which might not be the leader.
-  public ClientCall<DelegateRequest, DelegateReply> delegate(String server, CallOptions options) {
+  public ClientCall<DelegateRequest, DelegateReply> newDelegationCall(
+      String server, CallOptions options) {
     return channels
         .metadata(server)
         .channel()
@@ -196,8 +203,8 @@ public final class MetadataRouter {
   }
 
   /// Updates the known metadata servers from a response.
-  public void learn(ServerList told) {
-    servers.learn(told);
+  public void updateServers(ServerList list) {
+    servers.update(list);
   }
 
   /// Refreshes the server list in the background, so that even a read-only client survives the
@@ -228,28 +235,36 @@ public final class MetadataRouter {
         .call(call.method(), call.request(), call.impersonation(), Math.min(remaining, maxMillis));
   }
 
-  private CallFailedException over(RoutedCall<?, ?> call, LeaderSearch search, boolean mayHaveRun) {
+  private CallFailedException timeoutFailure(
+      RoutedCall<?, ?> call, LeaderSearch search, boolean mayHaveRun) {
     boolean interrupted = Thread.currentThread().isInterrupted();
-    String words =
+    String message =
         interrupted
             ? INTERRUPTED
-            : unanswered(search.asked())
+            : timeoutMessage(search.triedServers())
                 + search
-                    .silentLeader()
-                    .map(leader -> leader + " is the reported leader; check that it is reachable from this host.")
-                    .orElse(MAJORITY)
+                    .unreachableLeader()
+                    .map(
+                        leader ->
+                            leader
+                                + " is the reported leader; check that it is reachable from this"
+                                + " host.")
+                    .orElse(QUORUM_ADVICE)
                 + search.reasons()
-                + search.postponed().map(reason -> " Last server response: " + reason + '.').orElse("");
-    boolean open = call.mutation() && mayHaveRun;
-    return open
+                + search
+                    .retryReason()
+                    .map(reason -> " Last server response: " + reason + '.')
+                    .orElse("");
+    boolean outcomeUnknown = call.mutation() && mayHaveRun;
+    return outcomeUnknown
         ? new CallFailedException(
-            ErrorCode.OUTCOME_UNKNOWN, words + " The change may still be applied.", true)
-        : new CallFailedException(ErrorCode.UNAVAILABLE, words, mayHaveRun);
+            ErrorCode.OUTCOME_UNKNOWN, message + " The change may still be applied.", true)
+        : new CallFailedException(ErrorCode.UNAVAILABLE, message, mayHaveRun);
   }
 
-  private void remember(String scope, String server) {
+  private void recordLeader(String scope, String server) {
     if (!server.equals(leaders.get(scope)) && !server.equals(leaders.put(scope, server))) {
-      hints.remember(scope, server);
+      hints.saveLeader(scope, server);
     }
   }
 
@@ -258,13 +273,13 @@ public final class MetadataRouter {
   private List<String> candidates(String scope) {
     String known = leaders.get(scope);
     if (known != null) {
-      List<String> row = new ArrayList<>(servers.all());
-      row.remove(known);
-      row.add(0, known);
-      return row;
+      List<String> result = new ArrayList<>(servers.all());
+      result.remove(known);
+      result.add(0, known);
+      return result;
     }
     Set<String> ordered = new LinkedHashSet<>();
-    hints.leader(scope).filter(KnownServers::wellFormed).ifPresent(ordered::add);
+    hints.leader(scope).filter(KnownServers::isWellFormed).ifPresent(ordered::add);
     ordered.addAll(leaders.values());
     ordered.addAll(servers.all());
     return new ArrayList<>(ordered);

@@ -49,9 +49,9 @@ public record RetryDecision(
 
   /// Returns whether the request was rejected for its certificate or role before duplicate
   /// detection ran.
-  static boolean unexamined(Throwable failure) {
+  static boolean isRejectedBeforeDeduplication(Throwable failure) {
     return of(failure).code() == ErrorCode.UNAUTHENTICATED
-        || ErrorTrailer.detail(failure).filter(ErrorDetail::getUnexamined).isPresent();
+        || ErrorTrailer.detail(failure).filter(ErrorDetail::getRejectedBeforeDedup).isPresent();
   }
 
   /// Returns why a server that may be running is unavailable, if known.
@@ -60,7 +60,10 @@ public record RetryDecision(
         .filter(detail -> ErrorCode.ofNumber(detail.getCode()) == ErrorCode.UNAVAILABLE)
         .map(ErrorDetail::getMessage)
         .filter(message -> !message.isEmpty())
-        .or(() -> cause(failure, UnknownHostException.class).map(e -> "cannot resolve the host name"));
+        .or(
+            () ->
+                cause(failure, UnknownHostException.class)
+                    .map(e -> "cannot resolve the host name"));
   }
 
   private static RetryDecision ofDetail(ErrorDetail detail) {
@@ -81,27 +84,27 @@ public record RetryDecision(
   private static RetryDecision ofTransport(Throwable failure) {
     Status status = Status.fromThrowable(failure);
     String message = ErrorTrailer.reason(failure);
-    Optional<String> nobody = Optional.empty();
+    Optional<String> noLeader = Optional.empty();
     Optional<SSLException> tls = cause(failure, SSLException.class);
-    if (tls.filter(ChannelPool::unanswered).isPresent()) {
-      return new RetryDecision(Next.OTHER_SERVER, ErrorCode.UNAVAILABLE, message, nobody, false);
+    if (tls.filter(ChannelPool::isHandshakeTimeout).isPresent()) {
+      return new RetryDecision(Next.OTHER_SERVER, ErrorCode.UNAVAILABLE, message, noLeader, false);
     }
     if (tls.isPresent()) {
-      String words = "TLS connection failed: " + tls.get().getMessage();
+      String description = "TLS connection failed: " + tls.get().getMessage();
       return new RetryDecision(
-          Next.OTHER_SERVER_ONCE, ErrorCode.UNAUTHENTICATED, words, nobody, true);
+          Next.OTHER_SERVER_ONCE, ErrorCode.UNAUTHENTICATED, description, noLeader, true);
     }
     return switch (status.getCode()) {
       case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED ->
           new RetryDecision(
-              Next.OTHER_SERVER, ErrorCode.UNAVAILABLE, message, nobody, !neverSent(failure));
+              Next.OTHER_SERVER, ErrorCode.UNAVAILABLE, message, noLeader, !neverSent(failure));
       case UNKNOWN, INTERNAL ->
-          new RetryDecision(Next.OTHER_SERVER_ONCE, ErrorCode.INTERNAL, message, nobody, true);
+          new RetryDecision(Next.OTHER_SERVER_ONCE, ErrorCode.INTERNAL, message, noLeader, true);
       case UNAUTHENTICATED ->
-          new RetryDecision(Next.GIVE_UP, ErrorCode.UNAUTHENTICATED, message, nobody, false);
+          new RetryDecision(Next.GIVE_UP, ErrorCode.UNAUTHENTICATED, message, noLeader, false);
       case PERMISSION_DENIED ->
-          new RetryDecision(Next.GIVE_UP, ErrorCode.PERMISSION_DENIED, message, nobody, false);
-      default -> new RetryDecision(Next.GIVE_UP, ErrorCode.INTERNAL, message, nobody, true);
+          new RetryDecision(Next.GIVE_UP, ErrorCode.PERMISSION_DENIED, message, noLeader, false);
+      default -> new RetryDecision(Next.GIVE_UP, ErrorCode.INTERNAL, message, noLeader, true);
     };
   }
 
@@ -113,12 +116,12 @@ public record RetryDecision(
   }
 
   private static <T extends Throwable> Optional<T> cause(Throwable failure, Class<T> type) {
-    Throwable at = failure;
-    for (int depth = 0; at != null && depth < 16; depth++) {
-      if (type.isInstance(at)) {
-        return Optional.of(type.cast(at));
+    Throwable current = failure;
+    for (int depth = 0; current != null && depth < 16; depth++) {
+      if (type.isInstance(current)) {
+        return Optional.of(type.cast(current));
       }
-      at = at.getCause();
+      current = current.getCause();
     }
     return Optional.empty();
   }

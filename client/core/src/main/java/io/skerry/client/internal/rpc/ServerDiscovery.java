@@ -15,10 +15,10 @@ import java.util.concurrent.atomic.AtomicLong;
 /// Tracks the current metadata servers and persists them with the leader hints.
 final class ServerDiscovery implements StreamObserver<ListServersReply> {
   /// Refresh interval while the client is active.
-  private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long REFRESH_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final LeaderHints hints;
-  private final AtomicLong askedAtNanos = new AtomicLong(System.nanoTime());
+  private final AtomicLong refreshedAtNanos = new AtomicLong(System.nanoTime());
   private final KnownServers known;
 
   /// Site names by server address.
@@ -26,10 +26,10 @@ final class ServerDiscovery implements StreamObserver<ListServersReply> {
 
   ServerDiscovery(List<String> configured, LeaderHints hints) {
     this.hints = hints;
-    LeaderHints.Servers kept = hints.servers();
+    LeaderHints.Servers saved = hints.servers();
     this.known =
-        new KnownServers(configured, new KnownServers.Told(kept.version(), kept.addresses()));
-    ChannelResolver.lookAhead(known.all());
+        new KnownServers(configured, new KnownServers.Snapshot(saved.version(), saved.addresses()));
+    ChannelResolver.prefetch(known.all());
   }
 
   /// Returns the most recently discovered servers, followed by the configured ones as a fallback.
@@ -38,18 +38,18 @@ final class ServerDiscovery implements StreamObserver<ListServersReply> {
   }
 
   /// Applies a server list from a response.
-  synchronized void learn(ServerList list) {
+  synchronized void update(ServerList list) {
     List<String> before = known.all();
-    if (!known.learn(list)) {
+    if (!known.update(list)) {
       return;
     }
-    askedAtNanos.set(System.nanoTime());
+    refreshedAtNanos.set(System.nanoTime());
     sites = sites(list);
-    KnownServers.Told told = known.told();
-    ChannelResolver.lookAhead(told.addresses());
+    KnownServers.Snapshot latest = known.snapshot();
+    ChannelResolver.prefetch(latest.addresses());
     // Persist the list only if it adds information.
     if (!known.all().equals(before)) {
-      hints.rememberServers(new LeaderHints.Servers(told.version(), told.addresses()));
+      hints.saveServers(new LeaderHints.Servers(latest.version(), latest.addresses()));
     }
   }
 
@@ -62,21 +62,21 @@ final class ServerDiscovery implements StreamObserver<ListServersReply> {
   }
 
   /// Returns the addresses of the known servers at a site.
-  List<String> at(String site) {
-    Map<String, String> told = sites;
-    return known.all().stream().filter(address -> site.equals(told.get(address))).toList();
+  List<String> atSite(String site) {
+    Map<String, String> latest = sites;
+    return known.all().stream().filter(address -> site.equals(latest.get(address))).toList();
   }
 
   /// Returns true, to one caller per interval, if the list should be refreshed.
-  boolean stale() {
-    long last = askedAtNanos.get();
+  boolean tryClaimRefresh() {
+    long last = refreshedAtNanos.get();
     long now = System.nanoTime();
-    return now - last > FRESH_NANOS && askedAtNanos.compareAndSet(last, now);
+    return now - last > REFRESH_INTERVAL_NANOS && refreshedAtNanos.compareAndSet(last, now);
   }
 
   @Override
   public void onNext(ListServersReply reply) {
-    learn(reply.getServers());
+    update(reply.getServers());
   }
 
   @Override

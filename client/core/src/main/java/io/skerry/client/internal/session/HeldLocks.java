@@ -22,16 +22,16 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 /// Tracks this client's advisory locks per file. Mutations of a locked file carry the session's
 /// fencing token, so that the server rejects them if the lock was lost. Thread-safe.
 public final class HeldLocks implements AutoCloseable {
-  private static final long AGAIN_MILLIS = 1_000;
+  private static final long RETRY_MILLIS = 1_000;
 
   private final Map<FileId, Entry> entries = new ConcurrentHashMap<>();
   private final AtomicLong owners = new AtomicLong();
-  private Optional<ScheduledThreadPoolExecutor> later = Optional.empty();
+  private Optional<ScheduledThreadPoolExecutor> retryTimer = Optional.empty();
   private boolean closed;
 
   public record FileId(String namespace, long inode) {}
 
-  public record Owner(LockSpec.Kind kind, long number) {
+  public record Owner(LockSpec.Kind kind, long id) {
     public static Owner of(LockSpec spec) {
       return new Owner(spec.kind(), spec.owner().orElse(0));
     }
@@ -46,187 +46,191 @@ public final class HeldLocks implements AutoCloseable {
     private final Map<Owner, LockedRanges> owners = new HashMap<>();
 
     /// One element per acquire request in flight.
-    private final List<Owner> asking = new ArrayList<>();
+    private final List<Owner> acquiring = new ArrayList<>();
 
     /// Releases that the service has not confirmed, oldest first.
-    private final Set<LockSpec> owed = new LinkedHashSet<>();
+    private final Set<LockSpec> pendingReleases = new LinkedHashSet<>();
 
-    private Optional<Holding> holding = Optional.empty();
+    private Optional<FencingToken> token = Optional.empty();
     private boolean lost;
     private int users;
   }
 
   /// The server-issued token for a session's locks on a file.
-  public record Holding(Session session, long number) {}
+  public record FencingToken(Session session, long number) {}
 
   /// Pins a file's lock state for the duration of an operation. Must be closed.
-  public record Use(HeldLocks held, FileId file, Entry entry, Optional<Holding> holding, Lock lock)
+  public record Pin(
+      HeldLocks locks, FileId file, Entry entry, Optional<FencingToken> token, Lock lock)
       implements AutoCloseable {
     @Override
     public void close() {
       lock.unlock();
-      held.leave(file, entry);
+      locks.unpin(file, entry);
     }
 
-    void lost() {
-      held.lose(entry);
+    void markLost() {
+      locks.markEntryLost(entry);
     }
   }
 
   static CallFailedException lostFailure() {
     return new CallFailedException(
         ErrorCode.LOCK_LOST,
-        "the metadata service was unreachable for too long, and another client may hold the lock; unlock or close the file, then lock it again",
+        "the metadata service was unreachable for too long, and another client may hold the lock;"
+            + " unlock or close the file, then lock it again",
         false);
   }
 
   /// Pins a file's lock state, if this client has locks on it.
   ///
   /// @throws CallFailedException LOCK_LOST if they were lost
-  public Optional<Use> use(String namespace, long inode) throws CallFailedException {
+  public Optional<Pin> pinIfLocked(String namespace, long inode) throws CallFailedException {
     if (entries.isEmpty()) {
       return Optional.empty();
     }
     FileId file = new FileId(namespace, inode);
-    return entries.containsKey(file) ? Optional.of(enter(file, false)) : Optional.empty();
+    return entries.containsKey(file) ? Optional.of(pin(file, false)) : Optional.empty();
   }
 
   /// Pins a file's lock state, creating it if necessary. Only shared access fails with LOCK_LOST.
-  public Use enter(FileId file, boolean exclusively) throws CallFailedException {
+  public Pin pin(FileId file, boolean exclusively) throws CallFailedException {
     Entry entry =
         entries.compute(
             file,
-            (same, known) -> {
-              Entry one = known == null ? new Entry() : known;
-              synchronized (one) {
-                one.users++;
+            (key, existing) -> {
+              Entry target = existing == null ? new Entry() : existing;
+              synchronized (target) {
+                target.users++;
               }
-              return one;
+              return target;
             });
-    Use use = locked(file, entry, exclusively ? entry.guard.writeLock() : entry.guard.readLock());
-    if (exclusively || !lost(use)) {
-      return use;
+    Pin pin = locked(file, entry, exclusively ? entry.guard.writeLock() : entry.guard.readLock());
+    if (exclusively || !isLost(pin)) {
+      return pin;
     }
-    use.close();
+    pin.close();
     throw lostFailure();
   }
 
   @SuppressWarnings("LockNotBeforeTry") // unlocked by close()
-  private Use locked(FileId file, Entry entry, Lock lock) {
+  private Pin locked(FileId file, Entry entry, Lock lock) {
     lock.lock();
     synchronized (entry) {
-      return new Use(this, file, entry, entry.lost ? Optional.empty() : entry.holding, lock);
+      return new Pin(this, file, entry, entry.lost ? Optional.empty() : entry.token, lock);
     }
   }
 
-  private void leave(FileId file, Entry entry) {
+  private void unpin(FileId file, Entry entry) {
     entries.computeIfPresent(
         file,
-        (same, known) -> {
+        (key, existing) -> {
           synchronized (entry) {
             entry.users--;
             boolean unused = entry.users == 0 && entry.owners.isEmpty();
-            return known == entry && unused ? null : known;
+            return existing == entry && unused ? null : existing;
           }
         });
   }
 
   /// Records an acquire request; [#endAcquire] must follow.
-  public void asks(Use use, Owner owner) {
-    synchronized (use.entry) {
-      use.entry.asking.add(owner);
+  public void beginAcquire(Pin pin, Owner owner) {
+    synchronized (pin.entry) {
+      pin.entry.acquiring.add(owner);
     }
   }
 
   /// @param mayBeHeld whether the request succeeded or has an unknown outcome
-  public void answered(Use use, LockSpec spec, boolean perhaps) {
-    synchronized (use.entry) {
+  public void endAcquire(Pin pin, LockSpec spec, boolean mayBeHeld) {
+    synchronized (pin.entry) {
       Owner owner = Owner.of(spec);
-      use.entry.asking.remove(owner);
-      if (perhaps) {
-        use.entry
+      pin.entry.acquiring.remove(owner);
+      if (mayBeHeld) {
+        pin.entry
             .owners
             .computeIfAbsent(owner, any -> new LockedRanges())
             .add(spec.start(), spec.end());
       }
-      forgetIfFree(use.entry);
+      resetIfUnlocked(pin.entry);
     }
   }
 
-  public boolean has(FileId file, Owner owner) {
+  public boolean mayHold(FileId file, Owner owner) {
     Entry entry = entries.get(file);
     if (entry == null) {
       return false;
     }
     synchronized (entry) {
-      return entry.owners.containsKey(owner) || entry.asking.contains(owner);
+      return entry.owners.containsKey(owner) || entry.acquiring.contains(owner);
     }
   }
 
   /// Records a failed release for retry.
   ///
   /// @return false if it was already pending
-  public boolean owe(Use use, LockSpec spec) {
-    synchronized (use.entry) {
-      return use.entry.owed.add(spec);
+  public boolean addPendingRelease(Pin pin, LockSpec spec) {
+    synchronized (pin.entry) {
+      return pin.entry.pendingReleases.add(spec);
     }
   }
 
   /// Returns an owner's unconfirmed releases.
-  public List<LockSpec> owed(Use use, Owner owner) {
-    synchronized (use.entry) {
-      return use.entry.owed.stream().filter(spec -> Owner.of(spec).equals(owner)).toList();
+  public List<LockSpec> pendingReleases(Pin pin, Owner owner) {
+    synchronized (pin.entry) {
+      return pin.entry.pendingReleases.stream()
+          .filter(spec -> Owner.of(spec).equals(owner))
+          .toList();
     }
   }
 
   /// Records the fencing token of a granted lock.
-  public void granted(Use use, Session session, long number) {
-    synchronized (use.entry) {
-      use.entry.holding = Optional.of(new Holding(session, number));
-      use.entry.lost |= session.over();
+  public void recordGrant(Pin pin, Session session, long number) {
+    synchronized (pin.entry) {
+      pin.entry.token = Optional.of(new FencingToken(session, number));
+      pin.entry.lost |= session.isEnded();
     }
   }
 
   /// Records a release. After a loss, the file stays fenced until all lost ranges are released.
   ///
   /// @param all whether the owner is known to have no other locks
-  public void released(Use use, LockSpec spec, boolean all) {
-    synchronized (use.entry) {
+  public void recordRelease(Pin pin, LockSpec spec, boolean all) {
+    synchronized (pin.entry) {
       Owner owner = Owner.of(spec);
-      use.entry.owed.remove(spec);
-      LockedRanges left = use.entry.owners.getOrDefault(owner, new LockedRanges());
-      left.remove(spec.start(), spec.end());
-      if (all || left.isEmpty()) {
-        use.entry.owners.remove(owner);
-        use.entry.owed.removeIf(other -> Owner.of(other).equals(owner));
+      pin.entry.pendingReleases.remove(spec);
+      LockedRanges ranges = pin.entry.owners.getOrDefault(owner, new LockedRanges());
+      ranges.remove(spec.start(), spec.end());
+      if (all || ranges.isEmpty()) {
+        pin.entry.owners.remove(owner);
+        pin.entry.pendingReleases.removeIf(other -> Owner.of(other).equals(owner));
       }
-      forgetIfFree(use.entry);
+      resetIfUnlocked(pin.entry);
     }
   }
 
-  private static void forgetIfFree(Entry entry) {
-    if (entry.owners.isEmpty() && entry.asking.isEmpty()) {
-      entry.holding = Optional.empty();
+  private static void resetIfUnlocked(Entry entry) {
+    if (entry.owners.isEmpty() && entry.acquiring.isEmpty()) {
+      entry.token = Optional.empty();
       entry.lost = false;
     }
   }
 
   /// Records that the session has no locks left on the file.
-  public void over(Use use) {
-    synchronized (use.entry) {
-      use.entry.holding = Optional.empty();
+  public void clearToken(Pin pin) {
+    synchronized (pin.entry) {
+      pin.entry.token = Optional.empty();
     }
   }
 
-  private void lose(Entry entry) {
+  private void markEntryLost(Entry entry) {
     synchronized (entry) {
       entry.lost = true;
     }
   }
 
-  public boolean lost(Use use) {
-    synchronized (use.entry) {
-      return use.entry.lost;
+  public boolean isLost(Pin pin) {
+    synchronized (pin.entry) {
+      return pin.entry.lost;
     }
   }
 
@@ -234,7 +238,7 @@ public final class HeldLocks implements AutoCloseable {
   void onSessionLost(Session session) {
     for (Entry entry : entries.values()) {
       synchronized (entry) {
-        entry.lost |= entry.holding.filter(holding -> holding.session() == session).isPresent();
+        entry.lost |= entry.token.filter(token -> token.session() == session).isPresent();
       }
     }
   }
@@ -245,19 +249,19 @@ public final class HeldLocks implements AutoCloseable {
   }
 
   /// Schedules a retry, unless the client is closing, which releases its locks anyway.
-  public synchronized void later(Runnable task) {
+  public synchronized void scheduleRetry(Runnable task) {
     if (closed) {
       return;
     }
-    if (later.isEmpty()) {
-      later = Optional.of(Timers.daemon("skerry-unlock"));
+    if (retryTimer.isEmpty()) {
+      retryTimer = Optional.of(Timers.newScheduler("skerry-unlock"));
     }
-    var unused = later.get().schedule(task, AGAIN_MILLIS, TimeUnit.MILLISECONDS);
+    var unused = retryTimer.get().schedule(task, RETRY_MILLIS, TimeUnit.MILLISECONDS);
   }
 
   @Override
   public synchronized void close() {
     closed = true;
-    later.ifPresent(ScheduledThreadPoolExecutor::shutdownNow);
+    retryTimer.ifPresent(ScheduledThreadPoolExecutor::shutdownNow);
   }
 }

@@ -5,31 +5,32 @@ import java.util.TreeMap;
 
 /// The byte ranges that one owner has locked, according to local state. Both ends are inclusive.
 final class LockedRanges {
-  private final TreeMap<Long, Long> lasts = new TreeMap<>();
+  private final TreeMap<Long, Long> endsByStart = new TreeMap<>();
 
   void add(long first, long last) {
     remove(first, last);
-    lasts.put(first, last);
+    endsByStart.put(first, last);
   }
 
   void remove(long first, long last) {
-    Long before = lasts.floorKey(first);
+    Long before = endsByStart.floorKey(first);
     for (Long from :
-        List.copyOf(lasts.subMap(before == null ? first : before, true, last, true).keySet())) {
-      long to = lasts.getOrDefault(from, from);
+        List.copyOf(
+            endsByStart.subMap(before == null ? first : before, true, last, true).keySet())) {
+      long to = endsByStart.getOrDefault(from, from);
       if (to >= first) {
-        lasts.remove(from);
+        endsByStart.remove(from);
         if (from < first) {
-          lasts.put(from, first - 1);
+          endsByStart.put(from, first - 1);
         }
         if (to > last) {
-          lasts.put(last + 1, to);
+          endsByStart.put(last + 1, to);
         }
       }
     }
   }
 
   boolean isEmpty() {
-    return lasts.isEmpty();
+    return endsByStart.isEmpty();
   }
 }

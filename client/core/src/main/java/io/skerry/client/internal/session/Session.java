@@ -18,7 +18,7 @@ public final class Session {
   private final long id;
   private final int group;
   private final int leaseMillis;
-  private final Semaphore places = new Semaphore(MAX_OUTSTANDING);
+  private final Semaphore permits = new Semaphore(MAX_OUTSTANDING);
 
   /// Ring buffer of outstanding requests, indexed by number modulo `WINDOW`.
   private final boolean[] outstanding = new boolean[WINDOW];
@@ -32,59 +32,59 @@ public final class Session {
   /// Send time of the last successful renewal.
   private long renewedNanos;
 
-  private volatile boolean over;
+  private volatile boolean ended;
 
   /// Completion time of the last mutation.
   private long usedNanos;
 
   /// Time after the last renewal for which an idle session needs no other. Any mutation resets it
   /// to 0.
-  private long restNanos;
+  private long idleExtensionNanos;
 
   /// @param requestedAtNanos send time of the open request
-  Session(String scope, OpenSessionReply opened, long askedNanos, LongSupplier nanoClock) {
+  Session(String scope, OpenSessionReply opened, long requestedAtNanos, LongSupplier nanoClock) {
     this.scope = scope;
     this.id = opened.getSession();
     this.group = opened.getGroup();
     this.leaseMillis = opened.getLeaseMillis();
     this.nanoClock = nanoClock;
-    this.renewedNanos = askedNanos;
-    this.usedNanos = askedNanos;
+    this.renewedNanos = requestedAtNanos;
+    this.usedNanos = requestedAtNanos;
   }
 
   /// Records a successful renewal.
   ///
   /// @param idleExtensionMillis extension granted to an idle session; ignored if a mutation has
   ///   intervened
-  synchronized void renewed(long sentNanos, int restMillis) {
+  synchronized void recordRenewal(long sentNanos, int idleExtensionMillis) {
     renewedNanos = sentNanos;
-    restNanos = idle(sentNanos) ? TimeUnit.MILLISECONDS.toNanos(restMillis) : 0;
+    idleExtensionNanos = isIdle(sentNanos) ? TimeUnit.MILLISECONDS.toNanos(idleExtensionMillis) : 0;
   }
 
   /// Returns whether there has been no mutation since one lease period before `nanos`.
-  synchronized boolean idle(long nanos) {
+  synchronized boolean isIdle(long nanos) {
     return oldest > last && nanos - usedNanos >= TimeUnit.MILLISECONDS.toNanos(leaseMillis);
   }
 
   /// Returns whether the idle extension makes a renewal unnecessary.
-  synchronized boolean rests() {
-    return nanoClock.getAsLong() - renewedNanos < restNanos;
+  synchronized boolean canSkipRenewal() {
+    return nanoClock.getAsLong() - renewedNanos < idleExtensionNanos;
   }
 
   /// Returns whether at least half the lease remains, so that locks and allocations are safe to
   /// use.
-  synchronized boolean trusted() {
-    long silent = nanoClock.getAsLong() - renewedNanos;
-    return !over && silent < restNanos + TimeUnit.MILLISECONDS.toNanos(leaseMillis) / 2;
+  synchronized boolean isLeaseSafe() {
+    long elapsed = nanoClock.getAsLong() - renewedNanos;
+    return !ended && elapsed < idleExtensionNanos + TimeUnit.MILLISECONDS.toNanos(leaseMillis) / 2;
   }
 
   /// Marks the session as ended on the server.
   void end() {
-    over = true;
+    ended = true;
   }
 
-  boolean over() {
-    return over;
+  boolean isEnded() {
+    return ended;
   }
 
   String scope() {
@@ -105,22 +105,26 @@ public final class Session {
 
   /// Allocates the request ID for a mutation; [#complete] must follow.
   RequestId begin() {
-    places.acquireUninterruptibly();
+    permits.acquireUninterruptibly();
     synchronized (this) {
       awaitWindow();
       // The normal lease resumes now or at the end of the idle extension, whichever is earlier.
-      renewedNanos += Math.min(restNanos, nanoClock.getAsLong() - renewedNanos);
-      restNanos = 0;
+      renewedNanos += Math.min(idleExtensionNanos, nanoClock.getAsLong() - renewedNanos);
+      idleExtensionNanos = 0;
       last++;
       outstanding[(int) (last % WINDOW)] = true;
-      return RequestId.newBuilder().setSession(id).setNumber(last).setAnsweredBelow(oldest).build();
+      return RequestId.newBuilder()
+          .setSession(id)
+          .setNumber(last)
+          .setAcknowledgedBelow(oldest)
+          .build();
     }
   }
 
   /// The wait is bounded by the deadline of the oldest call.
   private synchronized void awaitWindow() {
     boolean interrupted = false;
-    while (windowFull()) {
+    while (isWindowFull()) {
       try {
         wait();
       } catch (InterruptedException e) {
@@ -132,15 +136,15 @@ public final class Session {
     }
   }
 
-  private boolean windowFull() {
+  private boolean isWindowFull() {
     return last + 1 - oldest >= WINDOW;
   }
 
   /// Records that a request got its response or was abandoned. Its number is never sent again.
-  void answered(RequestId request) {
+  void complete(RequestId request) {
     synchronized (this) {
       usedNanos = nanoClock.getAsLong();
-      if (windowFull()) {
+      if (isWindowFull()) {
         notifyAll();
       }
       outstanding[(int) (request.getNumber() % WINDOW)] = false;
@@ -148,6 +152,6 @@ public final class Session {
         oldest++;
       }
     }
-    places.release();
+    permits.release();
   }
 }

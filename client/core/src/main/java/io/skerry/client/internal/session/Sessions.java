@@ -35,26 +35,26 @@ import java.util.function.LongFunction;
 /// Manages a client's sessions, one per scope (a namespace or a metadata group). They are opened on
 /// first use and renewed until the client closes. Thread-safe.
 public final class Sessions implements AutoCloseable {
-  private static final long END_MILLIS = 1_000;
+  private static final long END_TIMEOUT_MILLIS = 1_000;
   private static final int RENEWALS_IN_LEASE = 3;
 
   /// Further renewals are queued, at most one per session.
-  private static final int RENEWALS_AT_ONCE = 64;
+  private static final int MAX_CONCURRENT_RENEWALS = 64;
 
   /// A prefix that no namespace name can have.
-  private static final String GROUP = "#";
+  private static final String GROUP_PREFIX = "#";
 
   private final MetadataRouter router;
   private final boolean delegations;
-  private final HeldLocks held = new HeldLocks();
+  private final HeldLocks heldLocks = new HeldLocks();
   private final ActiveWriters writers = new ActiveWriters();
   private final Map<String, Session> live = new ConcurrentHashMap<>();
-  private final Map<String, Lock> openings = new ConcurrentHashMap<>();
+  private final Map<String, Lock> openLocks = new ConcurrentHashMap<>();
   private Optional<ScheduledExecutorService> renewer = Optional.empty();
 
   /// A pool, so that an unresponsive metadata group does not delay other renewals.
   private final ExecutorService renewals =
-      Timers.daemons("skerry-renewal", RENEWALS_AT_ONCE, Integer.MAX_VALUE);
+      Timers.newPool("skerry-renewal", MAX_CONCURRENT_RENEWALS, Integer.MAX_VALUE);
 
   private boolean closed;
 
@@ -70,16 +70,16 @@ public final class Sessions implements AutoCloseable {
 
   /// Returns the scope that addresses a metadata group directly, as workers do.
   public static String scope(int group) {
-    return GROUP + group;
+    return GROUP_PREFIX + group;
   }
 
-  private OpenSessionRequest opening(String scope) {
+  private OpenSessionRequest openRequest(String scope) {
     OpenSessionRequest.Builder request =
         OpenSessionRequest.newBuilder()
             .setDelegations(delegations)
-            .setPatienceMillis(timeoutMillis());
-    return scope.startsWith(GROUP)
-        ? request.setGroup(Integer.parseInt(scope.substring(GROUP.length()))).build()
+            .setRequestTimeoutMillis(timeoutMillis());
+    return scope.startsWith(GROUP_PREFIX)
+        ? request.setGroup(Integer.parseInt(scope.substring(GROUP_PREFIX.length()))).build()
         : request.setNamespace(scope).build();
   }
 
@@ -108,58 +108,59 @@ public final class Sessions implements AutoCloseable {
 
   /// @param locks the locks that the mutation relies on; it fails with LOCK_LOST if they are lost
   /// @param onAttempt receives the session of each attempt
-  public <Q, R> R mutate(Mutation<Q, R> wanted, Optional<HeldLocks.Use> locks, Consumer<Session> by)
+  public <Q, R> R mutate(
+      Mutation<Q, R> mutation, Optional<HeldLocks.Pin> locks, Consumer<Session> onAttempt)
       throws CallFailedException {
-    Optional<HeldLocks.Holding> holding = locks.flatMap(HeldLocks.Use::holding);
+    Optional<HeldLocks.FencingToken> token = locks.flatMap(HeldLocks.Pin::token);
     Deadline deadline = router.deadline();
     while (true) {
-      if (holding.filter(own -> live.get(wanted.scope()) != own.session()).isPresent()) {
-        locks.ifPresent(HeldLocks.Use::lost);
+      if (token.filter(it -> live.get(mutation.scope()) != it.session()).isPresent()) {
+        locks.ifPresent(HeldLocks.Pin::markLost);
         throw HeldLocks.lostFailure();
       }
       Session session =
-          holding.isPresent() ? holding.get().session() : session(wanted.scope(), deadline);
+          token.isPresent() ? token.get().session() : session(mutation.scope(), deadline);
       // Confirm the session after a suspend: in an expired one, the outcome might never be known.
-      if (!session.trusted() && !confirmed(session, deadline)) {
+      if (!session.isLeaseSafe() && !confirm(session, deadline)) {
         continue;
       }
-      RequestId number = session.begin();
+      RequestId baseId = session.begin();
       RequestId id =
-          holding.map(own -> number.toBuilder().setHolding(own.number()).build()).orElse(number);
+          token.map(it -> baseId.toBuilder().setFencingToken(it.number()).build()).orElse(baseId);
       try {
-        by.accept(session);
+        onAttempt.accept(session);
         return router.call(
             new RoutedCall<>(
-                wanted.scope(),
-                wanted.method(),
-                wanted.request().apply(id),
+                mutation.scope(),
+                mutation.method(),
+                mutation.request().apply(id),
                 /* mutation= */ true,
                 deadline,
-                wanted.impersonation()));
+                mutation.impersonation()));
       } catch (CallFailedException e) {
         if (e.code() == ErrorCode.LOCK_LOST) {
-          locks.ifPresent(HeldLocks.Use::lost);
+          locks.ifPresent(HeldLocks.Pin::markLost);
         }
         if (e.code() == ErrorCode.SESSION_LOST) {
-          lost(session);
+          markLost(session);
         }
         if (e.code() != ErrorCode.SESSION_LOST && e.code() != ErrorCode.LOCK_LOST) {
           throw e;
         }
         if (e.mayHaveRun()) {
-          throw unknown(e);
+          throw outcomeUnknown(e);
         }
         if (e.code() == ErrorCode.LOCK_LOST || deadline.isExpired()) {
           throw e;
         }
       } finally {
-        session.answered(number);
+        session.complete(baseId);
       }
     }
   }
 
   /// The server discards recorded outcomes when their session ends.
-  private static CallFailedException unknown(CallFailedException cause) {
+  private static CallFailedException outcomeUnknown(CallFailedException cause) {
     return new CallFailedException(
         ErrorCode.OUTCOME_UNKNOWN,
         "the session ended before a response arrived; the change may or may not have been applied",
@@ -168,7 +169,7 @@ public final class Sessions implements AutoCloseable {
   }
 
   public HeldLocks heldLocks() {
-    return held;
+    return heldLocks;
   }
 
   public ActiveWriters writers() {
@@ -183,28 +184,28 @@ public final class Sessions implements AutoCloseable {
   /// session first if half its lease has elapsed.
   public void requireLocks(RemotePath path, long inode) throws SkerryException {
     try {
-      Optional<HeldLocks.Use> locks = held.use(path.namespace(), inode);
+      Optional<HeldLocks.Pin> locks = heldLocks.pinIfLocked(path.namespace(), inode);
       if (locks.isPresent()) {
-        try (HeldLocks.Use use = locks.get()) {
-          requireTrusted(use);
+        try (HeldLocks.Pin pin = locks.get()) {
+          requireSafeLease(pin);
         }
       }
     } catch (CallFailedException e) {
-      throw e.about(path.toString());
+      throw e.forPath(path.toString());
     }
   }
 
-  private void requireTrusted(HeldLocks.Use use) throws CallFailedException {
-    Optional<Session> doubtful =
-        use.holding().map(HeldLocks.Holding::session).filter(session -> !session.trusted());
-    if (doubtful.isPresent() && !confirmed(doubtful.get(), router.deadline())) {
-      use.lost();
+  private void requireSafeLease(HeldLocks.Pin pin) throws CallFailedException {
+    Optional<Session> unconfirmed =
+        pin.token().map(HeldLocks.FencingToken::session).filter(session -> !session.isLeaseSafe());
+    if (unconfirmed.isPresent() && !confirm(unconfirmed.get(), router.deadline())) {
+      pin.markLost();
       throw HeldLocks.lostFailure();
     }
   }
 
-  private boolean confirmed(Session session, Deadline deadline) throws CallFailedException {
-    if (session.over()) {
+  private boolean confirm(Session session, Deadline deadline) throws CallFailedException {
+    if (session.isEnded()) {
       return false;
     }
     try {
@@ -215,14 +216,14 @@ public final class Sessions implements AutoCloseable {
         // Regardless of the renewal's outcome, the caller's mutation was not sent.
         throw new CallFailedException(e.code(), String.valueOf(e.getMessage()), false, e);
       }
-      lost(session);
+      markLost(session);
       return false;
     }
   }
 
   /// Sends a request that carries the session ID but changes no durable state. Reopens a lost
   /// session.
-  public <Q, R> R state(
+  public <Q, R> R callInSession(
       String scope,
       MethodDescriptor<Q, R> method,
       LongFunction<Q> request,
@@ -240,15 +241,15 @@ public final class Sessions implements AutoCloseable {
         if (e.code() != ErrorCode.SESSION_LOST || deadline.isExpired()) {
           throw e;
         }
-        lost(session);
+        markLost(session);
       }
     }
   }
 
   /// Returns whether a session is current and was renewed recently.
-  public boolean lives(String scope, long id) {
-    Session known = live.get(scope);
-    return known != null && known.id() == id && known.trusted();
+  public boolean isAlive(String scope, long id) {
+    Session existing = live.get(scope);
+    return existing != null && existing.id() == id && existing.isLeaseSafe();
   }
 
   /// Returns the session of a scope, opening it if necessary.
@@ -257,76 +258,76 @@ public final class Sessions implements AutoCloseable {
   }
 
   /// Discards a session that has ended on the server.
-  public void lost(Session session) {
+  public void markLost(Session session) {
     session.end();
     live.remove(session.scope(), session);
-    held.onSessionLost(session);
+    heldLocks.onSessionLost(session);
   }
 
   private Session session(String scope, Deadline deadline) throws CallFailedException {
-    Session known = live.get(scope);
-    if (known != null) {
-      return known;
+    Session existing = live.get(scope);
+    if (existing != null) {
+      return existing;
     }
-    Lock opening = openings.computeIfAbsent(scope, any -> new ReentrantLock());
-    router.awaitTurn(opening, deadline);
+    Lock openLock = openLocks.computeIfAbsent(scope, any -> new ReentrantLock());
+    router.lockWithDeadline(openLock, deadline);
     try {
       Session other = live.get(scope);
       if (other != null) {
         return other;
       }
-      long asked = SuspendAwareClock.nanos();
+      long requestedAt = SuspendAwareClock.nanos();
       // A retry may open a duplicate session, which owns nothing and expires.
       OpenSessionReply reply =
           router.call(
               new RoutedCall<>(
                   scope,
                   SessionServiceGrpc.getOpenSessionMethod(),
-                  opening(scope),
+                  openRequest(scope),
                   /* mutation= */ false,
                   deadline));
-      router.learn(reply.getServers());
-      Session opened = new Session(scope, reply, asked, SuspendAwareClock::nanos);
+      router.updateServers(reply.getServers());
+      Session opened = new Session(scope, reply, requestedAt, SuspendAwareClock::nanos);
       live.put(scope, opened);
-      keepAlive(opened, asked);
+      keepAlive(opened, requestedAt);
       return opened;
     } finally {
-      opening.unlock();
+      openLock.unlock();
     }
   }
 
   /// @param sinceNanos start of the last renewal, so that a slow one is followed immediately
   private synchronized void keepAlive(Session session, long sinceNanos) {
-    if (closed || session.over()) {
+    if (closed || session.isEnded()) {
       return;
     }
     if (renewer.isEmpty()) {
-      renewer = Optional.of(Timers.daemon("skerry-sessions"));
+      renewer = Optional.of(Timers.newScheduler("skerry-sessions"));
     }
-    long taken = TimeUnit.NANOSECONDS.toMillis(SuspendAwareClock.nanos() - sinceNanos);
-    long pause = Math.max(1, session.leaseMillis() / RENEWALS_IN_LEASE - taken);
-    Runnable due = () -> Timers.runSomehow(renewals, () -> renew(session));
-    var unused = renewer.get().schedule(due, pause, TimeUnit.MILLISECONDS);
+    long elapsed = TimeUnit.NANOSECONDS.toMillis(SuspendAwareClock.nanos() - sinceNanos);
+    long delay = Math.max(1, session.leaseMillis() / RENEWALS_IN_LEASE - elapsed);
+    Runnable task = () -> Timers.executeOrRunInline(renewals, () -> renew(session));
+    var unused = renewer.get().schedule(task, delay, TimeUnit.MILLISECONDS);
   }
 
   private void renew(Session session) {
     if (live.get(session.scope()) != session) {
       return;
     }
-    long begun = SuspendAwareClock.nanos();
+    long startNanos = SuspendAwareClock.nanos();
     try {
-      if (!session.rests() || !writers.uncommitted(session.scope()).isEmpty()) {
+      if (!session.canSkipRenewal() || !writers.uncommitted(session.scope()).isEmpty()) {
         callRenew(session, Deadline.after(session.leaseMillis(), TimeUnit.MILLISECONDS));
       }
     } catch (CallFailedException e) {
       if (e.code() == ErrorCode.SESSION_LOST) {
         // The next mutation opens a new session; commits of this one's chunks will be rejected.
-        lost(session);
+        markLost(session);
       }
     } catch (IllegalStateException e) {
       // The channels were closed during the renewal.
     } finally {
-      keepAlive(session, begun);
+      keepAlive(session, startNanos);
     }
   }
 
@@ -338,23 +339,23 @@ public final class Sessions implements AutoCloseable {
                 session.scope(),
                 SessionServiceGrpc.getRenewSessionMethod(),
                 RenewSessionRequest.newBuilder()
-                    .setIdle(session.idle(sent))
-                    .setPatienceMillis(timeoutMillis())
+                    .setIdle(session.isIdle(sent))
+                    .setRequestTimeoutMillis(timeoutMillis())
                     .addAllUncommitted(writers.uncommitted(session.scope()))
                     .setGroup(session.group())
                     .setSession(session.id())
                     .build(),
                 /* mutation= */ false,
                 deadline));
-    session.renewed(sent, reply.getRestMillis());
+    session.recordRenewal(sent, reply.getIdleMillis());
   }
 
   /// Ends a scope's session, if any. If the server does not respond in time, the session expires.
   public void end(String scope) {
     Session session = live.remove(scope);
     if (session != null) {
-      lost(session);
-      boolean unused = end(session, Deadline.after(END_MILLIS, TimeUnit.MILLISECONDS));
+      markLost(session);
+      boolean unused = end(session, Deadline.after(END_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS));
     }
   }
 
@@ -367,13 +368,13 @@ public final class Sessions implements AutoCloseable {
         return;
       }
       closed = true;
-      held.close();
+      heldLocks.close();
       renewer.ifPresent(ScheduledExecutorService::shutdownNow);
       renewals.shutdownNow();
       ending = List.copyOf(live.values());
       live.clear();
     }
-    Deadline deadline = Deadline.after(END_MILLIS, TimeUnit.MILLISECONDS);
+    Deadline deadline = Deadline.after(END_TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
     for (Session session : ending) {
       if (!end(session, deadline)) {
         return;

@@ -7,7 +7,7 @@ import io.skerry.client.internal.layout.ChunkReplica;
 import io.skerry.client.internal.layout.LocatedChunk;
 import io.skerry.proto.rpc.PutRequest;
 import io.skerry.proto.rpc.Receipt;
-import io.skerry.proto.rpc.UncommittedCopies;
+import io.skerry.proto.rpc.UncommittedReplicaSet;
 import io.skerry.proto.rpc.WriteEnd;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.rpc.WriteHeader;
@@ -31,84 +31,87 @@ public final class ChunkUpload {
   private static final int ON_READY_BYTES = 512 * 1024;
 
   private final Object monitor = new Object();
-  private final LocatedChunk placed;
+  private final LocatedChunk located;
   private final StorageNodeTracker nodes;
-  private final UploadRequirements terms;
+  private final UploadRequirements requirements;
   private final List<ReplicaStream<? extends MessageLite>> members = new ArrayList<>();
   private final List<ReplicaStream<WriteFrame>> streams = new ArrayList<>();
-  private final SlowReplicaPolicy timeout;
+  private final SlowReplicaPolicy policy;
   private int length;
   private int checksum;
   private boolean ended;
   private long encryptedBytes;
-  private long enoughAt;
+  private long quorumAtNanos;
 
   /// The length and checksum of a complete chunk.
   ///
   /// @param length plaintext bytes
   /// @param checksum CRC-32C of all encrypted blocks in order
-  public record Sum(int length, int checksum, long encryptedBytes) {}
+  public record Summary(int length, int checksum, long encryptedBytes) {}
 
-  private ChunkUpload(LocatedChunk placed, StorageNodeTracker nodes, UploadRequirements terms) {
-    this.placed = placed;
+  private ChunkUpload(
+      LocatedChunk located, StorageNodeTracker nodes, UploadRequirements requirements) {
+    this.located = located;
     this.nodes = nodes;
-    this.terms = terms;
-    this.timeout = new SlowReplicaPolicy(placed.members(), terms, nodes.suspects(), nodes.site());
+    this.requirements = requirements;
+    this.policy =
+        new SlowReplicaPolicy(located.members(), requirements, nodes.suspects(), nodes.site());
   }
 
   /// Opens a stream to each replica without blocking. Connection failures are reported
   /// asynchronously.
   public static ChunkUpload start(
-      LocatedChunk placed, StorageNodeTracker nodes, UploadRequirements terms) {
-    return start(placed, nodes, terms, placed.members().stream().map(UploadRoute::to).toList());
+      LocatedChunk located, StorageNodeTracker nodes, UploadRequirements requirements) {
+    return start(
+        located, nodes, requirements, located.members().stream().map(UploadRoute::to).toList());
   }
 
   /// Opens streams along these routes, which must cover every replica.
   public static ChunkUpload start(
-      LocatedChunk placed,
+      LocatedChunk located,
       StorageNodeTracker nodes,
-      UploadRequirements terms,
+      UploadRequirements requirements,
       List<UploadRoute> routes) {
-    ChunkUpload upload = new ChunkUpload(placed, nodes, terms);
-    List<List<ReplicaStream<WriteFrame>>> onward = new ArrayList<>();
+    ChunkUpload upload = new ChunkUpload(located, nodes, requirements);
+    List<List<ReplicaStream<WriteFrame>>> forwarded = new ArrayList<>();
     for (UploadRoute route : routes) {
       ReplicaStream<WriteFrame> first = new ReplicaStream<>(route.first(), upload);
       upload.streams.add(first);
-      onward.add(route.onward().stream().map(first::onward).toList());
+      forwarded.add(route.forwardTo().stream().map(first::forwardTo).toList());
     }
     upload.members.addAll(upload.streams);
-    onward.forEach(upload.members::addAll);
+    forwarded.forEach(upload.members::addAll);
     for (int i = 0; i < routes.size(); i++) {
-      upload.open(upload.streams.get(i), onward.get(i));
+      upload.open(upload.streams.get(i), forwarded.get(i));
     }
     return upload;
   }
 
-  private void open(ReplicaStream<WriteFrame> first, List<ReplicaStream<WriteFrame>> onward) {
+  private void open(ReplicaStream<WriteFrame> first, List<ReplicaStream<WriteFrame>> forwarded) {
     CallOptions options = CallOptions.DEFAULT.withOnReadyThreshold(ON_READY_BYTES);
     WriteHeader.Builder header = header(first.member()).toBuilder();
-    if (onward.isEmpty()) {
+    if (forwarded.isEmpty()) {
       ClientCalls.asyncClientStreamingCall(
           nodes.call(first.member(), BulkMethods.write(), options), first);
     } else {
-      onward.forEach(stream -> header.addOnward(stream.member().asTarget()));
+      forwarded.forEach(stream -> header.addForwardTo(stream.member().asTarget()));
       ClientCalls.asyncBidiStreamingCall(
           nodes.call(first.member(), BulkMethods.relay(), options),
-          new RelayResponses(first, onward));
+          new RelayResponses(first, forwarded));
     }
     first.offer(BulkMessage.of(WriteFrame.newBuilder().setHeader(header).build()));
   }
 
   /// Sends a chunk that fits into one message.
   public static ChunkUpload put(
-      LocatedChunk placed,
+      LocatedChunk located,
       StorageNodeTracker nodes,
-      UploadRequirements terms,
+      UploadRequirements requirements,
       EncryptedChunk chunk) {
-    ChunkUpload upload = new ChunkUpload(placed, nodes, terms);
-    upload.complete(chunk.sum());
+    ChunkUpload upload = new ChunkUpload(located, nodes, requirements);
+    upload.complete(chunk.summary());
     List<ReplicaStream<PutRequest>> calls = new ArrayList<>();
-    for (ChunkReplica member : placed.members()) {
+    for (ChunkReplica member : located.members()) {
       calls.add(new ReplicaStream<>(member, upload));
     }
     upload.members.addAll(calls);
@@ -128,7 +131,7 @@ public final class ChunkUpload {
   private WriteHeader header(ChunkReplica member) {
     return WriteHeader.newBuilder()
         .setCapability(member.proof())
-        .setBlockBytes(terms.blockBytes())
+        .setBlockBytes(requirements.blockBytes())
         .build();
   }
 
@@ -136,11 +139,11 @@ public final class ChunkUpload {
     return WriteEnd.newBuilder().setLength(length).setChecksum(checksum).build();
   }
 
-  private void complete(Sum sum) {
+  private void complete(Summary summary) {
     synchronized (monitor) {
-      length = sum.length();
-      checksum = sum.checksum();
-      encryptedBytes = sum.encryptedBytes();
+      length = summary.length();
+      checksum = summary.checksum();
+      encryptedBytes = summary.encryptedBytes();
       ended = true;
     }
   }
@@ -153,41 +156,41 @@ public final class ChunkUpload {
     return nodes.congestion(member);
   }
 
-  public LocatedChunk placed() {
-    return placed;
+  public LocatedChunk located() {
+    return located;
   }
 
   /// Queues blocks for all replicas, blocking while any queue is full.
   ///
   /// @return whether a write quorum is still possible
   public boolean send(BlockRun run) throws InterruptedException {
-    if (!awaitRoom()) {
+    if (!awaitQueueSpace()) {
       return false;
     }
     BulkMessage<WriteFrame> frame = BulkMessage.of(WriteFrame.getDefaultInstance(), run);
     for (ReplicaStream<WriteFrame> stream : streams) {
       stream.offer(frame);
     }
-    return viable();
+    return canReachQuorum();
   }
 
-  private boolean awaitRoom() throws InterruptedException {
+  private boolean awaitQueueSpace() throws InterruptedException {
     synchronized (monitor) {
       boolean waiting = false;
-      while (viable()) {
-        List<ReplicaStream<? extends MessageLite>> crowded =
-            members.stream().filter(m -> m.live() && m.crowded()).toList();
-        if (crowded.isEmpty()) {
+      while (canReachQuorum()) {
+        List<ReplicaStream<? extends MessageLite>> backlogged =
+            members.stream().filter(m -> m.isPending() && m.isBacklogged()).toList();
+        if (backlogged.isEmpty()) {
           return true;
         }
         if (!waiting) {
-          crowded.forEach(ReplicaStream::expectProgress);
-          timeout.beginWait();
+          backlogged.forEach(ReplicaStream::resetStallTimer);
+          policy.beginWait();
           waiting = true;
         }
-        List<ReplicaStream<? extends MessageLite>> lagging = lagging(crowded);
+        List<ReplicaStream<? extends MessageLite>> lagging = lagging(backlogged);
         if (lagging.isEmpty()) {
-          pause(Math.min(dropStalled(crowded), SlowReplicaPolicy.LOOK_NANOS));
+          waitOnMonitor(Math.min(dropStalled(backlogged), SlowReplicaPolicy.POLL_NANOS));
         } else {
           awaitLagging(lagging);
         }
@@ -199,41 +202,41 @@ public final class ChunkUpload {
   /// Returns the backlogged replicas that may be dropped, provided a quorum has accepted all
   /// frames.
   private List<ReplicaStream<? extends MessageLite>> lagging(
-      List<ReplicaStream<? extends MessageLite>> crowded) {
-    if (members.stream().filter(ReplicaStream::drained).count() < terms.minReplicas()) {
+      List<ReplicaStream<? extends MessageLite>> backlogged) {
+    if (members.stream().filter(ReplicaStream::isDrained).count() < requirements.minReplicas()) {
       return List.of();
     }
-    return crowded.stream().filter(stream -> timeout.dispensable(stream.member())).toList();
+    return backlogged.stream().filter(stream -> policy.isDroppable(stream.member())).toList();
   }
 
   private void awaitLagging(List<ReplicaStream<? extends MessageLite>> lagging)
       throws InterruptedException {
     for (ReplicaStream<? extends MessageLite> stream : lagging) {
-      if (timeout.spent(stream.member())) {
-        stream.leaveBehind("lagged behind the other replicas");
+      if (policy.hasExceededLag(stream.member())) {
+        stream.drop("lagged behind the other replicas");
         return;
       }
     }
     long begin = System.nanoTime();
-    pause(SlowReplicaPolicy.LOOK_NANOS);
+    waitOnMonitor(SlowReplicaPolicy.POLL_NANOS);
     long waited = System.nanoTime() - begin;
-    lagging.forEach(stream -> timeout.lagged(stream.member(), waited));
+    lagging.forEach(stream -> policy.recordLag(stream.member(), waited));
   }
 
   /// Fails stalled replicas. Returns the nanoseconds until the next one would time out, or 0 if
   /// none remain.
   private long dropStalled(List<ReplicaStream<? extends MessageLite>> waitedFor) {
     // Congestion extends the timeout, unless a quorum on uncongested links is ahead.
-    long ahead = members.stream().filter(it -> !waitedFor.contains(it) && it.unhindered()).count();
-    boolean needed = terms.allReceipts() || ahead < terms.minReplicas();
+    long ahead = members.stream().filter(it -> !waitedFor.contains(it) && it.isKeepingUp()).count();
+    boolean needed = requirements.waitForAllReplicas() || ahead < requirements.minReplicas();
     long soonest = Long.MAX_VALUE;
     for (ReplicaStream<? extends MessageLite> member : waitedFor) {
-      long left =
+      long remaining =
           allowedNanos(member) - member.idleNanos() + (needed ? member.congestedNanos() : 0);
-      if (left <= 0) {
+      if (remaining <= 0) {
         member.fail("made no progress", true);
       } else {
-        soonest = Math.min(soonest, left);
+        soonest = Math.min(soonest, remaining);
       }
     }
     return soonest == Long.MAX_VALUE ? 0 : soonest;
@@ -242,16 +245,16 @@ public final class ChunkUpload {
   private long allowedNanos(ReplicaStream<? extends MessageLite> stream) {
     return stream.awaitsReceipt()
         ? SlowReplicaPolicy.RECEIPT_NANOS
-        : timeout.stallNanos(stream.member());
+        : policy.stallNanos(stream.member());
   }
 
-  private void pause(long nanos) throws InterruptedException {
+  private void waitOnMonitor(long nanos) throws InterruptedException {
     TimeUnit.NANOSECONDS.timedWait(monitor, nanos); // returns immediately for 0
   }
 
   /// Ends the streams after the chunk's last frame.
-  public void end(Sum sum) {
-    complete(sum);
+  public void end(Summary summary) {
+    complete(summary);
     WriteFrame frame = WriteFrame.newBuilder().setEnd(writeEnd()).build();
     for (ReplicaStream<WriteFrame> stream : streams) {
       stream.offerLast(BulkMessage.of(frame));
@@ -262,26 +265,26 @@ public final class ChunkUpload {
   /// all replicas are required.
   ///
   /// @return empty if a write quorum is no longer possible
-  public Optional<List<Receipt>> receipts() throws InterruptedException {
+  public Optional<List<Receipt>> awaitReceipts() throws InterruptedException {
     synchronized (monitor) {
-      while (viable()) {
+      while (canReachQuorum()) {
         List<ReplicaStream<? extends MessageLite>> missing =
-            members.stream().filter(ReplicaStream::live).toList();
+            members.stream().filter(ReplicaStream::isPending).toList();
         if (missing.isEmpty()) {
           break;
         }
-        if (received() >= terms.minReplicas() && !terms.allReceipts()) {
-          long left = stragglerNanos(missing) - (System.nanoTime() - enoughAt);
-          if (left <= 0) {
-            missing.forEach(member -> member.leaveBehind("timed out waiting for the receipt"));
+        if (receiptCount() >= requirements.minReplicas() && !requirements.waitForAllReplicas()) {
+          long remaining = stragglerNanos(missing) - (System.nanoTime() - quorumAtNanos);
+          if (remaining <= 0) {
+            missing.forEach(member -> member.drop("timed out waiting for the receipt"));
             break;
           }
-          pause(left);
+          waitOnMonitor(remaining);
         } else {
-          pause(dropStalled(missing));
+          waitOnMonitor(dropStalled(missing));
         }
       }
-      if (!viable()) {
+      if (!canReachQuorum()) {
         return Optional.empty();
       }
       return Optional.of(
@@ -295,20 +298,20 @@ public final class ChunkUpload {
   private long stragglerNanos(List<ReplicaStream<? extends MessageLite>> missing) {
     return missing.stream()
         .map(ReplicaStream::member)
-        .mapToLong(timeout::stragglerNanos)
+        .mapToLong(policy::stragglerNanos)
         .max()
         .orElseThrow();
   }
 
-  private int received() {
+  private int receiptCount() {
     return (int) members.stream().filter(member -> member.receipt().isPresent()).count();
   }
 
   /// Returns whether a write quorum has been reached or is still possible.
-  public boolean viable() {
+  public boolean canReachQuorum() {
     synchronized (monitor) {
       return members.stream().filter(member -> member.failure().isEmpty()).count()
-          >= terms.minReplicas();
+          >= requirements.minReplicas();
     }
   }
 
@@ -316,57 +319,59 @@ public final class ChunkUpload {
   /// frame.
   public boolean allReceived() {
     synchronized (monitor) {
-      return received() == members.size();
+      return receiptCount() == members.size();
     }
   }
 
   /// Returns whether every replica has acknowledged or failed.
-  public boolean over() {
+  public boolean isDone() {
     synchronized (monitor) {
-      return members.stream().noneMatch(ReplicaStream::live);
+      return members.stream().noneMatch(ReplicaStream::isPending);
     }
   }
 
   /// Returns the replicas that have not failed, if they form a write quorum.
-  public Optional<UncommittedCopies> replicas() {
-    UncommittedCopies.Builder replicas =
-        UncommittedCopies.newBuilder().setPg(placed.pg()).setMinCopies(terms.minReplicas());
+  public Optional<UncommittedReplicaSet> replicas() {
+    UncommittedReplicaSet.Builder replicas =
+        UncommittedReplicaSet.newBuilder()
+            .setPg(located.pg())
+            .setMinReplicas(requirements.minReplicas());
     synchronized (monitor) {
       members.stream()
           .filter(stream -> stream.failure().isEmpty())
           .forEach(stream -> replicas.addNodes(stream.member().node()));
-      return viable() ? Optional.of(replicas.build()) : Optional.empty();
+      return canReachQuorum() ? Optional.of(replicas.build()) : Optional.empty();
     }
   }
 
   /// Returns an error message if a receipt does not match this chunk.
-  Optional<String> judge(ChunkReplica member, Receipt response) {
-    boolean right =
+  Optional<String> validateReceipt(ChunkReplica member, Receipt response) {
+    boolean matches =
         ended
             && response.getNode() == member.node()
-            && response.getPg() == placed.pg()
-            && response.getEpoch() <= placed.epoch()
-            && response.getChunk().getHigh() == placed.chunk().high()
-            && response.getChunk().getLow() == placed.chunk().low()
+            && response.getPg() == located.pg()
+            && response.getEpoch() <= located.epoch()
+            && response.getChunk().getHigh() == located.chunk().high()
+            && response.getChunk().getLow() == located.chunk().low()
             && response.getLength() == length
             && response.getChecksum() == checksum;
-    return right ? Optional.empty() : Optional.of("returned a mismatched receipt");
+    return matches ? Optional.empty() : Optional.of("returned a mismatched receipt");
   }
 
   void receiptArrived(ReplicaStream<? extends MessageLite> stream) {
-    nodes.well(stream.member());
-    if (!stream.relayed()) {
-      nodes.written(stream.member(), encryptedBytes);
+    nodes.markHealthy(stream.member());
+    if (!stream.isRelayed()) {
+      nodes.recordWrite(stream.member(), encryptedBytes);
     }
-    if (received() == terms.minReplicas()) {
-      enoughAt = System.nanoTime();
+    if (receiptCount() == requirements.minReplicas()) {
+      quorumAtNanos = System.nanoTime();
     }
     monitor.notifyAll();
   }
 
   void memberFailed(ReplicaStream<? extends MessageLite> member) {
-    if (member.blamed()) {
-      nodes.failed(member.member());
+    if (member.isNodeFault()) {
+      nodes.markSuspect(member.member());
     }
     relayEnded(member);
     monitor.notifyAll();
@@ -380,26 +385,30 @@ public final class ChunkUpload {
   }
 
   /// Returns the nodes that the next attempt should avoid.
-  public Set<Integer> blamedNodes() {
+  public Set<Integer> faultyNodes() {
     synchronized (monitor) {
-      Set<Integer> blamed = new TreeSet<>();
+      Set<Integer> faulty = new TreeSet<>();
       members.stream()
-          .filter(ReplicaStream::blamed)
-          .forEach(member -> blamed.add(member.member().node()));
-      return blamed;
+          .filter(ReplicaStream::isNodeFault)
+          .forEach(member -> faulty.add(member.member().node()));
+      return faulty;
     }
   }
 
   /// Returns the error from each failed node.
   public String failures() {
     synchronized (monitor) {
-      List<String> words = new ArrayList<>();
+      List<String> messages = new ArrayList<>();
       for (ReplicaStream<? extends MessageLite> member : members) {
-        member.failure().ifPresent(reason -> words.add(member.member().name() + ": " + reason));
+        member.failure().ifPresent(reason -> messages.add(member.member().name() + ": " + reason));
       }
-      return words.isEmpty()
-          ? "only " + members.size() + " of " + terms.minReplicas() + " required replicas have a known address"
-          : String.join("; ", words);
+      return messages.isEmpty()
+          ? "only "
+              + members.size()
+              + " of "
+              + requirements.minReplicas()
+              + " required replicas have a known address"
+          : String.join("; ", messages);
     }
   }
 

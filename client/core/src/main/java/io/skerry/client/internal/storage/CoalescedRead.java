@@ -10,14 +10,14 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/// One request for consecutive ranges of a chunk (ADR 0115). The ranges must take their blocks in
+/// One request for consecutive ranges of a chunk (ADR 0022). The ranges must take their blocks in
 /// order, on one thread at a time; any thread may cancel.
 public final class CoalescedRead {
-  private final HedgedRead race;
+  private final HedgedRead hedgedRead;
   private final Deque<BlockRun> frames = new ArrayDeque<>();
   private final List<String> failures = new ArrayList<>();
   private Optional<ChunkReplica> sender = Optional.empty();
-  private boolean givenUp;
+  private boolean discarded;
 
   /// Sends the request without blocking.
   ///
@@ -25,7 +25,7 @@ public final class CoalescedRead {
   public CoalescedRead(List<FileRange> ranges, StorageNodeTracker nodes) {
     BlockRequest first = ranges.get(0).request();
     int blocks = ranges.stream().mapToInt(FileRange::blocks).sum();
-    this.race =
+    this.hedgedRead =
         HedgedRead.start(
             new BlockRequest(first.members(), first.firstBlock(), blocks, first.blockBytes()),
             nodes);
@@ -34,17 +34,17 @@ public final class CoalescedRead {
   /// Waits for a complete response and returns the replica that sent it.
   ///
   /// @return empty if all replicas failed; see [#failures]
-  public Optional<ChunkReplica> sender() throws InterruptedException {
+  public Optional<ChunkReplica> awaitSender() throws InterruptedException {
     long since = System.nanoTime();
     while (sender.isEmpty()) {
-      Optional<ReadAttempt> ended = race.next(since);
-      if (ended.isEmpty()) {
+      Optional<ReadAttempt> finished = hedgedRead.next(since);
+      if (finished.isEmpty()) {
         break;
       }
-      ReadAttempt attempt = ended.get();
+      ReadAttempt attempt = finished.get();
       if (attempt.frames().map(frames::addAll).isPresent()) {
         sender = Optional.of(attempt.member());
-        race.wonBy(attempt);
+        hedgedRead.finishWith(attempt);
       } else {
         failures.add(attempt.failure());
       }
@@ -62,26 +62,26 @@ public final class CoalescedRead {
   /// @return empty if the range must be requested separately
   public Optional<List<BlockRun>> take(FileRange range) {
     int end = range.firstBlock() + range.blocks();
-    List<BlockRun> own = new ArrayList<>();
+    List<BlockRun> rangeFrames = new ArrayList<>();
     while (!frames.isEmpty() && frames.element().firstBlock() < end) {
       BlockRun frame = frames.remove();
-      own.add(frame);
+      rangeFrames.add(frame);
       if (frame.blocks() > end - frame.firstBlock()) {
         // the protocol lets a frame span ranges, though current nodes never do this
-        giveUp(); 
+        discard();
       }
     }
-    return givenUp ? Optional.empty() : Optional.of(own);
+    return discarded ? Optional.empty() : Optional.of(rangeFrames);
   }
 
   /// Discards the rest of the response.
-  public void giveUp() {
-    givenUp = true;
+  public void discard() {
+    discarded = true;
     frames.clear();
   }
 
   /// Cancels the request; a waiting thread gets an empty result.
   public void cancel() {
-    race.cancel();
+    hedgedRead.cancel();
   }
 }

@@ -27,7 +27,7 @@ public final class CorruptionReport implements StreamObserver<BulkMessage<ReadFr
         ReadRequest.newBuilder()
             .setCapability(member.proof())
             .setBlocks(1) // limits the response of a node that ignores the flag
-            .setDoubted(true)
+            .setSuspect(true)
             .build(),
         new CorruptionReport());
   }

@@ -22,10 +22,12 @@ public final class EncryptedBlocks {
   /// Waits for the requested blocks, trying every replica.
   ///
   /// @return whether the read succeeded
-  public boolean read(HedgedRead race) throws InterruptedException {
+  public boolean read(HedgedRead hedgedRead) throws InterruptedException {
     long since = System.nanoTime();
-    for (var ended = race.next(since); ended.isPresent(); ended = race.next(since)) {
-      if (take(race, ended.get())) {
+    for (var finished = hedgedRead.next(since);
+        finished.isPresent();
+        finished = hedgedRead.next(since)) {
+      if (tryAccept(hedgedRead, finished.get())) {
         return true;
       }
     }
@@ -33,10 +35,10 @@ public final class EncryptedBlocks {
   }
 
   /// Accepts a finished attempt as the winner if it returned the requested blocks intact.
-  public boolean take(HedgedRead race, ReadAttempt attempt) {
+  public boolean tryAccept(HedgedRead hedgedRead, ReadAttempt attempt) {
     Optional<List<BlockRun>> frames = attempt.frames();
     if (frames.isPresent() && split(frames.get())) {
-      race.wonBy(attempt);
+      hedgedRead.finishWith(attempt);
       return true;
     }
     failures.add(
@@ -74,7 +76,7 @@ public final class EncryptedBlocks {
     int from = frame.offset();
     int end = frame.offset() + frame.length();
     for (int i = 0; i < frame.blocks(); i++) {
-      int size = frame.measured() ? frame.length(i) : Math.min(full, end - from);
+      int size = frame.hasLengths() ? frame.length(i) : Math.min(full, end - from);
       if (size <= 0 || size > full || size > end - from) {
         return false;
       }

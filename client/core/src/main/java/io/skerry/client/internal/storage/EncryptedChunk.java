@@ -18,7 +18,7 @@ public final class EncryptedChunk {
   private final BlockCompressor compressor;
   private final List<BlockRun> frames = new ArrayList<>();
   private ChunkCipher cipher;
-  private CRC32C whole = new CRC32C();
+  private CRC32C chunkCrc = new CRC32C();
   private int blocks;
   private int length;
   private long encryptedBytes;
@@ -33,40 +33,40 @@ public final class EncryptedChunk {
 
   /// Encrypts the next frame. Only the chunk's last block may be partial.
   public BlockRun add(byte[] plain, int offset, int count) {
-    int run = (count + blockBytes - 1) / blockBytes;
-    byte[] encrypted = buffers.take(count + run * BlockLayout.TAG_BYTES);
-    int[] lengths = new int[run];
-    int at = 0;
-    for (int i = 0; i < run; i++) {
+    int blockCount = (count + blockBytes - 1) / blockBytes;
+    byte[] encrypted = buffers.acquire(count + blockCount * BlockLayout.TAG_BYTES);
+    int[] lengths = new int[blockCount];
+    int position = 0;
+    for (int i = 0; i < blockCount; i++) {
       int from = offset + i * blockBytes;
       int bytes = Math.min(blockBytes, count - i * blockBytes);
-      int smaller = compressor.compress(plain, from, bytes, encrypted, at);
-      if (smaller > 0) {
+      int compressedBytes = compressor.compress(plain, from, bytes, encrypted, position);
+      if (compressedBytes > 0) {
         cipher.encryptCompressed(
-            blocks + i, ByteBuffer.wrap(encrypted, at, smaller), encrypted, at);
+            blocks + i, ByteBuffer.wrap(encrypted, position, compressedBytes), encrypted, position);
       } else {
-        cipher.encrypt(blocks + i, ByteBuffer.wrap(plain, from, bytes), encrypted, at);
+        cipher.encrypt(blocks + i, ByteBuffer.wrap(plain, from, bytes), encrypted, position);
       }
-      lengths[i] = (smaller > 0 ? smaller : bytes) + BlockLayout.TAG_BYTES;
-      at += lengths[i];
+      lengths[i] = (compressedBytes > 0 ? compressedBytes : bytes) + BlockLayout.TAG_BYTES;
+      position += lengths[i];
     }
-    boolean compressed = at < count + run * BlockLayout.TAG_BYTES;
+    boolean compressed = position < count + blockCount * BlockLayout.TAG_BYTES;
     BlockRun frame = frame(blocks, encrypted, lengths, compressed);
-    blocks += run;
+    blocks += blockCount;
     length += count;
-    kept(frame);
+    addFrame(frame);
     return frame;
   }
 
   private static BlockRun frame(
       int firstBlock, byte[] encrypted, int[] lengths, boolean compressed) {
     int[] checksums = new int[lengths.length];
-    int at = 0;
+    int position = 0;
     for (int i = 0; i < lengths.length; i++) {
-      checksums[i] = checksum(encrypted, at, lengths[i]);
-      at += lengths[i];
+      checksums[i] = checksum(encrypted, position, lengths[i]);
+      position += lengths[i];
     }
-    BlockRun frame = new BlockRun(firstBlock, checksums, encrypted, 0, at);
+    BlockRun frame = new BlockRun(firstBlock, checksums, encrypted, 0, position);
     return compressed ? frame.withLengths(lengths) : frame;
   }
 
@@ -76,48 +76,48 @@ public final class EncryptedChunk {
     return (int) crc.getValue();
   }
 
-  private void kept(BlockRun frame) {
-    whole.update(frame.bytes(), frame.offset(), frame.length());
+  private void addFrame(BlockRun frame) {
+    chunkCrc.update(frame.bytes(), frame.offset(), frame.length());
     encryptedBytes += frame.length();
     frames.add(frame);
   }
 
   /// Re-encrypts all frames for a new chunk ID, preserving compression. Uses new arrays, because a
   /// connection may still reference the old ones.
-  public void encryptAgain(ChunkCipher other) {
+  public void reencrypt(ChunkCipher newCipher) {
     List<BlockRun> old = List.copyOf(frames);
     frames.clear();
-    whole = new CRC32C();
+    chunkCrc = new CRC32C();
     encryptedBytes = 0;
     byte[] content = new byte[Math.min(blockBytes, length)];
-    old.forEach(frame -> kept(encryptedAgain(frame, other, content)));
-    cipher = other;
+    old.forEach(frame -> addFrame(reencryptFrame(frame, newCipher, content)));
+    cipher = newCipher;
   }
 
-  private BlockRun encryptedAgain(BlockRun frame, ChunkCipher other, byte[] content) {
-    byte[] encrypted = buffers.take(frame.bytes().length);
+  private BlockRun reencryptFrame(BlockRun frame, ChunkCipher newCipher, byte[] content) {
+    byte[] encrypted = buffers.acquire(frame.bytes().length);
     int[] lengths = new int[frame.blocks()];
-    int at = 0;
+    int position = 0;
     for (int i = 0; i < lengths.length; i++) {
       int block = frame.firstBlock() + i;
       int full = BlockLayout.plainBytes(length, blockBytes, block) + BlockLayout.TAG_BYTES;
-      lengths[i] = frame.measured() ? frame.length(i) : full;
-      ByteBuffer before = ByteBuffer.wrap(frame.bytes(), frame.offset() + at, lengths[i]);
+      lengths[i] = frame.hasLengths() ? frame.length(i) : full;
+      ByteBuffer before = ByteBuffer.wrap(frame.bytes(), frame.offset() + position, lengths[i]);
       ByteBuffer plain = ByteBuffer.wrap(content, 0, lengths[i] - BlockLayout.TAG_BYTES);
-      boolean opened;
+      boolean decrypted;
       if (lengths[i] < full) {
-        opened = cipher.openCompressed(block, before, content);
-        other.encryptCompressed(block, plain, encrypted, at);
+        decrypted = cipher.decryptCompressed(block, before, content);
+        newCipher.encryptCompressed(block, plain, encrypted, position);
       } else {
-        opened = cipher.open(block, before, content, 0);
-        other.encrypt(block, plain, encrypted, at);
+        decrypted = cipher.decrypt(block, before, content, 0);
+        newCipher.encrypt(block, plain, encrypted, position);
       }
-      if (!opened) {
+      if (!decrypted) {
         throw new IllegalStateException("a buffered block was corrupted in memory");
       }
-      at += lengths[i];
+      position += lengths[i];
     }
-    return frame(frame.firstBlock(), encrypted, lengths, frame.measured());
+    return frame(frame.firstBlock(), encrypted, lengths, frame.hasLengths());
   }
 
   public List<BlockRun> frames() {
@@ -131,20 +131,20 @@ public final class EncryptedChunk {
 
   /// Returns the CRC-32C of all encrypted blocks in order.
   public int checksum() {
-    return (int) whole.getValue();
+    return (int) chunkCrc.getValue();
   }
 
-  public ChunkUpload.Sum sum() {
-    return new ChunkUpload.Sum(length, checksum(), encryptedBytes);
+  public ChunkUpload.Summary summary() {
+    return new ChunkUpload.Summary(length, checksum(), encryptedBytes);
   }
 
   /// Drops the frames.
   ///
   /// @param recycle whether to return the arrays to the pool, which is safe only if no connection
   ///   references them
-  public void release(boolean nobodyHolds) {
-    if (nobodyHolds) {
-      frames.forEach(frame -> buffers.giveBack(frame.bytes()));
+  public void release(boolean recycle) {
+    if (recycle) {
+      frames.forEach(frame -> buffers.release(frame.bytes()));
     }
     frames.clear();
   }

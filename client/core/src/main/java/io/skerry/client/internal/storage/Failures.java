@@ -10,7 +10,7 @@ import java.util.Set;
 /// Classifies storage node errors and builds exceptions for the write path.
 public final class Failures {
   /// Errors that do not indicate a faulty node, because other nodes would return them too.
-  private static final Set<ErrorCode> BLAMELESS =
+  private static final Set<ErrorCode> REQUEST_ERRORS =
       EnumSet.of(
           ErrorCode.CAPABILITY_REFUSED,
           ErrorCode.STALE_EPOCH,
@@ -23,7 +23,7 @@ public final class Failures {
 
   /// Copies a sticky error for rethrowing, because try-with-resources cannot suppress an exception
   /// with itself.
-  public static SkerryException repeated(SkerryException e) {
+  public static SkerryException copyOf(SkerryException e) {
     return new SkerryException(e.errorCode(), e.path(), String.valueOf(e.getMessage()), e);
   }
 
@@ -33,8 +33,8 @@ public final class Failures {
         ErrorCode.UNAVAILABLE, path.toString(), path + ": interrupted while writing", e);
   }
 
-  static boolean blames(ErrorDetail detail) {
-    return !BLAMELESS.contains(ErrorCode.ofNumber(detail.getCode()));
+  static boolean isNodeFault(ErrorDetail detail) {
+    return !REQUEST_ERRORS.contains(ErrorCode.ofNumber(detail.getCode()));
   }
 
   public static SkerryException internal(RemotePath path, Throwable cause) {

@@ -16,75 +16,76 @@ import java.util.function.BooleanSupplier;
 /// replica is slower than usual (hedged requests: Dean and Barroso, "The Tail at Scale", 2013).
 public final class HedgedRead {
   /// Delay before checking again when the hedge budget is exhausted.
-  private static final long HEDGE_AGAIN_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+  private static final long HEDGE_RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final BlockRequest request;
   private final StorageNodeTracker nodes;
-  private final Deque<ChunkReplica> order;
+  private final Deque<ChunkReplica> candidates;
 
   /// Also guards the attempts.
   private final Object lock;
 
   /// Tests whether a related read that shares the lock has made further waiting unnecessary.
-  private final BooleanSupplier elsewhere;
+  private final BooleanSupplier stopWaiting;
 
   private final List<ReadAttempt> running = new ArrayList<>();
   private boolean cancelled;
 
   /// The budget is bypassed only once: on a saturated link, more requests would stall too.
-  private boolean overdrawn;
+  private boolean forcedHedge;
 
   /// Redundant attempts are cancelled only once, because the remaining one may hang.
   private boolean dropped;
 
   private HedgedRead(
-      BlockRequest request, StorageNodeTracker nodes, Object lock, BooleanSupplier elsewhere) {
-    this.elsewhere = elsewhere;
+      BlockRequest request, StorageNodeTracker nodes, Object lock, BooleanSupplier stopWaiting) {
+    this.stopWaiting = stopWaiting;
     this.lock = lock;
     this.request = request;
     this.nodes = nodes;
-    this.order = new ArrayDeque<>(nodes.readOrder(request.members()));
+    this.candidates = new ArrayDeque<>(nodes.readOrder(request.members()));
   }
 
   /// Sends a request to the best replica without blocking.
   public static HedgedRead start(BlockRequest request, StorageNodeTracker nodes) {
-    return new HedgedRead(request, nodes, new Object(), () -> false).started();
+    return new HedgedRead(request, nodes, new Object(), () -> false).sendFirst();
   }
 
   /// Starts a read of other blocks, whose waits end once this read [#isReady].
   ///
   /// @param sibling tests whether another related read has a response, which also ends a wait
-  public HedgedRead beside(BlockRequest other, BooleanSupplier sibling) {
-    return new HedgedRead(other, nodes, lock, () -> decided() || sibling.getAsBoolean()).started();
+  public HedgedRead startRelated(BlockRequest other, BooleanSupplier sibling) {
+    return new HedgedRead(other, nodes, lock, () -> isReady() || sibling.getAsBoolean())
+        .sendFirst();
   }
 
-  private HedgedRead started() {
-    if (!order.isEmpty()) {
-      nodes.hedges().earn();
-      ask(order.remove());
+  private HedgedRead sendFirst() {
+    if (!candidates.isEmpty()) {
+      nodes.hedges().recordRead();
+      startAttempt(candidates.remove());
     }
     return this;
   }
 
   /// Returns whether a complete response is available or the read was cancelled.
-  public boolean decided() {
+  public boolean isReady() {
     synchronized (lock) {
-      return cancelled || running.stream().anyMatch(ReadAttempt::answered);
+      return cancelled || running.stream().anyMatch(ReadAttempt::isSuccessful);
     }
   }
 
   /// Returns whether no attempt is running and no replica is left to try.
-  public boolean spent() {
+  public boolean isExhausted() {
     synchronized (lock) {
-      return running.isEmpty() && order.isEmpty();
+      return running.isEmpty() && candidates.isEmpty();
     }
   }
 
-  private void ask(ChunkReplica member) {
+  private void startAttempt(ChunkReplica member) {
     synchronized (lock) {
       ReadAttempt attempt = new ReadAttempt(member, nodes, request, lock);
       running.add(attempt);
-      attempt.ask();
+      attempt.send();
     }
   }
 
@@ -103,29 +104,30 @@ public final class HedgedRead {
     return next(since, /* hasFallback= */ true);
   }
 
-  private Optional<ReadAttempt> next(long since, boolean alone) throws InterruptedException {
+  private Optional<ReadAttempt> next(long since, boolean hasFallback) throws InterruptedException {
     synchronized (lock) {
-      while (!cancelled && !elsewhere.getAsBoolean()) {
-        Optional<ReadAttempt> ended = running.stream().filter(ReadAttempt::ended).findFirst();
-        if (ended.isPresent()) {
-          running.remove(ended.get());
-          return ended;
+      while (!cancelled && !stopWaiting.getAsBoolean()) {
+        Optional<ReadAttempt> finished = running.stream().filter(ReadAttempt::isDone).findFirst();
+        if (finished.isPresent()) {
+          running.remove(finished.get());
+          return finished;
         }
-        if (spent()) {
+        if (isExhausted()) {
           return Optional.empty();
         }
-        if (alone && order.isEmpty() && !anyWell()) {
+        if (hasFallback && candidates.isEmpty() && !anyHealthy()) {
           return Optional.empty();
         }
-        dropNeedless();
-        boolean slow = !running.isEmpty() && (alone || !order.isEmpty()) && tooQuiet(since);
-        if (slow && order.isEmpty()) {
+        cancelRedundant();
+        boolean slow =
+            !running.isEmpty() && (hasFallback || !candidates.isEmpty()) && tryHedge(since);
+        if (slow && candidates.isEmpty()) {
           return Optional.empty();
         }
         if (running.isEmpty() || slow) {
-          ask(order.remove());
+          startAttempt(candidates.remove());
         } else {
-          await(since, alone);
+          await(since, hasFallback);
         }
       }
       return Optional.empty();
@@ -134,75 +136,78 @@ public final class HedgedRead {
 
   /// If all attempts are congested, keeps only the most advanced; the others just take its
   /// bandwidth.
-  private void dropNeedless() {
-    if (running.size() < 2 || !running.stream().allMatch(ReadAttempt::congested)) {
+  private void cancelRedundant() {
+    if (running.size() < 2 || !running.stream().allMatch(ReadAttempt::isCongested)) {
       return;
     }
-    ReadAttempt ahead = Collections.max(running, Comparator.comparingLong(ReadAttempt::bytes));
-    if (ahead.bytes() > 0 && !dropped) {
+    ReadAttempt leading = Collections.max(running, Comparator.comparingLong(ReadAttempt::bytes));
+    if (leading.bytes() > 0 && !dropped) {
       dropped = true;
-      running.remove(ahead);
+      running.remove(leading);
       for (ReadAttempt other : running) {
         other.cancel();
-        order.add(other.member());
+        candidates.add(other.member());
       }
       running.clear();
-      running.add(ahead);
+      running.add(leading);
     }
   }
 
-  private boolean anyWell() {
-    return request.members().stream().anyMatch(nodes::seemsWell);
+  private boolean anyHealthy() {
+    return request.members().stream().anyMatch(nodes::isHealthy);
   }
 
-  private boolean tooQuiet(long since) {
+  private boolean tryHedge(long since) {
     ReadAttempt last = running.get(running.size() - 1);
-    if (last.congested() && nodes.congestedBeside(last.member())) {
+    if (last.isCongested() && nodes.isOtherLinkCongested(last.member())) {
       return false; // the client's own link is saturated, so hedging would not help
     }
-    if (!overdrawn && last.hangs(since)) {
-      overdrawn = true;
-      nodes.hedges().overdraw();
+    if (!forcedHedge && last.isHung(since)) {
+      forcedHedge = true;
+      nodes.hedges().recordForcedHedge();
       return true;
     }
-    return quietFor(since) <= 0 && nodes.hedges().trySpend();
+    return nanosUntilHedge(since) <= 0 && nodes.hedges().tryAcquire();
   }
 
   /// Returns the nanoseconds until the latest attempt should be hedged.
-  private long quietFor(long since) {
-    return running.get(running.size() - 1).askOthersAfter(since);
+  private long nanosUntilHedge(long since) {
+    return running.get(running.size() - 1).nanosUntilHedge(since);
   }
 
-  private void await(long since, boolean alone) throws InterruptedException {
-    boolean better = alone || anyWell();
-    long left =
-        running.stream().mapToLong(each -> each.giveUpAfter(since, better)).min().orElseThrow();
-    if (alone || !order.isEmpty()) {
-      long quiet = quietFor(since);
-      left = Math.min(left, quiet > 0 ? quiet : HEDGE_AGAIN_NANOS);
+  private void await(long since, boolean hasFallback) throws InterruptedException {
+    boolean hasAlternative = hasFallback || anyHealthy();
+    long remaining =
+        running.stream()
+            .mapToLong(each -> each.checkStall(since, hasAlternative))
+            .min()
+            .orElseThrow();
+    if (hasFallback || !candidates.isEmpty()) {
+      long untilHedge = nanosUntilHedge(since);
+      remaining = Math.min(remaining, untilHedge > 0 ? untilHedge : HEDGE_RETRY_NANOS);
     }
-    if (left > 0) {
-      TimeUnit.NANOSECONDS.timedWait(lock, left);
+    if (remaining > 0) {
+      TimeUnit.NANOSECONDS.timedWait(lock, remaining);
     }
   }
 
   /// Finishes the read. Attempts that started after the winner are not necessarily counted as slow.
-  public void wonBy(ReadAttempt winner) {
+  public void finishWith(ReadAttempt winner) {
     synchronized (lock) {
-      running.stream().filter(other -> !other.slowerThan(winner)).forEach(ReadAttempt::cancel);
-      won();
+      running.stream().filter(other -> !other.isSlowerThan(winner)).forEach(ReadAttempt::cancel);
+      finish();
     }
   }
 
   /// Finishes the read and counts all running attempts as slow.
-  public void won() {
+  public void finish() {
     synchronized (lock) {
-      running.forEach(ReadAttempt::overtaken);
+      running.forEach(ReadAttempt::cancelAsSlow);
       running.clear();
     }
   }
 
-  public boolean cancelled() {
+  public boolean isCancelled() {
     synchronized (lock) {
       return cancelled;
     }

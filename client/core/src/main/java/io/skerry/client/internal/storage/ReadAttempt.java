@@ -27,7 +27,7 @@ public final class ReadAttempt
   private static final long CALL_SECONDS = 600;
 
   private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(5);
-  private static final long STALL_OF_SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long SUSPECT_STALL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /// A node that is merely busy is rarely unresponsive for this long.
   private static final long HANGING_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -44,11 +44,11 @@ public final class ReadAttempt
   private final List<BlockRun> frames = new ArrayList<>();
   private Optional<ClientCallStreamObserver<ReadRequest>> stream = Optional.empty();
   private Optional<String> failure = Optional.empty();
-  private boolean blamed;
+  private boolean nodeFault;
   private boolean complete;
   private long bytes;
   private long progressAt = System.nanoTime();
-  private long lostBefore;
+  private long congestionBaselineNanos;
 
   /// @param lock notified when the attempt completes or fails
   ReadAttempt(ChunkReplica member, StorageNodeTracker nodes, BlockRequest request, Object lock) {
@@ -57,15 +57,15 @@ public final class ReadAttempt
     this.request = request;
     this.lock = lock;
     this.congestion = nodes.congestion(member);
-    this.lostBefore = congestion.lostNanos();
+    this.congestionBaselineNanos = congestion.delayNanos();
   }
 
   public ChunkReplica member() {
     return member;
   }
 
-  boolean congested() {
-    return congestion.lasts();
+  boolean isCongested() {
+    return congestion.isCongested();
   }
 
   /// Returns the number of bytes received so far.
@@ -84,9 +84,9 @@ public final class ReadAttempt
   }
 
   /// Sends the request without blocking.
-  void ask() {
+  void send() {
     synchronized (lock) {
-      if (!ended()) {
+      if (!isDone()) {
         ClientCalls.asyncServerStreamingCall(call(), message(), this);
       }
     }
@@ -109,14 +109,14 @@ public final class ReadAttempt
   @Override
   public void onNext(BulkMessage<ReadFrame> frame) {
     synchronized (lock) {
-      if (ended()) {
+      if (isDone()) {
         return;
       }
       if (frames.isEmpty()) {
-        nodes.answered(member, System.nanoTime() - startedAt);
+        nodes.recordFirstByte(member, System.nanoTime() - startedAt);
       }
       progressAt = System.nanoTime();
-      lostBefore = congestion.lostNanos();
+      congestionBaselineNanos = congestion.delayNanos();
       int size = frame.payloadBytes();
       bytes += size;
       if (bytes > request.encryptedBytes()
@@ -126,16 +126,16 @@ public final class ReadAttempt
         return;
       }
       frame.run().ifPresent(frames::add);
-      nodes.read(member, size);
+      nodes.recordRead(member, size);
     }
   }
 
   @Override
   public void onError(Throwable cause) {
     synchronized (lock) {
-      if (!ended()) {
-        boolean blame = ErrorTrailer.detail(cause).map(Failures::blames).orElse(true);
-        over(ErrorTrailer.reason(cause), blame);
+      if (!isDone()) {
+        boolean faulty = ErrorTrailer.detail(cause).map(Failures::isNodeFault).orElse(true);
+        recordFailure(ErrorTrailer.reason(cause), faulty);
       }
     }
   }
@@ -143,37 +143,37 @@ public final class ReadAttempt
   @Override
   public void onCompleted() {
     synchronized (lock) {
-      if (!ended()) {
-        nodes.finished(member);
+      if (!isDone()) {
+        nodes.recordCompletion(member);
       }
       complete = true;
       lock.notifyAll();
     }
   }
 
-  private void fail(String reason, boolean nodeIsToBlame) {
-    over(reason, nodeIsToBlame);
+  private void fail(String reason, boolean faulty) {
+    recordFailure(reason, faulty);
     stream.ifPresent(requests -> requests.cancel(reason, null));
   }
 
   /// Records a failure without cancelling the call. If a call fails while starting, gRPC still
   /// sends the request, which would throw on a cancelled call.
-  private void over(String reason, boolean nodeIsToBlame) {
+  private void recordFailure(String reason, boolean faulty) {
     failure = Optional.of(reason);
-    blamed = nodeIsToBlame;
+    nodeFault = faulty;
     frames.clear();
     lock.notifyAll();
   }
 
   /// Returns whether the attempt has completed or failed.
-  boolean ended() {
+  boolean isDone() {
     synchronized (lock) {
       return complete || failure.isPresent();
     }
   }
 
   /// Returns whether all frames have arrived.
-  boolean answered() {
+  boolean isSuccessful() {
     synchronized (lock) {
       return complete && failure.isEmpty();
     }
@@ -184,47 +184,49 @@ public final class ReadAttempt
   /// @param since when the caller started waiting, by `System.nanoTime()`
   /// @param hasAlternative whether a healthy source exists; if not, even a suspect node gets the
   ///   full timeout
-  long giveUpAfter(long since, boolean better) {
+  long checkStall(long since, boolean hasAlternative) {
     synchronized (lock) {
-      long timeout = better && nodes.suspect(member.node()) ? STALL_OF_SUSPECT_NANOS : STALL_NANOS;
-      long unexcused = System.nanoTime() - progressAt - (congestion.lostNanos() - lostBefore);
-      long left = timeout - Math.min(unexcused, silence(since, timeout));
-      if (left <= 0) {
+      long timeout =
+          hasAlternative && nodes.isSuspect(member.node()) ? SUSPECT_STALL_NANOS : STALL_NANOS;
+      long stalledNanos =
+          System.nanoTime() - progressAt - (congestion.delayNanos() - congestionBaselineNanos);
+      long remaining = timeout - Math.min(stalledNanos, idleNanos(since, timeout));
+      if (remaining <= 0) {
         fail("sent no data for " + TimeUnit.NANOSECONDS.toSeconds(timeout) + " s", true);
       }
-      return left;
+      return remaining;
     }
   }
 
   /// Returns the nanoseconds until this attempt should be hedged.
-  long askOthersAfter(long since) {
+  long nanosUntilHedge(long since) {
     synchronized (lock) {
-      long timeout = nodes.timeout(member);
-      return timeout - silence(since, timeout);
+      long timeout = nodes.hedgeDelayNanos(member);
+      return timeout - idleNanos(since, timeout);
     }
   }
 
   /// Returns whether the node appears hung: it has sent nothing recently for this or any other
   /// read.
-  boolean hangs(long since) {
+  boolean isHung(long since) {
     synchronized (lock) {
-      return silence(since, HANGING_NANOS) >= HANGING_NANOS
-          && nodes.silence(member) >= HANGING_NANOS;
+      return idleNanos(since, HANGING_NANOS) >= HANGING_NANOS
+          && nodes.idleNanos(member) >= HANGING_NANOS;
     }
   }
 
   /// Returns whether this attempt started before the winner or has exceeded its usual time to first
   /// byte.
-  boolean slowerThan(ReadAttempt winner) {
+  boolean isSlowerThan(ReadAttempt winner) {
     synchronized (lock) {
       return startedAt - winner.startedAt < 0
-          || (frames.isEmpty() && System.nanoTime() - startedAt >= nodes.timeout(member));
+          || (frames.isEmpty() && System.nanoTime() - startedAt >= nodes.hedgeDelayNanos(member));
     }
   }
 
   /// Returns the time since the last frame. Time before the caller started waiting counts for at
   /// most half the timeout, because the client may have been too busy to receive.
-  private long silence(long since, long timeout) {
+  private long idleNanos(long since, long timeout) {
     long now = System.nanoTime();
     return Math.min(now - progressAt, now - since + timeout / 2);
   }
@@ -235,8 +237,8 @@ public final class ReadAttempt
   public Optional<List<BlockRun>> frames() {
     synchronized (lock) {
       if (failure.isPresent()) {
-        if (blamed) {
-          nodes.failed(member);
+        if (nodeFault) {
+          nodes.markSuspect(member);
         }
         return Optional.empty();
       }
@@ -251,10 +253,10 @@ public final class ReadAttempt
   }
 
   /// Cancels this attempt and records it as slow, because another source finished first.
-  void overtaken() {
+  void cancelAsSlow() {
     synchronized (lock) {
-      if (!ended()) {
-        nodes.overtaken(member, System.nanoTime() - startedAt);
+      if (!isDone()) {
+        nodes.recordLostHedge(member, System.nanoTime() - startedAt);
       }
       cancel();
     }
@@ -262,7 +264,7 @@ public final class ReadAttempt
 
   void cancel() {
     synchronized (lock) {
-      if (!ended()) {
+      if (!isDone()) {
         fail("cancelled", false);
       }
       frames.clear();

@@ -2,7 +2,7 @@ package io.skerry.client.internal.storage;
 
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
-import io.skerry.proto.rpc.MemberAnswer;
+import io.skerry.proto.rpc.RelayReply;
 import io.skerry.proto.rpc.WriteFrame;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
@@ -10,14 +10,13 @@ import io.skerry.transport.marshal.BulkMessage;
 import java.util.List;
 
 /// Dispatches a relay's responses, one per replica, to the corresponding streams.
-final class RelayResponses
-    implements ClientResponseObserver<BulkMessage<WriteFrame>, MemberAnswer> {
+final class RelayResponses implements ClientResponseObserver<BulkMessage<WriteFrame>, RelayReply> {
   private final ReplicaStream<WriteFrame> relay;
-  private final List<ReplicaStream<WriteFrame>> onward;
+  private final List<ReplicaStream<WriteFrame>> forwarded;
 
-  RelayResponses(ReplicaStream<WriteFrame> relay, List<ReplicaStream<WriteFrame>> onward) {
+  RelayResponses(ReplicaStream<WriteFrame> relay, List<ReplicaStream<WriteFrame>> forwarded) {
     this.relay = relay;
-    this.onward = onward;
+    this.forwarded = forwarded;
   }
 
   @Override
@@ -26,16 +25,16 @@ final class RelayResponses
   }
 
   @Override
-  public void onNext(MemberAnswer response) {
+  public void onNext(RelayReply response) {
     if (response.getNode() == relay.member().node()) {
-      pass(response, relay);
+      dispatch(response, relay);
     }
-    onward.stream()
+    forwarded.stream()
         .filter(stream -> stream.member().node() == response.getNode())
-        .forEach(stream -> pass(response, stream));
+        .forEach(stream -> dispatch(response, stream));
   }
 
-  private static void pass(MemberAnswer response, ReplicaStream<WriteFrame> stream) {
+  private static void dispatch(RelayReply response, ReplicaStream<WriteFrame> stream) {
     if (response.hasReceipt()) {
       stream.onNext(response.getReceipt());
     } else {
@@ -47,12 +46,12 @@ final class RelayResponses
   @Override
   public void onError(Throwable failure) {
     relay.onError(failure);
-    relay.passesNothingOn();
+    relay.onRelayEnded();
   }
 
   @Override
   public void onCompleted() {
     relay.onCompleted();
-    relay.passesNothingOn();
+    relay.onRelayEnded();
   }
 }

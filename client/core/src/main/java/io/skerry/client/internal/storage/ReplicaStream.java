@@ -22,7 +22,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ReplicaStream<M extends MessageLite>
     implements ClientResponseObserver<BulkMessage<M>, Receipt> {
   /// Nodes close streams that are idle for longer than this, which is not a node fault.
-  private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(20);
+  private static final long NODE_IDLE_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private final ChunkReplica member;
   private final ChunkUpload upload;
@@ -36,12 +36,12 @@ final class ReplicaStream<M extends MessageLite>
   private Optional<ClientCallStreamObserver<BulkMessage<M>>> requests = Optional.empty();
   private Optional<Receipt> receipt = Optional.empty();
   private Optional<String> failure = Optional.empty();
-  private boolean blamed;
+  private boolean nodeFault;
   private boolean ended;
   private boolean completed;
   private long queuedBytes;
   private long progressAt = System.nanoTime();
-  private long lostBefore;
+  private long congestionBaselineNanos;
 
   ReplicaStream(ChunkReplica member, ChunkUpload upload) {
     this(member, upload, Optional.empty());
@@ -52,11 +52,11 @@ final class ReplicaStream<M extends MessageLite>
     this.upload = upload;
     this.relay = relay;
     this.congestion = upload.congestion(member);
-    this.lostBefore = congestion.lostNanos();
+    this.congestionBaselineNanos = congestion.delayNanos();
   }
 
   /// Returns a stream for a replica to which this node forwards the chunk.
-  ReplicaStream<M> onward(ChunkReplica other) {
+  ReplicaStream<M> forwardTo(ChunkReplica other) {
     return new ReplicaStream<>(other, upload, Optional.of(this));
   }
 
@@ -65,7 +65,7 @@ final class ReplicaStream<M extends MessageLite>
     synchronized (upload.monitor()) {
       ended = true;
       completed = true;
-      expectProgress();
+      resetStallTimer();
     }
     ClientCalls.asyncUnaryCall(call, message, this);
   }
@@ -74,7 +74,7 @@ final class ReplicaStream<M extends MessageLite>
     return member;
   }
 
-  boolean live() {
+  boolean isPending() {
     return receipt.isEmpty() && failure.isEmpty();
   }
 
@@ -87,22 +87,22 @@ final class ReplicaStream<M extends MessageLite>
   }
 
   /// Returns whether the node caused the failure, rather than the capability or the placement.
-  boolean blamed() {
-    return blamed;
+  boolean isNodeFault() {
+    return nodeFault;
   }
 
-  boolean crowded() {
+  boolean isBacklogged() {
     return queuedBytes > ChunkUpload.MAX_QUEUE_BYTES;
   }
 
   /// Returns whether the stream has not failed and gRPC has accepted all frames so far.
-  boolean drained() {
-    return failure.isEmpty() && relay.map(ReplicaStream::drained).orElse(queue.isEmpty());
+  boolean isDrained() {
+    return failure.isEmpty() && relay.map(ReplicaStream::isDrained).orElse(queue.isEmpty());
   }
 
   /// Returns whether the stream is drained and its link is not congested.
-  boolean unhindered() {
-    return drained() && !relay.orElse(this).congestion.lasts();
+  boolean isKeepingUp() {
+    return isDrained() && !relay.orElse(this).congestion.isCongested();
   }
 
   /// Returns whether everything was sent and only the receipt is outstanding.
@@ -118,16 +118,16 @@ final class ReplicaStream<M extends MessageLite>
   long congestedNanos() {
     return relay
         .map(ReplicaStream::congestedNanos)
-        .orElseGet(() -> congestion.lostNanos() - lostBefore);
+        .orElseGet(() -> congestion.delayNanos() - congestionBaselineNanos);
   }
 
-  void passesNothingOn() {
+  void onRelayEnded() {
     synchronized (upload.monitor()) {
       upload.relayEnded(this);
     }
   }
 
-  boolean relayed() {
+  boolean isRelayed() {
     return relay.isPresent();
   }
 
@@ -136,9 +136,9 @@ final class ReplicaStream<M extends MessageLite>
   }
 
   /// Restarts the stall timer. Called when a wait starts, because earlier idle time is not a stall.
-  void expectProgress() {
+  void resetStallTimer() {
     progressAt = System.nanoTime();
-    lostBefore = congestion.lostNanos();
+    congestionBaselineNanos = congestion.delayNanos();
   }
 
   @Override
@@ -151,7 +151,7 @@ final class ReplicaStream<M extends MessageLite>
 
   void offer(BulkMessage<M> frame) {
     synchronized (upload.monitor()) {
-      if (!live()) {
+      if (!isPending()) {
         return;
       }
       queue.add(frame);
@@ -164,7 +164,7 @@ final class ReplicaStream<M extends MessageLite>
   void offerLast(BulkMessage<M> frame) {
     synchronized (upload.monitor()) {
       ended = true;
-      expectProgress();
+      resetStallTimer();
     }
     offer(frame);
   }
@@ -175,18 +175,18 @@ final class ReplicaStream<M extends MessageLite>
     }
     int seen = 1;
     do {
-      handOver();
+      sendQueued();
       seen = drains.addAndGet(-seen);
     } while (seen != 0);
   }
 
-  private void handOver() {
+  private void sendQueued() {
     Optional<BulkMessage<M>> frame = next();
     while (frame.isPresent()) {
       ClientCallStreamObserver<BulkMessage<M>> stream = requests.orElseThrow();
       try {
         stream.onNext(frame.get());
-        if (lastIsGone()) {
+        if (tryMarkCompleted()) {
           stream.onCompleted();
         }
       } catch (IllegalStateException e) {
@@ -202,23 +202,23 @@ final class ReplicaStream<M extends MessageLite>
 
   private Optional<BulkMessage<M>> next() {
     synchronized (upload.monitor()) {
-      if (!live() || queue.isEmpty() || requests.isEmpty() || !requests.get().isReady()) {
+      if (!isPending() || queue.isEmpty() || requests.isEmpty() || !requests.get().isReady()) {
         return Optional.empty();
       }
-      boolean crowded = crowded();
+      boolean wasBacklogged = isBacklogged();
       BulkMessage<M> frame = queue.remove();
       queuedBytes -= frame.payloadBytes();
-      expectProgress();
-      if (crowded && !crowded()) {
+      resetStallTimer();
+      if (wasBacklogged && !isBacklogged()) {
         upload.monitor().notifyAll();
       }
       return Optional.of(frame);
     }
   }
 
-  private boolean lastIsGone() {
+  private boolean tryMarkCompleted() {
     synchronized (upload.monitor()) {
-      if (!live() || completed || !awaitsReceipt()) {
+      if (!isPending() || completed || !awaitsReceipt()) {
         return false;
       }
       completed = true;
@@ -229,12 +229,12 @@ final class ReplicaStream<M extends MessageLite>
   @Override
   public void onNext(Receipt response) {
     synchronized (upload.monitor()) {
-      if (!live()) {
+      if (!isPending()) {
         return;
       }
-      Optional<String> wrong = upload.judge(member, response);
-      if (wrong.isPresent()) {
-        fail(wrong.get(), true);
+      Optional<String> error = upload.validateReceipt(member, response);
+      if (error.isPresent()) {
+        fail(error.get(), true);
         return;
       }
       receipt = Optional.of(response);
@@ -246,11 +246,11 @@ final class ReplicaStream<M extends MessageLite>
   @Override
   public void onError(Throwable cause) {
     synchronized (upload.monitor()) {
-      boolean paused = drained() && !awaitsReceipt() && idleNanos() > PAUSE_NANOS;
-      over(
+      boolean idledOut = isDrained() && !awaitsReceipt() && idleNanos() > NODE_IDLE_TIMEOUT_NANOS;
+      recordFailure(
           ErrorTrailer.reason(cause),
           ErrorTrailer.detail(cause)
-              .map(reason -> !paused && Failures.blames(reason))
+              .map(reason -> !idledOut && Failures.isNodeFault(reason))
               .orElse(true));
     }
   }
@@ -258,32 +258,32 @@ final class ReplicaStream<M extends MessageLite>
   @Override
   public void onCompleted() {
     synchronized (upload.monitor()) {
-      over("ended the stream without a receipt", true);
+      recordFailure("ended the stream without a receipt", true);
     }
   }
 
   /// Fails and cancels the stream, unless it already has a result. The caller must hold the
   /// monitor.
-  void fail(String reason, boolean nodeIsToBlame) {
-    if (over(reason, nodeIsToBlame)) {
+  void fail(String reason, boolean faulty) {
+    if (recordFailure(reason, faulty)) {
       requests.ifPresent(stream -> stream.cancel(reason, null));
     }
   }
 
   /// Drops a replica that the quorum does not need. A node already marked down was given almost no
   /// time and may have recovered, so it is not made suspect.
-  void leaveBehind(String reason) {
+  void drop(String reason) {
     fail(reason, member.up());
   }
 
   /// Records a failure without cancelling the call. If a call fails while starting, gRPC still
   /// sends the message, which would throw on a cancelled call.
-  private boolean over(String reason, boolean nodeIsToBlame) {
-    if (!live()) {
+  private boolean recordFailure(String reason, boolean faulty) {
+    if (!isPending()) {
       return false;
     }
     failure = Optional.of(reason);
-    blamed = nodeIsToBlame;
+    nodeFault = faulty;
     queue.clear();
     queuedBytes = 0;
     upload.memberFailed(this);

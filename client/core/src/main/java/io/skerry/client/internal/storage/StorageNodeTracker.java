@@ -28,7 +28,7 @@ public final class StorageNodeTracker {
   private static final long SUSPECT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   /// Number of consecutive lost hedges after which a node becomes suspect.
-  private static final int MAX_OVERTAKEN = 3;
+  private static final int MAX_LOST_HEDGES = 3;
 
   private final ChannelPool channels;
   private final String site;
@@ -62,76 +62,76 @@ public final class StorageNodeTracker {
   }
 
   /// Returns whether the link to any other node is congested.
-  boolean congestedBeside(ChunkReplica member) {
+  boolean isOtherLinkCongested(ChunkReplica member) {
     return records.entrySet().stream()
-        .anyMatch(it -> it.getKey() != member.node() && it.getValue().congestion.lasts());
+        .anyMatch(it -> it.getKey() != member.node() && it.getValue().congestion.isCongested());
   }
 
   /// Marks a node as suspect after a failure or timeout.
-  public void failed(ChunkReplica member) {
+  public void markSuspect(ChunkReplica member) {
     record(member).suspectUntil.set(System.nanoTime() + SUSPECT_NANOS);
   }
 
   /// Clears a node's suspect state.
-  void well(ChunkReplica member) {
+  void markHealthy(ChunkReplica member) {
     record(member).suspectUntil.set(System.nanoTime());
   }
 
   /// Records the time to first byte of a read.
-  void answered(ChunkReplica member, long nanos) {
-    record(member).times.answered(nanos);
+  void recordFirstByte(ChunkReplica member, long nanos) {
+    record(member).latency.recordFirstByte(nanos);
   }
 
   /// Records a completed read. Only a complete response proves that the node is healthy.
-  void finished(ChunkReplica member) {
-    well(member);
-    record(member).times.finished();
+  void recordCompletion(ChunkReplica member) {
+    markHealthy(member);
+    record(member).latency.recordCompletion();
   }
 
   /// Records a read that was still running after `nanos`, when another replica finished.
-  void overtaken(ChunkReplica member, long nanos) {
-    if (record(member).times.unanswered(nanos) >= MAX_OVERTAKEN) {
-      failed(member); // otherwise a hung local node would always be tried first
+  void recordLostHedge(ChunkReplica member, long nanos) {
+    if (record(member).latency.recordAbandoned(nanos) >= MAX_LOST_HEDGES) {
+      markSuspect(member); // otherwise a hung local node would always be tried first
     }
   }
 
   /// Returns the time without progress after which a read from this node should be hedged.
-  long timeout(ChunkReplica member) {
-    return record(member).times.timeout();
+  long hedgeDelayNanos(ChunkReplica member) {
+    return record(member).latency.hedgeDelayNanos();
   }
 
   HedgeBudget hedges() {
     return hedges;
   }
 
-  void read(ChunkReplica member, long bytes) {
+  void recordRead(ChunkReplica member, long bytes) {
     NodeRecord record = record(member);
-    record.read.addAndGet(bytes);
+    record.bytesRead.addAndGet(bytes);
     record.frameAt.set(System.nanoTime());
   }
 
   /// Returns the time since the node last sent a frame for any read.
-  long silence(ChunkReplica member) {
+  long idleNanos(ChunkReplica member) {
     return System.nanoTime() - record(member).frameAt.get();
   }
 
-  void written(ChunkReplica member, long bytes) {
-    record(member).written.addAndGet(bytes);
+  void recordWrite(ChunkReplica member, long bytes) {
+    record(member).bytesWritten.addAndGet(bytes);
   }
 
-  boolean suspect(int node) {
+  boolean isSuspect(int node) {
     NodeRecord record = records.get(node);
     return record != null && record.suspectUntil.get() - System.nanoTime() > 0;
   }
 
   /// Returns whether a node is up and not suspect.
-  public boolean seemsWell(ChunkReplica member) {
-    return member.up() && !suspect(member.node());
+  public boolean isHealthy(ChunkReplica member) {
+    return member.up() && !isSuspect(member.node());
   }
 
   public Set<Integer> suspects() {
     Set<Integer> suspects = new TreeSet<>();
-    records.keySet().stream().filter(this::suspect).forEach(suspects::add);
+    records.keySet().stream().filter(this::isSuspect).forEach(suspects::add);
     return suspects;
   }
 
@@ -141,14 +141,14 @@ public final class StorageNodeTracker {
     List<Ranked> ranked = new ArrayList<>(members.size());
     for (ChunkReplica member : members) {
       NodeRecord record = records.get(member.node());
-      int level = record == null ? 0 : record.times.level();
-      boolean near = member.site().equals(site);
-      boolean inRack = near && !rack.isEmpty() && member.rack().equals(rack);
+      int level = record == null ? 0 : record.latency.latencyClass();
+      boolean sameSite = member.site().equals(site);
+      boolean inRack = sameSite && !rack.isEmpty() && member.rack().equals(rack);
       ranked.add(
           new Ranked(
               member,
-              (member.up() ? 0 : 2) + (suspect(member.node()) ? 1 : 0),
-              near ? 0 : 1,
+              (member.up() ? 0 : 2) + (isSuspect(member.node()) ? 1 : 0),
+              sameSite ? 0 : 1,
               inRack ? level - 1 : level,
               inRack ? 0 : 1,
               ThreadLocalRandom.current().nextInt()));
@@ -161,17 +161,17 @@ public final class StorageNodeTracker {
   /// nodes get direct streams, so that they delay no other replica.
   public List<UploadRoute> routes(List<ChunkReplica> members) {
     List<UploadRoute> routes = new ArrayList<>();
-    Map<String, List<ChunkReplica>> away = new TreeMap<>();
+    Map<String, List<ChunkReplica>> remoteBySite = new TreeMap<>();
     for (ChunkReplica member : members) {
-      boolean far = !site.isEmpty() && !member.site().equals(site);
-      if (far && seemsWell(member)) {
-        away.computeIfAbsent(member.site(), any -> new ArrayList<>()).add(member);
+      boolean remote = !site.isEmpty() && !member.site().equals(site);
+      if (remote && isHealthy(member)) {
+        remoteBySite.computeIfAbsent(member.site(), any -> new ArrayList<>()).add(member);
       } else {
         routes.add(UploadRoute.to(member));
       }
     }
-    for (List<ChunkReplica> there : away.values()) {
-      List<ChunkReplica> ordered = readOrder(there);
+    for (List<ChunkReplica> siteMembers : remoteBySite.values()) {
+      List<ChunkReplica> ordered = readOrder(siteMembers);
       routes.add(new UploadRoute(ordered.get(0), ordered.subList(1, ordered.size())));
     }
     return routes;
@@ -181,11 +181,11 @@ public final class StorageNodeTracker {
   public TransferStatistics statistics() {
     return new TransferStatistics(
         records.values().stream()
-            .map(r -> new NodeTransfer(r.name, r.site, r.read.get(), r.written.get()))
+            .map(r -> new NodeTransfer(r.name, r.site, r.bytesRead.get(), r.bytesWritten.get()))
             .filter(node -> node.bytesRead() + node.bytesWritten() > 0)
             .sorted(Comparator.comparing(NodeTransfer::name))
             .toList(),
-        hedges.hedged());
+        hedges.hedgedReads());
   }
 
   private NodeRecord record(ChunkReplica member) {
@@ -196,13 +196,13 @@ public final class StorageNodeTracker {
   /// The sort key of a replica. Latency is bucketed by powers of two, so that similar nodes share
   /// the load.
   private record Ranked(
-      ChunkReplica member, int trouble, int distance, int latency, int rack, int lot) {
+      ChunkReplica member, int healthPenalty, int distance, int latency, int rack, int tieBreaker) {
     static final Comparator<Ranked> ORDER =
-        Comparator.comparingInt(Ranked::trouble)
+        Comparator.comparingInt(Ranked::healthPenalty)
             .thenComparingInt(Ranked::distance)
             .thenComparingInt(Ranked::latency)
             .thenComparingInt(Ranked::rack)
-            .thenComparingInt(Ranked::lot);
+            .thenComparingInt(Ranked::tieBreaker);
   }
 
   /// The observations for one node.
@@ -211,10 +211,10 @@ public final class StorageNodeTracker {
     private final String site;
     private final Congestion congestion;
     private final AtomicLong suspectUntil = new AtomicLong(System.nanoTime());
-    private final LatencyTracker times = new LatencyTracker(System::nanoTime);
+    private final LatencyTracker latency = new LatencyTracker(System::nanoTime);
     private final AtomicLong frameAt = new AtomicLong(System.nanoTime());
-    private final AtomicLong read = new AtomicLong();
-    private final AtomicLong written = new AtomicLong();
+    private final AtomicLong bytesRead = new AtomicLong();
+    private final AtomicLong bytesWritten = new AtomicLong();
 
     NodeRecord(ChunkReplica member, Congestion congestion) {
       this.congestion = congestion;

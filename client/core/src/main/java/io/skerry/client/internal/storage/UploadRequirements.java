@@ -5,4 +5,4 @@ package io.skerry.client.internal.storage;
 /// @param blockBytes plaintext bytes per block
 /// @param minReplicas the write quorum
 /// @param waitForAllReplicas whether to wait for every replica
-public record UploadRequirements(int blockBytes, int minReplicas, boolean allReceipts) {}
+public record UploadRequirements(int blockBytes, int minReplicas, boolean waitForAllReplicas) {}

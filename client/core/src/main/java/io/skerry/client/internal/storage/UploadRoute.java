@@ -4,9 +4,9 @@ import io.skerry.client.internal.layout.ChunkReplica;
 import java.util.List;
 
 /// An upload stream to `first`, which forwards the chunk to the replicas in `forwardTo`.
-record UploadRoute(ChunkReplica first, List<ChunkReplica> onward) {
+record UploadRoute(ChunkReplica first, List<ChunkReplica> forwardTo) {
   UploadRoute {
-    onward = List.copyOf(onward);
+    forwardTo = List.copyOf(forwardTo);
   }
 
   static UploadRoute to(ChunkReplica member) {

@@ -14,17 +14,18 @@ public final class SuspendAwareClock {
   /// atomically.
   private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  private static final AtomicReference<Sleep> SLEEP = new AtomicReference<>(new Sleep(0, 0));
+  private static final AtomicReference<SuspendTime> SUSPENDED =
+      new AtomicReference<>(new SuspendTime(0, 0));
 
   /// @param aheadNanos current lead of the wall clock over the monotonic clock
   /// @param nanos total of all increases in that lead
-  record Sleep(long aheadNanos, long nanos) {
-    Sleep seeing(long ahead) {
+  record SuspendTime(long aheadNanos, long nanos) {
+    SuspendTime observe(long ahead) {
       if (ahead > aheadNanos) {
-        return new Sleep(ahead, nanos + ahead - aheadNanos);
+        return new SuspendTime(ahead, nanos + ahead - aheadNanos);
       }
       // Rebase after a backward step, which would otherwise mask a later suspend.
-      return aheadNanos - ahead > STEP_NANOS ? new Sleep(ahead, nanos) : this;
+      return aheadNanos - ahead > STEP_NANOS ? new SuspendTime(ahead, nanos) : this;
     }
   }
 
@@ -34,12 +35,12 @@ public final class SuspendAwareClock {
   /// suspend, which only causes an extra lease check.
   public static long nanos() {
     while (true) {
-      Sleep before = Objects.requireNonNull(SLEEP.get());
+      SuspendTime before = Objects.requireNonNull(SUSPENDED.get());
       // In this order, preemption between the two reads is not mistaken for suspend.
       long wall = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - START_MILLIS);
       long awake = System.nanoTime() - START_NANOS;
-      Sleep now = before.seeing(wall - awake);
-      if (now.equals(before) || SLEEP.compareAndSet(before, now)) {
+      SuspendTime now = before.observe(wall - awake);
+      if (now.equals(before) || SUSPENDED.compareAndSet(before, now)) {
         return START_NANOS + awake + now.nanos();
       }
     }

@@ -13,7 +13,7 @@ public final class Timers {
   private Timers() {}
 
   /// Returns a single-threaded scheduler.
-  public static ScheduledThreadPoolExecutor daemon(String name) {
+  public static ScheduledThreadPoolExecutor newScheduler(String name) {
     ScheduledThreadPoolExecutor executor =
         new ScheduledThreadPoolExecutor(
             1,
@@ -29,14 +29,14 @@ public final class Timers {
   /// Returns a pool whose threads start on demand and exit when idle.
   ///
   /// @param queueCapacity tasks beyond this limit are rejected
-  public static ThreadPoolExecutor daemons(String name, int threads, int waiting) {
+  public static ThreadPoolExecutor newPool(String name, int threads, int queueCapacity) {
     ThreadPoolExecutor executor =
         new ThreadPoolExecutor(
             threads,
             threads,
             IDLE_SECONDS,
             TimeUnit.SECONDS,
-            new LinkedBlockingQueue<>(waiting),
+            new LinkedBlockingQueue<>(queueCapacity),
             task -> {
               Thread thread = new Thread(task, name);
               thread.setDaemon(true);
@@ -47,7 +47,7 @@ public final class Timers {
   }
 
   /// Submits a task, or runs it on the calling thread if no thread can be started.
-  public static void runSomehow(Executor threads, Runnable task) {
+  public static void executeOrRunInline(Executor threads, Runnable task) {
     try {
       threads.execute(task);
     } catch (OutOfMemoryError e) {

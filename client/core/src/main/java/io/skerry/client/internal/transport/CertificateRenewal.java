@@ -17,24 +17,24 @@ import java.util.function.Supplier;
 /// Polls for a new client certificate and switches the channel pool to it.
 public final class CertificateRenewal implements AutoCloseable {
   /// Certificates last at least ten seconds and are renewed at half their lifetime.
-  private static final long LOOK_MILLIS = 2_000;
+  private static final long POLL_MILLIS = 2_000;
 
-  private final ScheduledThreadPoolExecutor timer = Timers.daemon("skerry-certificate");
+  private final ScheduledThreadPoolExecutor timer = Timers.newScheduler("skerry-certificate");
   private final ChannelPool channels;
-  private final Supplier<MutualTls> present;
-  private Future<?> hurried = CompletableFuture.completedFuture(true);
+  private final Supplier<MutualTls> source;
+  private Future<?> immediatePoll = CompletableFuture.completedFuture(true);
 
   /// @param source supplies the current credentials; may contact the cluster
-  public CertificateRenewal(ChannelPool channels, Supplier<MutualTls> present) {
+  public CertificateRenewal(ChannelPool channels, Supplier<MutualTls> source) {
     this.channels = channels;
-    this.present = present;
+    this.source = source;
     ScheduledFuture<?> unused =
-        timer.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        timer.scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
   }
 
-  private void look() {
+  private void poll() {
     try {
-      channels.use(present.get());
+      channels.setCredentials(source.get());
     } catch (RuntimeException | OutOfMemoryError e) {
       Timers.report(e); // throwing would cancel the periodic task
     }
@@ -44,9 +44,9 @@ public final class CertificateRenewal implements AutoCloseable {
   /// renewal.
   ///
   /// @return whether the poll finished before the deadline
-  public boolean hurry(Deadline deadline) {
+  public boolean renewNow(Deadline deadline) {
     try {
-      soon().get(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);
+      submitPoll().get(deadline.timeRemaining(TimeUnit.NANOSECONDS), TimeUnit.NANOSECONDS);
       return true;
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -59,16 +59,16 @@ public final class CertificateRenewal implements AutoCloseable {
     }
   }
 
-  private synchronized Future<?> soon() {
-    if (hurried.isDone()) {
-      hurried = timer.submit(this::look);
+  private synchronized Future<?> submitPoll() {
+    if (immediatePoll.isDone()) {
+      immediatePoll = timer.submit(this::poll);
     }
-    return hurried;
+    return immediatePoll;
   }
 
   @Override
   public synchronized void close() {
-    hurried.cancel(false);
+    immediatePoll.cancel(false);
     timer.shutdownNow();
   }
 }

@@ -57,14 +57,14 @@ public final class ChannelPool implements AutoCloseable {
       new MultiThreadIoEventLoopGroup(
           Math.min(MAX_LOOPS, NettyRuntime.availableProcessors()),
           new DefaultThreadFactory("skerry-client", true),
-          Sockets.loops());
+          Sockets.ioHandlerFactory());
 
   private MutualTls tls;
-  private final Map<Target, Connected> open = new HashMap<>();
+  private final Map<Target, Connection> open = new HashMap<>();
   private final Map<String, Congestion> congestions = new ConcurrentHashMap<>();
 
   /// Channels that use the previous certificate; closed at the next change.
-  private List<Connected> old = List.of();
+  private List<Connection> retired = List.of();
 
   private Optional<SslContext> context = Optional.empty();
   private boolean closed;
@@ -75,14 +75,14 @@ public final class ChannelPool implements AutoCloseable {
 
   /// Returns a connection that accepts any metadata server at this host:port.
   public MetadataCaller metadata(String address) {
-    return connected(new Target(address, ServerNames.ofRole(Role.METADATA), FLOW_WINDOW_BYTES))
+    return getOrConnect(new Target(address, ServerNames.ofRole(Role.METADATA), FLOW_WINDOW_BYTES))
         .caller();
   }
 
   /// Returns a channel that verifies the identity of this specific storage node.
   public ManagedChannel storage(String address, String node) {
     String name = ServerNames.ofNode(Role.STORAGE, node);
-    return connected(new Target(address, name, STORAGE_WINDOW_BYTES)).channel();
+    return getOrConnect(new Target(address, name, STORAGE_WINDOW_BYTES)).channel();
   }
 
   /// Returns the congestion state shared by all connections to a storage node.
@@ -95,7 +95,7 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   /// Returns whether a handshake timed out, as opposed to being rejected.
-  public static boolean unanswered(SSLException failure) {
+  public static boolean isHandshakeTimeout(SSLException failure) {
     return failure instanceof SslHandshakeTimeoutException;
   }
 
@@ -105,44 +105,44 @@ public final class ChannelPool implements AutoCloseable {
   }
 
   /// Switches to new credentials.
-  synchronized void use(MutualTls next) {
+  synchronized void setCredentials(MutualTls next) {
     if (closed || next.equals(tls)) {
       return;
     }
     tls = next;
     context = Optional.empty();
-    old.forEach(it -> it.channel().shutdownNow());
-    old = List.copyOf(open.values());
+    retired.forEach(it -> it.channel().shutdownNow());
+    retired = List.copyOf(open.values());
     open.clear();
   }
 
-  private synchronized Connected connected(Target target) {
+  private synchronized Connection getOrConnect(Target target) {
     if (closed) {
       throw new IllegalStateException("the client is closed");
     }
-    Connected known = open.get(target);
-    if (known == null) {
-      known = connect(target);
-      open.put(target, known);
-    } else if (known.channel().getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
+    Connection connection = open.get(target);
+    if (connection == null) {
+      connection = connect(target);
+      open.put(target, connection);
+    } else if (connection.channel().getState(false) == ConnectivityState.TRANSIENT_FAILURE) {
       // Callers apply their own backoff; gRPC's grows to minutes.
-      known.channel().resetConnectBackoff();
+      connection.channel().resetConnectBackoff();
     }
-    return known;
+    return connection;
   }
 
-  private Connected connect(Target target) {
+  private Connection connect(Target target) {
     EventLoop loop = loops.next();
     Congestion congestion = congestionTo(target.serverName());
     ManagedChannel channel =
         builder(target.address(), target.serverName())
             .flowControlWindow(target.windowBytes())
             .channelFactory(() -> Sockets.client(congestion))
-            .withOption(ChannelOption.ALLOCATOR, Sockets.memory())
+            .withOption(ChannelOption.ALLOCATOR, Sockets.allocator())
             .eventLoopGroup(loop)
             .sslContext(tlsContext())
             .build();
-    return new Connected(channel, new MetadataCaller(channel, loop));
+    return new Connection(channel, new MetadataCaller(channel, loop));
   }
 
   private SslContext tlsContext() {
@@ -158,8 +158,8 @@ public final class ChannelPool implements AutoCloseable {
 
   /// Returns a builder without TLS settings, which differ for join requests.
   static NettyChannelBuilder builder(String address, String serverName) {
-    return ChannelResolver.to(address, serverName)
-        .intercept(new Detached())
+    return ChannelResolver.builderFor(address, serverName)
+        .intercept(new RootContextInterceptor())
         .directExecutor()
         .disableRetry()
         .flowControlWindow(FLOW_WINDOW_BYTES)
@@ -171,16 +171,16 @@ public final class ChannelPool implements AutoCloseable {
   /// Cancels all calls and closes the channels, within two seconds.
   @Override
   public void close() {
-    List<Connected> all;
+    List<Connection> all;
     synchronized (this) {
       closed = true;
-      all = Stream.concat(open.values().stream(), old.stream()).toList();
+      all = Stream.concat(open.values().stream(), retired.stream()).toList();
       open.clear();
     }
     all.forEach(it -> it.channel().shutdownNow());
     long end = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(CLOSE_MILLIS);
     try {
-      for (Connected it : all) {
+      for (Connection it : all) {
         if (!it.channel().awaitTermination(end - System.nanoTime(), TimeUnit.NANOSECONDS)) {
           break;
         }
@@ -195,20 +195,20 @@ public final class ChannelPool implements AutoCloseable {
 
   /// Detaches calls from the current gRPC context. An application may call from its own gRPC
   /// handler, whose cancellation must not end streams shared with other callers.
-  private static final class Detached implements ClientInterceptor {
+  private static final class RootContextInterceptor implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(
         MethodDescriptor<Q, R> method, CallOptions options, Channel next) {
-      Context callers = Context.ROOT.attach();
+      Context previous = Context.ROOT.attach();
       try {
         return next.newCall(method, options);
       } finally {
-        Context.ROOT.detach(callers);
+        Context.ROOT.detach(previous);
       }
     }
   }
 
-  private record Connected(ManagedChannel channel, MetadataCaller caller) {}
+  private record Connection(ManagedChannel channel, MetadataCaller caller) {}
 
   private record Target(String address, String serverName, int windowBytes) {}
 }

@@ -47,7 +47,7 @@ public final class JoinCall {
   private static final String PROOF_CONTEXT = "skerry-join-v1";
   private static final long ATTEMPT_SECONDS = 5;
   private static final int MAX_ATTEMPT_GROWTH = 3;
-  private static final long ROUND_PAUSE_MILLIS = 200;
+  private static final long RETRY_DELAY_MILLIS = 200;
 
   private final JoinToken token;
   private final MethodDescriptor<JoinRequest, JoinReply> method;
@@ -67,7 +67,7 @@ public final class JoinCall {
   /// Creates a call that exchanges an access token.
   public JoinCall(AccessToken token, KeyPair key, long timeoutMillis)
       throws GeneralSecurityException {
-    this.token = token.place();
+    this.token = token.joinToken();
     this.method = JoinServiceGrpc.getExchangeMethod();
     this.deadline = Deadline.after(timeoutMillis, TimeUnit.MILLISECONDS);
     this.key = key;
@@ -100,11 +100,11 @@ public final class JoinCall {
   }
 
   /// Tries the token's servers, following leader hints, until the deadline.
-  public JoinReply ask() throws SkerryException {
+  public JoinReply execute() throws SkerryException {
     Deque<String> servers = new ArrayDeque<>(token.servers());
-    String last = "no server was contacted";
+    String lastError = "no server was contacted";
     Map<String, Integer> attempts = new HashMap<>();
-    Set<String> strangers = new HashSet<>();
+    Set<String> untrusted = new HashSet<>();
     while (true) {
       String server = servers.remove();
       servers.addLast(server);
@@ -112,26 +112,26 @@ public final class JoinCall {
         // Retries get longer timeouts, because a host name may resolve to several unreachable
         // addresses.
         int attempt = attempts.merge(server, 1, Integer::sum);
-        return verified(ask(server, ATTEMPT_SECONDS * Math.min(MAX_ATTEMPT_GROWTH, attempt)));
+        return verify(execute(server, ATTEMPT_SECONDS * Math.min(MAX_ATTEMPT_GROWTH, attempt)));
       } catch (StatusRuntimeException e) {
         Optional<ErrorDetail> detail = ErrorTrailer.detail(e);
-        last = server + ": " + stranger(e).orElseGet(() -> ErrorTrailer.reason(e));
+        lastError = server + ": " + certificateError(e).orElseGet(() -> ErrorTrailer.reason(e));
         Optional<String> leader = leader(detail);
         if (leader.isPresent() && !leader.get().equals(server)) {
           servers.remove(leader.get());
           servers.addFirst(leader.get());
         }
-        giveUpIfFinal(detail);
-        if (stranger(e).isPresent()) {
-          strangers.add(server);
+        throwIfNotRetryable(detail);
+        if (certificateError(e).isPresent()) {
+          untrusted.add(server);
         }
       }
-      if (strangers.containsAll(servers)) {
-        throw new SkerryException(ErrorCode.UNAUTHENTICATED, "", "could not join: " + last);
+      if (untrusted.containsAll(servers)) {
+        throw new SkerryException(ErrorCode.UNAUTHENTICATED, "", "could not join: " + lastError);
       }
-      pause();
+      sleepBeforeRetry();
       if (deadline.isExpired() || Thread.currentThread().isInterrupted()) {
-        throw new SkerryException(ErrorCode.UNAVAILABLE, "", "could not join: " + last);
+        throw new SkerryException(ErrorCode.UNAVAILABLE, "", "could not join: " + lastError);
       }
     }
   }
@@ -140,7 +140,7 @@ public final class JoinCall {
     return detail.map(ErrorDetail::getLeaderAddress).filter(address -> !address.isEmpty());
   }
 
-  private static void giveUpIfFinal(Optional<ErrorDetail> detail) throws SkerryException {
+  private static void throwIfNotRetryable(Optional<ErrorDetail> detail) throws SkerryException {
     if (detail.isEmpty()) {
       return;
     }
@@ -152,48 +152,49 @@ public final class JoinCall {
   }
 
   /// Returns the reason if the failure was caused by an untrusted server certificate.
-  private static Optional<String> stranger(StatusRuntimeException e) {
-    Throwable at = e;
-    for (int depth = 0; at != null && depth < 16; depth++) {
-      if (at instanceof CertificateException) {
-        return Optional.of(String.valueOf(at.getMessage()));
+  private static Optional<String> certificateError(StatusRuntimeException e) {
+    Throwable cause = e;
+    for (int depth = 0; cause != null && depth < 16; depth++) {
+      if (cause instanceof CertificateException) {
+        return Optional.of(String.valueOf(cause.getMessage()));
       }
-      at = at.getCause();
+      cause = cause.getCause();
     }
     return Optional.empty();
   }
 
-  private void pause() {
+  private void sleepBeforeRetry() {
     try {
       Thread.sleep(
-          Math.min(ROUND_PAUSE_MILLIS, Math.max(0, deadline.timeRemaining(TimeUnit.MILLISECONDS))));
+          Math.min(RETRY_DELAY_MILLIS, Math.max(0, deadline.timeRemaining(TimeUnit.MILLISECONDS))));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private JoinReply ask(String server, long seconds) {
-    long left = Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS));
+  private JoinReply execute(String server, long seconds) {
+    long remaining = Math.max(1, deadline.timeRemaining(TimeUnit.MILLISECONDS));
     ManagedChannel channel =
-        ChannelPool.builder(server, ServerNames.ofRole(Role.METADATA)).sslContext(trust()).build();
+        ChannelPool.builder(server, ServerNames.ofRole(Role.METADATA))
+            .sslContext(pinnedTlsContext())
+            .build();
 
     try {
       return ClientCalls.blockingUnaryCall(
           channel,
           method,
           CallOptions.DEFAULT.withDeadlineAfter(
-              Math.min(left, TimeUnit.SECONDS.toMillis(seconds)), TimeUnit.MILLISECONDS),
+              Math.min(remaining, TimeUnit.SECONDS.toMillis(seconds)), TimeUnit.MILLISECONDS),
           request);
     } finally {
       channel.shutdownNow();
     }
   }
 
-  private SslContext trust() {
+  private SslContext pinnedTlsContext() {
     try {
       return GrpcSslContexts.configure(
-              GrpcSslContexts.forClient()
-                  .trustManager(new PinnedCaVerifier(token.authorityFingerprint())),
+              GrpcSslContexts.forClient().trustManager(new PinnedCaVerifier(token.caFingerprint())),
               SslProvider.JDK)
           .protocols("TLSv1.3")
           .build();
@@ -203,15 +204,15 @@ public final class JoinCall {
   }
 
   /// Checks that the issued certificate matches the token's CA and this call's key.
-  private JoinReply verified(JoinReply reply) throws SkerryException {
+  private JoinReply verify(JoinReply reply) throws SkerryException {
     try {
-      X509Certificate authority = Pem.certificates(reply.getAuthority()).get(0);
-      X509Certificate own = Pem.certificates(reply.getCertificateChain()).get(0);
-      if (!JoinToken.fingerprint(authority).equals(token.authorityFingerprint())
-          || !own.getPublicKey().equals(key.getPublic())) {
+      X509Certificate ca = Pem.certificates(reply.getCaCertificate()).get(0);
+      X509Certificate issued = Pem.certificates(reply.getCertificateChain()).get(0);
+      if (!JoinToken.fingerprint(ca).equals(token.caFingerprint())
+          || !issued.getPublicKey().equals(key.getPublic())) {
         throw new GeneralSecurityException("the certificate or CA does not match the request");
       }
-      own.verify(authority.getPublicKey());
+      issued.verify(ca.getPublicKey());
     } catch (GeneralSecurityException e) {
       throw new SkerryException(
           ErrorCode.TOKEN_REFUSED, "", "invalid response from the server: " + e.getMessage(), e);

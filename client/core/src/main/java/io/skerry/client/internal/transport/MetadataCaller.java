@@ -18,12 +18,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /// Sends calls to one metadata server. After the first few, namespace calls from all threads are
-/// multiplexed on one stream (ADR 0034); all others are unary RPCs.
+/// multiplexed on one stream (ADR 0014); all others are unary RPCs.
 public final class MetadataCaller {
   /// A client with fewer calls does not open a long-lived stream.
-  private static final int CALLS_BEFORE = 16;
+  private static final int MULTIPLEX_THRESHOLD = 16;
 
-  private static final String ON_NAMES = NamespaceServiceGrpc.SERVICE_NAME;
+  private static final String NAMESPACE_SERVICE = NamespaceServiceGrpc.SERVICE_NAME;
 
   /// Not multiplexed, because its large responses would cause head-of-line blocking.
   private static final String LIST = NamespaceServiceGrpc.getListMethod().getFullMethodName();
@@ -31,7 +31,7 @@ public final class MetadataCaller {
   private final ManagedChannel channel;
   private final Executor loop;
   private final AtomicLong calls = new AtomicLong();
-  private Optional<RpcMultiplexer> line = Optional.empty();
+  private Optional<RpcMultiplexer> multiplexer = Optional.empty();
 
   /// @param loop the channel's event loop
   MetadataCaller(ManagedChannel channel, Executor loop) {
@@ -58,33 +58,36 @@ public final class MetadataCaller {
       Q request,
       Optional<Impersonation> impersonation,
       long timeoutMillis) {
-    if (onNames(method) && calls.incrementAndGet() > CALLS_BEFORE) {
-      RpcMultiplexer now = line();
-      if (!now.full()) {
+    if (isMultiplexed(method) && calls.incrementAndGet() > MULTIPLEX_THRESHOLD) {
+      RpcMultiplexer current = multiplexer();
+      if (!current.isFull()) {
         ByteString header =
             impersonation.map(it -> ByteString.copyFrom(it.bytes())).orElse(ByteString.EMPTY);
-        return now.call(method, request, header, timeoutMillis);
+        return current.call(method, request, header, timeoutMillis);
       }
     }
     CallOptions options =
         CallOptions.DEFAULT.withDeadlineAfter(timeoutMillis, TimeUnit.MILLISECONDS);
-    Channel on = impersonation.map(it -> on(channel, it)).orElse(channel);
-    return ClientCalls.blockingUnaryCall(on, method, options, request);
+    Channel target = impersonation.map(it -> withImpersonation(channel, it)).orElse(channel);
+    return ClientCalls.blockingUnaryCall(target, method, options, request);
   }
 
-  private static boolean onNames(MethodDescriptor<?, ?> method) {
-    return ON_NAMES.equals(method.getServiceName()) && !LIST.equals(method.getFullMethodName());
+  private static boolean isMultiplexed(MethodDescriptor<?, ?> method) {
+    return NAMESPACE_SERVICE.equals(method.getServiceName())
+        && !LIST.equals(method.getFullMethodName());
   }
 
-  private synchronized RpcMultiplexer line() {
-    RpcMultiplexer now =
-        line.filter(RpcMultiplexer::open).orElseGet(() -> new RpcMultiplexer(channel, loop));
-    line = Optional.of(now);
-    return now;
+  private synchronized RpcMultiplexer multiplexer() {
+    RpcMultiplexer current =
+        multiplexer
+            .filter(RpcMultiplexer::isOpen)
+            .orElseGet(() -> new RpcMultiplexer(channel, loop));
+    multiplexer = Optional.of(current);
+    return current;
   }
 
   /// Returns a channel that attaches the impersonation header.
-  private static Channel on(Channel channel, Impersonation impersonation) {
+  private static Channel withImpersonation(Channel channel, Impersonation impersonation) {
     Metadata headers = new Metadata();
     headers.put(Impersonation.HEADER, impersonation.bytes());
     return ClientInterceptors.intercept(

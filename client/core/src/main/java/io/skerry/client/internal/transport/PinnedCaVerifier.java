@@ -31,30 +31,31 @@ final class PinnedCaVerifier extends X509ExtendedTrustManager {
       throw new CertificateException("the server did not present the cluster's CA certificate");
     }
     X509Certificate leaf = chain[0];
-    X509Certificate authority = chain[chain.length - 1];
+    X509Certificate ca = chain[chain.length - 1];
     try {
-      if (!JoinToken.fingerprint(authority).equals(fingerprint)) {
+      if (!JoinToken.fingerprint(ca).equals(fingerprint)) {
         throw new CertificateException(
             "the server belongs to another cluster: its CA does not match the token");
       }
-      leaf.verify(authority.getPublicKey());
+      leaf.verify(ca.getPublicKey());
     } catch (CertificateException e) {
       throw e;
     } catch (GeneralSecurityException e) {
-      throw new CertificateException("the server's certificate is not signed by the cluster's CA", e);
+      throw new CertificateException(
+          "the server's certificate is not signed by the cluster's CA", e);
     }
     leaf.checkValidity();
-    authority.checkValidity();
-    if (authority.getBasicConstraints() < 0 || !namesMetadata(leaf)) {
+    ca.checkValidity();
+    if (ca.getBasicConstraints() < 0 || !isMetadataServer(leaf)) {
       throw new CertificateException("the server is not a metadata server of the cluster");
     }
   }
 
-  private static boolean namesMetadata(X509Certificate leaf) throws CertificateParsingException {
+  private static boolean isMetadataServer(X509Certificate leaf) throws CertificateParsingException {
     Collection<List<?>> names = leaf.getSubjectAlternativeNames();
-    String wanted = ServerNames.ofRole(Role.METADATA);
+    String expected = ServerNames.ofRole(Role.METADATA);
     return names != null
-        && names.stream().anyMatch(n -> n.get(0).equals(DNS_NAME) && wanted.equals(n.get(1)));
+        && names.stream().anyMatch(n -> n.get(0).equals(DNS_NAME) && expected.equals(n.get(1)));
   }
 
   @Override

@@ -10,10 +10,10 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.skerry.proto.rpc.AnswerBatch;
 import io.skerry.proto.rpc.Call;
-import io.skerry.proto.rpc.CallAnswer;
 import io.skerry.proto.rpc.CallBatch;
+import io.skerry.proto.rpc.CallReply;
+import io.skerry.proto.rpc.CallReplyBatch;
 import io.skerry.proto.rpc.CallServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 /// Multiplexes calls from many threads on one stream to a server. The event loop sends all queued
 /// calls as one message, so batches grow with concurrency. If the stream ends, its pending calls
 /// fail as unary calls would.
-final class RpcMultiplexer extends ClientCall.Listener<AnswerBatch> {
+final class RpcMultiplexer extends ClientCall.Listener<CallReplyBatch> {
   /// Maximum number of pending calls. The server allows four times as many, because it also counts
   /// abandoned calls.
   private static final int MAX_CALLS = 1_000;
@@ -40,26 +40,26 @@ final class RpcMultiplexer extends ClientCall.Listener<AnswerBatch> {
   private static final int BATCH_BYTES = 256 << 10;
 
   private final Executor loop;
-  private final ClientCall<CallBatch, AnswerBatch> stream;
+  private final ClientCall<CallBatch, CallReplyBatch> stream;
   private final Map<Long, PendingCall> pending = new ConcurrentHashMap<>();
   private final Queue<Call> queue = new ConcurrentLinkedQueue<>();
   private final AtomicBoolean scheduled = new AtomicBoolean();
-  private final AtomicLong numbers = new AtomicLong();
-  private volatile Optional<StatusRuntimeException> ended = Optional.empty();
+  private final AtomicLong callIds = new AtomicLong();
+  private volatile Optional<StatusRuntimeException> terminalError = Optional.empty();
 
   /// @param loop the channel's event loop
   RpcMultiplexer(Channel channel, Executor loop) {
     this.loop = loop;
-    this.stream = channel.newCall(CallServiceGrpc.getCallsMethod(), CallOptions.DEFAULT);
+    this.stream = channel.newCall(CallServiceGrpc.getMultiplexMethod(), CallOptions.DEFAULT);
     stream.start(this, new Metadata());
     stream.request(1);
   }
 
-  boolean open() {
-    return ended.isEmpty();
+  boolean isOpen() {
+    return terminalError.isEmpty();
   }
 
-  boolean full() {
+  boolean isFull() {
     return pending.size() >= MAX_CALLS;
   }
 
@@ -69,26 +69,26 @@ final class RpcMultiplexer extends ClientCall.Listener<AnswerBatch> {
   /// @throws StatusRuntimeException as a unary call would
   <Q, R> R call(
       MethodDescriptor<Q, R> method, Q request, ByteString impersonation, long timeoutMillis) {
-    long number = numbers.incrementAndGet();
+    long callId = callIds.incrementAndGet();
     PendingCall call = new PendingCall();
-    pending.put(number, call);
+    pending.put(callId, call);
     try {
-      ended.ifPresent(
+      terminalError.ifPresent(
           failure -> {
             throw failure;
           });
       queue.add(
           Call.newBuilder()
-              .setNumber(number)
+              .setCallId(callId)
               .setMethod(method.getFullMethodName())
-              .setPatienceMillis((int) timeoutMillis)
-              .setBehalf(impersonation)
+              .setTimeoutMillis((int) timeoutMillis)
+              .setImpersonation(impersonation)
               .setRequest(((MessageLite) request).toByteString())
               .build());
       schedule();
-      return reply(method, call.await(timeoutMillis));
+      return parseReply(method, call.await(timeoutMillis));
     } finally {
-      pending.remove(number);
+      pending.remove(callId);
     }
   }
 
@@ -97,7 +97,7 @@ final class RpcMultiplexer extends ClientCall.Listener<AnswerBatch> {
       try {
         loop.execute(this::send);
       } catch (RejectedExecutionException e) {
-        end(Status.UNAVAILABLE.withDescription("the client is closed").asRuntimeException());
+        failAll(Status.UNAVAILABLE.withDescription("the client is closed").asRuntimeException());
       }
     }
   }
@@ -121,7 +121,7 @@ final class RpcMultiplexer extends ClientCall.Listener<AnswerBatch> {
   }
 
   @SuppressWarnings("unchecked") // the prototype of an R parses as R
-  private static <Q, R> R reply(MethodDescriptor<Q, R> method, CallAnswer response) {
+  private static <Q, R> R parseReply(MethodDescriptor<Q, R> method, CallReply response) {
     if (response.getStatus() != 0) {
       Status status =
           Status.fromCodeValue(response.getStatus()).withDescription(response.getDescription());
@@ -144,11 +144,11 @@ final class RpcMultiplexer extends ClientCall.Listener<AnswerBatch> {
   }
 
   @Override
-  public void onMessage(AnswerBatch batch) {
-    for (CallAnswer response : batch.getAnswersList()) {
-      @Nullable PendingCall call = pending.get(response.getNumber());
+  public void onMessage(CallReplyBatch batch) {
+    for (CallReply response : batch.getRepliesList()) {
+      @Nullable PendingCall call = pending.get(response.getCallId());
       if (call != null) { // null if the caller stopped waiting
-        call.answer(response);
+        call.complete(response);
       }
     }
     stream.request(1);
@@ -161,19 +161,19 @@ final class RpcMultiplexer extends ClientCall.Listener<AnswerBatch> {
     StatusRuntimeException failure = end.asRuntimeException(trailers);
     // For a single call these codes mean "not executed", but that does not hold for a stream's
     // calls.
-    boolean saysNotRun =
+    boolean impliesNotExecuted =
         ErrorTrailer.detail(failure)
             .map(detail -> ErrorCode.ofNumber(detail.getCode()))
             .filter(code -> code == ErrorCode.BUSY || code == ErrorCode.NOT_LEADER)
             .isPresent();
-    end(
-        saysNotRun
+    failAll(
+        impliesNotExecuted
             ? Status.UNAVAILABLE.withDescription(end.getDescription()).asRuntimeException()
             : failure);
   }
 
-  private void end(StatusRuntimeException failure) {
-    ended = Optional.of(failure);
+  private void failAll(StatusRuntimeException failure) {
+    terminalError = Optional.of(failure);
     pending.values().forEach(call -> call.fail(failure));
   }
 }

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 /// one awaiting receipts. Guarded by the writer's lock.
 final class ChunkPipeline {
   /// Keeps a commit within the server's limit for one command.
-  private static final int EXTENTS_IN_COMMIT = 2_000;
+  private static final int MAX_EXTENTS_PER_COMMIT = 2_000;
 
   private static final long MEMORY_WAIT_MILLIS = 5_000;
 
@@ -20,7 +20,7 @@ final class ChunkPipeline {
   private final BooleanSupplier inline;
   private final List<NewChunk> stored = new ArrayList<>();
   private Optional<PendingChunk> filling = Optional.empty();
-  private Optional<PendingChunk> waiting = Optional.empty();
+  private Optional<PendingChunk> uploading = Optional.empty();
   private int extents;
 
   /// @param inline tests whether the file is currently small enough to store inline
@@ -30,8 +30,8 @@ final class ChunkPipeline {
   }
 
   /// Returns whether a commit is required before another chunk is started.
-  boolean full() {
-    return extents > EXTENTS_IN_COMMIT;
+  boolean isFull() {
+    return extents > MAX_EXTENTS_PER_COMMIT;
   }
 
   /// Starts filling a new chunk.
@@ -41,21 +41,21 @@ final class ChunkPipeline {
   }
 
   /// Prepares for a write of `length` bytes, at least one, at a non-contiguous offset.
-  void moveTo(long place, int length) throws SkerryException, InterruptedException {
-    boolean mayJump = filling.isPresent() && !full() && !inline.getAsBoolean();
-    if (mayJump && filling.get().jump(place, length)) {
+  void moveTo(long fileOffset, int length) throws SkerryException, InterruptedException {
+    boolean mayShareChunk = filling.isPresent() && !isFull() && !inline.getAsBoolean();
+    if (mayShareChunk && filling.get().tryStartExtent(fileOffset, length)) {
       extents++;
     } else {
-      pushFilling();
+      finishFilling();
     }
   }
 
   /// Returns the chunk being filled, unless it is full and cannot grow.
-  Optional<PendingChunk> withRoom() throws SkerryException, InterruptedException {
-    if (filling.isPresent() && filling.get().full()) {
+  Optional<PendingChunk> writableChunk() throws SkerryException, InterruptedException {
+    if (filling.isPresent() && filling.get().isFull()) {
       PendingChunk chunk = filling.get();
-      if (!chunk.growable() || !grow(chunk)) {
-        pushFilling();
+      if (!chunk.canGrow() || !grow(chunk)) {
+        finishFilling();
       }
     }
     return filling;
@@ -64,22 +64,22 @@ final class ChunkPipeline {
   /// Tries to reserve more memory; otherwise the chunk ends short. Waits only while holding no
   /// reservation.
   private boolean grow(PendingChunk chunk) throws SkerryException, InterruptedException {
-    if (waiting.filter(PendingChunk::received).isPresent()) {
-      settleWaiting();
+    if (uploading.filter(PendingChunk::hasAllReceipts).isPresent()) {
+      awaitUploading();
     }
     if (chunk.tryGrow()) {
       return true;
     }
-    budget.reclaim();
-    settleWaiting();
-    return chunk.memory().held() ? chunk.tryGrow() : chunk.growWithin(MEMORY_WAIT_MILLIS);
+    budget.flushIdleWriters();
+    awaitUploading();
+    return chunk.memory().isReserved() ? chunk.tryGrow() : chunk.growWithin(MEMORY_WAIT_MILLIS);
   }
 
-  private void pushFilling() throws SkerryException, InterruptedException {
+  private void finishFilling() throws SkerryException, InterruptedException {
     if (filling.isPresent()) {
       end(filling.get());
-      settleWaiting();
-      waiting = filling;
+      awaitUploading();
+      uploading = filling;
       filling = Optional.empty();
     }
   }
@@ -95,33 +95,33 @@ final class ChunkPipeline {
 
   /// Flushes an idle chunk under memory pressure. If the upload fails, the data stays buffered for
   /// a retry.
-  void storeIdle(PendingChunk chunk) throws SkerryException, InterruptedException {
-    boolean idle = chunk.memory().held() && chunk.memory().idle();
-    if (idle && storeWaiting() && filling.equals(Optional.of(chunk))) {
-      pushFilling();
-      storeWaiting();
+  void flushIdle(PendingChunk chunk) throws SkerryException, InterruptedException {
+    boolean idle = chunk.memory().isReserved() && chunk.memory().isIdle();
+    if (idle && tryStoreUploading() && filling.equals(Optional.of(chunk))) {
+      finishFilling();
+      tryStoreUploading();
     }
   }
 
-  private boolean storeWaiting() throws SkerryException, InterruptedException {
-    if (waiting.isPresent() && waiting.get().tryStore()) {
-      settleWaiting();
+  private boolean tryStoreUploading() throws SkerryException, InterruptedException {
+    if (uploading.isPresent() && uploading.get().tryStore()) {
+      awaitUploading();
     }
-    return waiting.isEmpty();
+    return uploading.isEmpty();
   }
 
-  private void settleWaiting() throws SkerryException, InterruptedException {
-    if (waiting.isPresent()) {
-      PendingChunk chunk = waiting.get();
-      waiting = Optional.empty();
-      stored.add(chunk.settle());
+  private void awaitUploading() throws SkerryException, InterruptedException {
+    if (uploading.isPresent()) {
+      PendingChunk chunk = uploading.get();
+      uploading = Optional.empty();
+      stored.add(chunk.awaitStored());
     }
   }
 
   /// Waits until all chunks are stored, then removes and returns them for a commit.
   List<NewChunk> takeAll() throws SkerryException, InterruptedException {
-    pushFilling();
-    settleWaiting();
+    finishFilling();
+    awaitUploading();
     List<NewChunk> all = List.copyOf(stored);
     stored.clear();
     extents = 0;
@@ -131,8 +131,8 @@ final class ChunkPipeline {
   /// Cancels the chunks in flight.
   void abandon() {
     filling.ifPresent(PendingChunk::abandon);
-    waiting.ifPresent(PendingChunk::abandon);
+    uploading.ifPresent(PendingChunk::abandon);
     filling = Optional.empty();
-    waiting = Optional.empty();
+    uploading = Optional.empty();
   }
 }

@@ -26,14 +26,14 @@ public final class ChunkPreallocator {
   private final Deque<LocatedChunk> ready = new ArrayDeque<>();
 
   /// Chunks handed to the writer but not yet committed.
-  private final Map<ChunkId, LocatedChunk> taken = new HashMap<>();
+  private final Map<ChunkId, LocatedChunk> inUse = new HashMap<>();
 
   private final UncommittedUploads uploads;
   private final int minReplicas;
   private int nextBatch = 1;
 
   /// The session of the stored but uncommitted chunks; 0 if there are none.
-  private long storedIn;
+  private long uncommittedSession;
 
   public ChunkPreallocator(DataContext context, RemotePath path, WriteHandle handle) {
     this.context = context;
@@ -53,7 +53,7 @@ public final class ChunkPreallocator {
   LocatedChunk take(Set<Integer> failed) throws SkerryException {
     Set<Integer> avoid = new TreeSet<>(failed);
     avoid.addAll(context.nodes().suspects());
-    if (!skipTo(next -> wellMembers(next, avoid) >= minReplicas)) {
+    if (!skipTo(next -> countHealthy(next, avoid) >= minReplicas)) {
       allocate(avoid);
     }
     return takeNext();
@@ -62,27 +62,27 @@ public final class ChunkPreallocator {
   /// Returns a chunk for inline data, regardless of its placement.
   LocatedChunk takeInline() throws SkerryException {
     if (!skipTo(next -> true)) {
-      allocated(context.calls().allocate(path, nextBatch, Set.of(), /* inline= */ true));
+      addBatch(context.calls().allocate(path, nextBatch, Set.of(), /* inline= */ true));
     }
     return takeNext();
   }
 
   /// Discards chunks until the next one is usable and matches. Returns whether there is one.
-  private boolean skipTo(Predicate<LocatedChunk> wanted) {
+  private boolean skipTo(Predicate<LocatedChunk> filter) {
     for (LocatedChunk next = ready.peek(); next != null; next = ready.peek()) {
-      if (!usable(next)) {
+      if (!isUsable(next)) {
         nextBatch = 1; // the file grows too slowly for larger batches
-      } else if (wanted.test(next)) {
+      } else if (filter.test(next)) {
         return true;
       }
-      context.leftovers().add(path.namespace(), ready.remove());
+      context.allocationReleaser().add(path.namespace(), ready.remove());
     }
     return false;
   }
 
   private LocatedChunk takeNext() {
     LocatedChunk next = ready.remove();
-    taken.put(next.chunk(), next);
+    inUse.put(next.chunk(), next);
     return next;
   }
 
@@ -90,41 +90,43 @@ public final class ChunkPreallocator {
   ///
   /// @throws SkerryException NOT_ALLOCATED if earlier chunks were lost with their session. This
   ///   fails early; the commit might not happen for days.
-  void stored(LocatedChunk chunk) throws SkerryException {
-    if (storedIn != 0 && storedIn != chunk.session()) {
+  void recordStored(LocatedChunk chunk) throws SkerryException {
+    if (uncommittedSession != 0 && uncommittedSession != chunk.session()) {
       String reason =
-          ": data written since the last commit was lost because the session expired; write it again";
+          ": data written since the last commit was lost because the session expired; write it"
+              + " again";
       throw new SkerryException(ErrorCode.NOT_ALLOCATED, path.toString(), path + reason);
     }
-    storedIn = chunk.session();
+    uncommittedSession = chunk.session();
   }
 
-  void committed(List<NewChunk> chunks) {
+  void recordCommitted(List<NewChunk> chunks) {
     chunks.forEach(
-        it -> taken.remove(new ChunkId(it.getChunk().getHigh(), it.getChunk().getLow())));
+        it -> inUse.remove(new ChunkId(it.getChunk().getHigh(), it.getChunk().getLow())));
   }
 
   /// Releases the chunks that were handed out but not committed.
   void clear() {
-    taken.values().forEach(chunk -> context.leftovers().add(path.namespace(), chunk));
-    taken.clear();
+    inUse.values().forEach(chunk -> context.allocationReleaser().add(path.namespace(), chunk));
+    inUse.clear();
     uploads.clear();
-    storedIn = 0;
+    uncommittedSession = 0;
   }
 
   /// Returns unused chunks to the spare pool when the writer closes.
-  void end() {
-    context.calls().keep(path, ready);
+  void recycleUnused() {
+    context.calls().recycleChunks(path, ready);
     ready.clear();
   }
 
   /// Chunks of an ended session could be uploaded but not committed. Session 0 marks a worker
   /// task's chunks, whose session is managed separately.
-  private boolean usable(LocatedChunk chunk) {
-    return chunk.usable() && (chunk.session() == 0 || context.calls().lives(path, chunk));
+  private boolean isUsable(LocatedChunk chunk) {
+    return chunk.isUsable()
+        && (chunk.session() == 0 || context.calls().isSessionAlive(path, chunk));
   }
 
-  private static long wellMembers(LocatedChunk chunk, Set<Integer> avoid) {
+  private static long countHealthy(LocatedChunk chunk, Set<Integer> avoid) {
     return chunk.members().stream().filter(member -> !avoid.contains(member.node())).count();
   }
 
@@ -138,10 +140,10 @@ public final class ChunkPreallocator {
       }
       chunks = context.calls().allocate(path, nextBatch, Set.of(), /* inline= */ false);
     }
-    allocated(chunks);
+    addBatch(chunks);
   }
 
-  private void allocated(List<LocatedChunk> chunks) throws SkerryException {
+  private void addBatch(List<LocatedChunk> chunks) throws SkerryException {
     ready.addAll(chunks);
     if (ready.isEmpty()) {
       throw new SkerryException(

@@ -12,8 +12,8 @@ import io.skerry.client.internal.crypto.UnreadableBlockException;
 import io.skerry.client.internal.namespace.FileStatusMapper;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.rpc.CommitFileRequest;
-import io.skerry.proto.rpc.FirstContent;
-import io.skerry.proto.rpc.Jump;
+import io.skerry.proto.rpc.ExtentMappingInfo;
+import io.skerry.proto.rpc.InitialFileData;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.types.BlockLayout;
 import io.skerry.proto.types.ChunkId;
@@ -28,7 +28,7 @@ import java.util.Set;
 /// does not exist yet, the first commit creates it.
 final class CommitTracker {
   /// Errors that invalidate all preallocated keys.
-  private static final Set<ErrorCode> KEYS_GONE =
+  private static final Set<ErrorCode> INVALID_KEY_ERRORS =
       Set.of(ErrorCode.NOT_ALLOCATED, ErrorCode.SESSION_LOST, ErrorCode.KEY_DESTROYED);
 
   /// After these errors, a cleanup request would only time out again.
@@ -39,8 +39,8 @@ final class CommitTracker {
   private final RemotePath path;
   private final WriteHandle handle;
   private final CreateOptions options;
-  private final ChunkPreallocator supply;
-  private final WriteLease hold;
+  private final ChunkPreallocator allocator;
+  private final WriteLease lease;
   private final boolean append;
 
   /// Whether other clients may modify the file between this writer's commits.
@@ -55,9 +55,9 @@ final class CommitTracker {
   private long expectedVersion;
 
   /// Whether the caller's expected file still has to be verified by the first commit.
-  private boolean unseen;
+  private boolean verifyExpected;
 
-  private boolean tried;
+  private boolean commitAttempted;
 
   /// Maximum file size for inline storage.
   private int inlineBytes;
@@ -72,27 +72,27 @@ final class CommitTracker {
     this.path = path;
     this.handle = handle;
     this.options = options;
-    this.append = options.existing() == CreateOptions.Existing.EXTENDED;
+    this.append = options.ifExists() == CreateOptions.IfExists.APPEND;
     this.shared = shared || append;
-    this.supply = new ChunkPreallocator(context, path, handle);
-    this.hold = WriteLease.begin(context.open(), path, handle);
+    this.allocator = new ChunkPreallocator(context, path, handle);
+    this.lease = WriteLease.begin(context.leases(), path, handle);
     this.status = handle.status();
-    this.replace = !handle.created() && options.existing() == CreateOptions.Existing.REPLACED;
+    this.replace = !handle.created() && options.ifExists() == CreateOptions.IfExists.REPLACE;
     this.expectedVersion =
         options
-            .seen()
+            .expected()
             .map(FileStatus::version)
             .orElse(handle.created() && !this.shared ? handle.version() : 0);
-    this.unseen = options.seen().isPresent();
+    this.verifyExpected = options.expected().isPresent();
     this.inlineBytes = handle.inlineBytes();
   }
 
-  ChunkPreallocator supply() {
-    return supply;
+  ChunkPreallocator allocator() {
+    return allocator;
   }
 
-  WriteLease hold() {
-    return hold;
+  WriteLease lease() {
+    return lease;
   }
 
   /// Returns the attributes as of the last commit; empty if the file does not exist yet.
@@ -100,12 +100,12 @@ final class CommitTracker {
     return status;
   }
 
-  void became(FileStatus changed) {
+  void setStatus(FileStatus changed) {
     status = Optional.of(changed);
   }
 
   /// Returns whether a commit is needed even without data.
-  boolean due() {
+  boolean needsCommit() {
     return replace || status.isEmpty();
   }
 
@@ -119,7 +119,7 @@ final class CommitTracker {
   /// @param failure the error that aborted the writer, if any
   void removeIfNew(Optional<SkerryException> failure) {
     boolean unreachable = failure.filter(e -> UNREACHABLE.contains(e.errorCode())).isPresent();
-    if (!handle.created() || status.isEmpty() || tried || unreachable) {
+    if (!handle.created() || status.isEmpty() || commitAttempted || unreachable) {
       return;
     }
     try {
@@ -131,7 +131,7 @@ final class CommitTracker {
   }
 
   /// Returns the locally known size to which the next commit applies.
-  long sizeBefore() {
+  long baseSize() {
     return replace ? 0 : status.map(FileStatus::size).orElse(0L);
   }
 
@@ -139,159 +139,164 @@ final class CommitTracker {
   ///
   /// @param position the writer's current position
   /// @param end end offset of the uncommitted data
-  boolean inline(long position, long end) {
-    long size = append ? sizeBefore() + position - committed : Math.max(sizeBefore(), end);
+  boolean isInline(long position, long end) {
+    long size = append ? baseSize() + position - committed : Math.max(baseSize(), end);
     return size <= inlineBytes;
   }
 
-  void commit(List<NewChunk> chunks, CommitAttributes given, boolean closes)
+  void commit(List<NewChunk> chunks, CommitAttributes attributes, boolean closes)
       throws SkerryException, InterruptedException {
     try {
-      commitAtOnce(chunks, given, closes);
+      commitBatch(chunks, attributes, closes);
     } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.FILE_TOO_LARGE || chunks.size() < 2 || due() || append) {
+      if (e.errorCode() != ErrorCode.FILE_TOO_LARGE
+          || chunks.size() < 2
+          || needsCommit()
+          || append) {
         throw e;
       }
       // The chunks overwrite more extents than one command allows, so split the commit.
       int half = chunks.size() / 2;
       commit(chunks.subList(0, half), CommitAttributes.NONE, /* closes= */ false);
-      commit(chunks.subList(half, chunks.size()), given, closes);
+      commit(chunks.subList(half, chunks.size()), attributes, closes);
     }
   }
 
-  private void commitAtOnce(List<NewChunk> chunks, CommitAttributes given, boolean closes)
+  private void commitBatch(List<NewChunk> chunks, CommitAttributes attributes, boolean closes)
       throws SkerryException, InterruptedException {
-    tried = true;
-    ContentCalls.Committed done;
+    commitAttempted = true;
+    ContentCalls.Committed result;
     try {
-      done = send(fits(chunks) ? chunks : onNodes(chunks), given, closes);
+      result = send(fitsInline(chunks) ? chunks : uploadInline(chunks), attributes, closes);
     } catch (SkerryException e) {
       if (e.errorCode() != ErrorCode.NOT_INLINE) {
         throw e;
       }
       // The policy changed, another writer extended the file, or inline capacity is exhausted.
       inlineBytes = 0;
-      done = send(onNodes(chunks), given, closes);
+      result = send(uploadInline(chunks), attributes, closes);
     }
-    if (unseen && done.status().links() == 0) {
+    if (verifyExpected && result.status().links() == 0) {
       // The file was unlinked or replaced, so the written data would be unreachable.
       throw SkerryException.of(ErrorCode.VERSION_CONFLICT, path.toString());
     }
-    unseen = false;
-    status = Optional.of(done.status());
+    verifyExpected = false;
+    status = Optional.of(result.status());
     // Unless the file is shared, the next commit must not mix its data with another writer's.
-    expectedVersion = shared ? 0 : done.version();
+    expectedVersion = shared ? 0 : result.version();
     committed = chunks.isEmpty() ? committed : end(chunks.get(chunks.size() - 1));
     replace = false;
   }
 
   /// Returns whether the file, including these chunks, is still within the inline limit.
-  private boolean fits(List<NewChunk> chunks) {
+  private boolean fitsInline(List<NewChunk> chunks) {
     long end = chunks.stream().mapToLong(CommitTracker::end).max().orElse(0);
-    return inline(end, end);
+    return isInline(end, end);
   }
 
   /// Returns the highest file offset that a chunk covers, exclusive.
   private static long end(NewChunk chunk) {
     long end = 0;
     long shift = chunk.getOffset();
-    for (Jump jump : chunk.getJumpsList()) {
-      end = Math.max(end, shift + jump.getChunkOffset());
-      shift = jump.getOffset() - jump.getChunkOffset();
+    for (ExtentMappingInfo mapping : chunk.getMappingsList()) {
+      end = Math.max(end, shift + mapping.getChunkOffset());
+      shift = mapping.getOffset() - mapping.getChunkOffset();
     }
     return Math.max(end, shift + chunk.getLength());
   }
 
-  private ContentCalls.Committed send(List<NewChunk> chunks, CommitAttributes given, boolean closes)
-      throws SkerryException {
-    ContentCalls.Committed done =
-        status.isEmpty() ? create(chunks, given) : change(chunks, given, closes);
-    supply.committed(chunks);
-    return done;
+  private ContentCalls.Committed send(
+      List<NewChunk> chunks, CommitAttributes attributes, boolean closes) throws SkerryException {
+    ContentCalls.Committed result =
+        status.isEmpty() ? create(chunks, attributes) : commitExisting(chunks, attributes, closes);
+    allocator.recordCommitted(chunks);
+    return result;
   }
 
   /// Uploads any inline chunks to storage nodes instead.
-  private List<NewChunk> onNodes(List<NewChunk> chunks)
+  private List<NewChunk> uploadInline(List<NewChunk> chunks)
       throws SkerryException, InterruptedException {
     List<NewChunk> moved = new ArrayList<>(chunks.size());
     for (NewChunk chunk : chunks) {
-      moved.add(chunk.getSealed().isEmpty() ? chunk : onNodes(chunk));
+      moved.add(chunk.getCiphertext().isEmpty() ? chunk : uploadInline(chunk));
     }
     return moved;
   }
 
-  private NewChunk onNodes(NewChunk chunk) throws SkerryException, InterruptedException {
-    byte[] plain = plain(chunk);
-    PendingChunk again = new PendingChunk(context, path, handle, supply, chunk.getOffset());
-    int taken = again.append(plain, 0, plain.length);
-    if (taken != plain.length) {
-      again.abandon();
-      throw new IllegalStateException("a single-frame chunk cannot hold " + plain.length + " bytes");
+  private NewChunk uploadInline(NewChunk chunk) throws SkerryException, InterruptedException {
+    byte[] plain = decryptInline(chunk);
+    PendingChunk pending = new PendingChunk(context, path, handle, allocator, chunk.getOffset());
+    int appended = pending.append(plain, 0, plain.length);
+    if (appended != plain.length) {
+      pending.abandon();
+      throw new IllegalStateException(
+          "a single-frame chunk cannot hold " + plain.length + " bytes");
     }
-    return again.settle();
+    return pending.awaitStored();
   }
 
-  private byte[] plain(NewChunk chunk) {
+  private byte[] decryptInline(NewChunk chunk) {
     ChunkId id = new ChunkId(chunk.getChunk().getHigh(), chunk.getChunk().getLow());
     int blocks = BlockLayout.blocks(chunk.getLength(), handle.blockBytes());
     try {
-      return new InlineBlocks(chunk.getSealed())
-          .open(handle.key().cipher(id), chunk.getLength(), handle.blockBytes(), 0, blocks)
+      return new InlineBlocks(chunk.getCiphertext())
+          .decrypt(handle.key().cipher(id), chunk.getLength(), handle.blockBytes(), 0, blocks)
           .orElseThrow(() -> new IllegalStateException("a buffered block was corrupted in memory"));
     } catch (UnreadableBlockException e) {
-      throw new IllegalStateException("cannot decode a buffered inline chunk: " + e.getMessage(), e);
+      throw new IllegalStateException(
+          "cannot decode a buffered inline chunk: " + e.getMessage(), e);
     }
   }
 
-  private ContentCalls.Committed create(List<NewChunk> chunks, CommitAttributes given)
+  private ContentCalls.Committed create(List<NewChunk> chunks, CommitAttributes attributes)
       throws SkerryException {
-    FirstContent content =
-        FirstContent.newBuilder()
+    InitialFileData content =
+        InitialFileData.newBuilder()
             .setKey(handle.keyId())
             .addAllChunks(chunks)
-            .setMtimeNanos(nanos(given.mtime()))
+            .setMtimeNanos(nanos(attributes.mtime()))
             .build();
     try {
       return context.calls().create(path, options, content);
     } catch (SkerryException e) {
-      if (KEYS_GONE.contains(e.errorCode())) {
-        context.prepared().forget(path);
+      if (INVALID_KEY_ERRORS.contains(e.errorCode())) {
+        context.preallocated().invalidate(path);
       }
       throw e;
     }
   }
 
-  private ContentCalls.Committed change(
-      List<NewChunk> chunks, CommitAttributes given, boolean closes) throws SkerryException {
+  private ContentCalls.Committed commitExisting(
+      List<NewChunk> chunks, CommitAttributes attributes, boolean closes) throws SkerryException {
     CommitFileRequest.Builder request =
         CommitFileRequest.newBuilder()
             .setNamespace(path.namespace())
             .setInode(inode())
             .setKey(handle.keyId())
-            .addAllChunks(append ? fromCommitted(chunks) : chunks)
+            .addAllChunks(append ? toRelativeOffsets(chunks) : chunks)
             .setAppend(append)
             .setReplace(replace)
-            .setAtimeNanos(nanos(given.atime()))
-            .setMtimeNanos(nanos(given.mtime()))
+            .setAtimeNanos(nanos(attributes.atime()))
+            .setMtimeNanos(nanos(attributes.mtime()))
             .setIfVersion(expectedVersion)
-            .setNeedsName(options.needsName())
-            .setCloses(closes);
-    given.mode().ifPresent(request::setMode);
+            .setRequireLinked(options.failIfRemoved())
+            .setReleaseLease(closes);
+    attributes.mode().ifPresent(request::setMode);
     try {
       return context.calls().commit(path, request.build());
     } catch (SkerryException e) {
-      if (e.errorCode() != ErrorCode.PERMISSION_DENIED || !openedAgain(e)) {
+      if (e.errorCode() != ErrorCode.PERMISSION_DENIED || !tryReopen(e)) {
         throw e;
       }
       return context.calls().commit(path, request.build());
     }
   }
 
-  private boolean openedAgain(SkerryException refusal) {
+  private boolean tryReopen(SkerryException denied) {
     try {
-      return hold.openAgain(context.calls());
+      return lease.reopen(context.calls());
     } catch (SkerryException e) {
-      refusal.addSuppressed(e); // its message has only an inode ID, not the path
+      denied.addSuppressed(e); // its message has only an inode ID, not the path
       return false;
     }
   }
@@ -305,7 +310,7 @@ final class CommitTracker {
   }
 
   /// Makes offsets relative to this commit; the server places them at the end of the file.
-  private List<NewChunk> fromCommitted(List<NewChunk> chunks) {
+  private List<NewChunk> toRelativeOffsets(List<NewChunk> chunks) {
     List<NewChunk> moved = new ArrayList<>(chunks.size());
     for (NewChunk chunk : chunks) {
       moved.add(chunk.toBuilder().setOffset(chunk.getOffset() - committed).build());

@@ -32,10 +32,10 @@ public final class ContentEditor {
   private final Map<ContentReader, Integer> reads = new ConcurrentHashMap<>();
 
   /// Readers of earlier versions that are still in use. Weak, because a stream may never be closed.
-  private final Set<ContentReader> former = Collections.newSetFromMap(new WeakHashMap<>());
+  private final Set<ContentReader> retiredReaders = Collections.newSetFromMap(new WeakHashMap<>());
 
   /// Whether the size must be refreshed from the server.
-  private boolean outdated;
+  private boolean sizeStale;
 
   private ContentEditor(DataContext context, ContentWriter writer, boolean append) {
     this.context = context;
@@ -45,10 +45,10 @@ public final class ContentEditor {
 
   public static ContentEditor open(DataContext context, RemotePath path, CreateOptions options)
       throws SkerryException {
-    if (options.existing() == CreateOptions.Existing.REFUSED_AT_COMMIT) {
+    if (options.ifExists() == CreateOptions.IfExists.FAIL_AT_COMMIT) {
       throw new IllegalArgumentException("creatingOnCommit() is not supported for editing");
     }
-    boolean append = options.existing() == CreateOptions.Existing.EXTENDED;
+    boolean append = options.ifExists() == CreateOptions.IfExists.APPEND;
     return new ContentEditor(context, ContentWriter.openShared(context, path, options), append);
   }
 
@@ -60,38 +60,38 @@ public final class ContentEditor {
       if (e.errorCode() != ErrorCode.VERSION_CONFLICT) {
         throw e;
       }
-      return readPresent(position, bytes, offset, length);
+      return readLatest(position, bytes, offset, length);
     }
   }
 
   /// Reads the latest version after a version conflict. Other clients may commit between any two
   /// requests, so the file is reopened for each extent page.
-  private synchronized int readPresent(long position, byte[] bytes, int offset, int length)
+  private synchronized int readLatest(long position, byte[] bytes, int offset, int length)
       throws SkerryException {
     sync();
     int done = 0;
     while (done < length) {
-      long at = position + done;
-      ContentReader present = opened(ExtentPageRequest.over(at, length - done));
-      if (at >= present.status().size()) {
+      long readPosition = position + done;
+      ContentReader latest = openReader(ExtentPageRequest.covering(readPosition, length - done));
+      if (readPosition >= latest.status().size()) {
         return done == 0 ? -1 : done;
       }
-      int count = (int) Math.min(length - done, present.onePage(at));
-      done += present.read(at, bytes, offset + done, count);
+      int count = (int) Math.min(length - done, latest.bytesToPageEnd(readPosition));
+      done += latest.read(readPosition, bytes, offset + done, count);
     }
     return done;
   }
 
   private int readOnce(long position, byte[] bytes, int offset, int length) throws SkerryException {
-    ContentReader used;
+    ContentReader current;
     synchronized (this) {
-      used = readerOf(position, length);
-      reads.merge(used, 1, Integer::sum);
+      current = readerOf(position, length);
+      reads.merge(current, 1, Integer::sum);
     }
     try {
-      return used.read(position, bytes, offset, length);
+      return current.read(position, bytes, offset, length);
     } finally {
-      reads.computeIfPresent(used, (same, count) -> count == 1 ? null : count - 1);
+      reads.computeIfPresent(current, (key, count) -> count == 1 ? null : count - 1);
     }
   }
 
@@ -106,10 +106,10 @@ public final class ContentEditor {
 
   /// Returns a reader that reflects all local writes to a range, committing only if necessary.
   private ContentReader readerOf(long position, int length) throws SkerryException {
-    writer.usable();
+    writer.checkOpen();
     boolean within = !append && position <= writer.status().size() - length;
-    if (within && !writer.changes(position, position + length)) {
-      ContentReader committed = committed();
+    if (within && !writer.isRangeDirty(position, position + length)) {
+      ContentReader committed = committedReader();
       if (position <= committed.status().size() - length) { // it may have been truncated
         return committed;
       }
@@ -119,25 +119,28 @@ public final class ContentEditor {
 
   /// Commits pending writes and returns a reader that reflects them.
   private ContentReader reader() throws SkerryException {
-    writer.usable();
-    if (writer.dirty()) {
+    writer.checkOpen();
+    if (writer.isDirty()) {
       sync();
     }
-    return committed();
+    return committedReader();
   }
 
-  private ContentReader committed() throws SkerryException {
-    return reader.isPresent() ? reader.get() : opened(ExtentPageRequest.BEGINNING);
+  private ContentReader committedReader() throws SkerryException {
+    return reader.isPresent() ? reader.get() : openReader(ExtentPageRequest.BEGINNING);
   }
 
-  private ContentReader opened(ExtentPageRequest wanted) throws SkerryException {
-    forgetReader();
-    WriteLease held = writer.hold(); // the file may have been renamed or unlinked
+  private ContentReader openReader(ExtentPageRequest pageRequest) throws SkerryException {
+    retireReader();
+    WriteLease lease = writer.lease(); // the file may have been renamed or unlinked
     OpenFileReply reply =
-        context.calls().open(held.path(), held.inode(), held.handle(), held::fresh, wanted);
+        context
+            .calls()
+            .open(lease.path(), lease.inode(), lease.handle(), lease::fetchReadHandle, pageRequest);
     reader =
         Optional.of(
-            ContentReader.of(context, held.path(), reply, wanted.from(), /* leased= */ false));
+            ContentReader.of(
+                context, lease.path(), reply, pageRequest.from(), /* leased= */ false));
     return reader.get();
   }
 
@@ -149,17 +152,17 @@ public final class ContentEditor {
       long version = writer.status().version();
       writer.write(position, bytes, offset, length);
       if (writer.status().version() != version) {
-        forgetReader(); // the write triggered a commit
+        retireReader(); // the write triggered a commit
       }
     }
   }
 
   /// Returns the size including uncommitted writes. In append mode this commits first.
   public synchronized long size() throws SkerryException {
-    writer.usable();
-    if (outdated) {
-      writer.seen(context.calls().stat(byNumber()));
-      outdated = false;
+    writer.checkOpen();
+    if (sizeStale) {
+      writer.updateStatus(context.calls().stat(inodePath()));
+      sizeStale = false;
     }
     if (!append) {
       return writer.size();
@@ -169,13 +172,13 @@ public final class ContentEditor {
   }
 
   public synchronized void truncate(long size) throws SkerryException {
-    forgetReader();
+    retireReader();
     writer.truncate(size);
   }
 
   /// Truncates only if the file, including other clients' commits, is longer than `size`.
-  public synchronized void cut(long size) throws SkerryException {
-    look();
+  public synchronized void shrink(long size) throws SkerryException {
+    refresh();
     if (size < size()) {
       truncate(size);
     }
@@ -186,35 +189,35 @@ public final class ContentEditor {
   }
 
   /// Commits pending writes, if any, together with these attributes.
-  public synchronized void sync(CommitAttributes given) throws SkerryException {
-    if (writer.dirty()) {
-      forgetReader();
+  public synchronized void sync(CommitAttributes attributes) throws SkerryException {
+    if (writer.isDirty()) {
+      retireReader();
     }
-    writer.sync(given);
+    writer.sync(attributes);
   }
 
   /// Makes other clients' commits visible to subsequent calls.
-  public synchronized void look() {
-    outdated = true;
-    forgetReader();
+  public synchronized void refresh() {
+    sizeStale = true;
+    retireReader();
   }
 
   /// Detaches the current reader. Reads in progress finish on their version.
-  private void forgetReader() {
-    reader.ifPresent(former::add);
+  private void retireReader() {
+    reader.ifPresent(retiredReaders::add);
     reader = Optional.empty();
-    for (Iterator<ContentReader> all = former.iterator(); all.hasNext(); ) {
-      ContentReader old = all.next();
-      if (!reads.containsKey(old) && !old.streams()) {
+    for (Iterator<ContentReader> iterator = retiredReaders.iterator(); iterator.hasNext(); ) {
+      ContentReader old = iterator.next();
+      if (!reads.containsKey(old) && !old.hasOpenStreams()) {
         old.close();
-        all.remove();
+        iterator.remove();
       }
     }
   }
 
   /// Returns a path that survives renames and unlinks while the file is open.
-  public RemotePath byNumber() {
-    return writer.hold().byNumber();
+  public RemotePath inodePath() {
+    return writer.lease().inodePath();
   }
 
   /// Returns the attributes as of the last commit.
@@ -234,7 +237,7 @@ public final class ContentEditor {
 
   private void closeReaders() {
     reader.ifPresent(ContentReader::close);
-    former.forEach(ContentReader::close);
-    former.clear();
+    retiredReaders.forEach(ContentReader::close);
+    retiredReaders.clear();
   }
 }

@@ -25,7 +25,7 @@ public final class ContentWriter {
   private final CreateOptions options;
   private final WrittenRanges written = new WrittenRanges();
   private final CommitTracker commits;
-  private final WriteLease hold;
+  private final WriteLease lease;
   private final ChunkPipeline chunks;
 
   /// Not an `Optional`: recording an `OutOfMemoryError` must not allocate.
@@ -36,7 +36,7 @@ public final class ContentWriter {
 
   /// Set for editors. As on a local disk, their new file survives a failure, because other
   /// processes may have it open.
-  private boolean staysIfNew;
+  private boolean keepOnFailure;
 
   private ContentWriter(
       DataContext context,
@@ -49,38 +49,38 @@ public final class ContentWriter {
     this.handle = handle;
     this.options = options;
     this.commits = new CommitTracker(context, path, handle, options, shared);
-    this.hold = commits.hold();
+    this.lease = commits.lease();
     this.chunks =
-        new ChunkPipeline(context.budget(), () -> commits.inline(position, written.end()));
+        new ChunkPipeline(context.budget(), () -> commits.isInline(position, written.end()));
   }
 
   /// Creates or opens the file, or prepares to create it with the first commit.
   public static ContentWriter open(DataContext context, RemotePath path, CreateOptions options)
       throws SkerryException {
     WriteHandle handle =
-        options.existing() == CreateOptions.Existing.REFUSED_AT_COMMIT
-            ? context.prepared().take(path, context.nodes().suspects())
+        options.ifExists() == CreateOptions.IfExists.FAIL_AT_COMMIT
+            ? context.preallocated().take(path, context.nodes().suspects())
             : context.calls().openForWrite(path, options);
-    return of(context, path, options, handle).onWhatWasSeen();
+    return of(context, path, options, handle).checkExpectedVersion();
   }
 
   static ContentWriter of(
       DataContext context, RemotePath path, CreateOptions options, WriteHandle handle) {
-    WriteHandle used = options.allReceipts() ? handle.waitingForAll() : handle;
-    boolean updates = options.existing() == CreateOptions.Existing.UPDATED;
-    return new ContentWriter(context, path, used, options, updates);
+    WriteHandle effective = options.waitForAllReplicas() ? handle.waitingForAll() : handle;
+    boolean updates = options.ifExists() == CreateOptions.IfExists.UPDATE;
+    return new ContentWriter(context, path, effective, options, updates);
   }
 
-  private ContentWriter onWhatWasSeen() throws SkerryException {
-    if (options.seen().isPresent() && !same(options.seen().get(), status())) {
+  private ContentWriter checkExpectedVersion() throws SkerryException {
+    if (options.expected().isPresent() && !isSameVersion(options.expected().get(), status())) {
       abort();
       throw SkerryException.of(ErrorCode.VERSION_CONFLICT, path.toString());
     }
     return this;
   }
 
-  private static boolean same(FileStatus seen, FileStatus now) {
-    return seen.inode() == now.inode() && seen.version() == now.version();
+  private static boolean isSameVersion(FileStatus expected, FileStatus current) {
+    return expected.inode() == current.inode() && expected.version() == current.version();
   }
 
   /// Opens the file for an editor, which tolerates concurrent commits by other clients.
@@ -88,8 +88,9 @@ public final class ContentWriter {
       throws SkerryException {
     WriteHandle handle = context.calls().openForWrite(path, options);
     ContentWriter writer =
-        new ContentWriter(context, path, handle, options, /* shared= */ true).onWhatWasSeen();
-    writer.staysIfNew = true;
+        new ContentWriter(context, path, handle, options, /* shared= */ true)
+            .checkExpectedVersion();
+    writer.keepOnFailure = true;
     return writer;
   }
 
@@ -98,51 +99,52 @@ public final class ContentWriter {
   }
 
   /// Writes at a file offset; a gap past the end reads as zeros. Not for append mode.
-  synchronized void write(long place, byte[] bytes, int offset, int length) throws SkerryException {
-    usable();
+  synchronized void write(long fileOffset, byte[] bytes, int offset, int length)
+      throws SkerryException {
+    checkOpen();
     if (length == 0) {
       return;
     }
-    sticking(
+    runOrFail(
         () -> {
-          moveTo(place, length);
+          moveTo(fileOffset, length);
           for (int done = 0; done < length; ) {
-            int taken = chunkWithRoom().append(bytes, offset + done, length - done);
-            done += taken;
-            written.add(position, position + taken);
-            position += taken;
+            int appended = writableChunk().append(bytes, offset + done, length - done);
+            done += appended;
+            written.add(position, position + appended);
+            position += appended;
           }
         });
   }
 
   /// Ranges within a commit must not overlap, so overwriting uncommitted data forces a commit
   /// first.
-  private void moveTo(long place, int length) throws SkerryException, InterruptedException {
-    if (written.overlap(place, place + length)) {
+  private void moveTo(long fileOffset, int length) throws SkerryException, InterruptedException {
+    if (written.overlaps(fileOffset, fileOffset + length)) {
       commit(chunks.takeAll(), CommitAttributes.NONE);
-    } else if (place != position) {
-      chunks.moveTo(place, length);
+    } else if (fileOffset != position) {
+      chunks.moveTo(fileOffset, length);
     }
-    position = place;
+    position = fileOffset;
   }
 
-  private PendingChunk chunkWithRoom() throws SkerryException, InterruptedException {
-    Optional<PendingChunk> filling = chunks.withRoom();
-    if (filling.isPresent()) {
-      return filling.get();
+  private PendingChunk writableChunk() throws SkerryException, InterruptedException {
+    Optional<PendingChunk> current = chunks.writableChunk();
+    if (current.isPresent()) {
+      return current.get();
     }
-    if (chunks.full()) {
+    if (chunks.isFull()) {
       commit(chunks.takeAll(), CommitAttributes.NONE);
     }
-    PendingChunk chunk = new PendingChunk(context, path, handle, commits.supply(), position);
-    chunk.memory().whenWanted(() -> storeIdle(chunk));
+    PendingChunk chunk = new PendingChunk(context, path, handle, commits.allocator(), position);
+    chunk.memory().onMemoryPressure(() -> flushIdle(chunk));
     chunks.begin(chunk);
     return chunk;
   }
 
-  private synchronized void storeIdle(PendingChunk chunk) {
+  private synchronized void flushIdle(PendingChunk chunk) {
     try {
-      sticking(() -> chunks.storeIdle(chunk));
+      runOrFail(() -> chunks.flushIdle(chunk));
     } catch (SkerryException | RuntimeException e) {
       // The error is sticky and surfaces in the next call.
     }
@@ -154,54 +156,54 @@ public final class ContentWriter {
   }
 
   /// Commits pending writes, if any, together with these attributes.
-  synchronized void sync(CommitAttributes given) throws SkerryException {
-    usable();
-    sticking(
+  synchronized void sync(CommitAttributes attributes) throws SkerryException {
+    checkOpen();
+    runOrFail(
         () -> {
           List<NewChunk> stored = chunks.takeAll();
-          if (!stored.isEmpty() || commits.due()) {
-            commit(stored, given);
+          if (!stored.isEmpty() || commits.needsCommit()) {
+            commit(stored, attributes);
           }
         });
   }
 
-  private void commit(List<NewChunk> stored, CommitAttributes given)
+  private void commit(List<NewChunk> stored, CommitAttributes attributes)
       throws SkerryException, InterruptedException {
-    commits.commit(stored, given, closed && hold.end());
-    commits.supply().clear();
+    commits.commit(stored, attributes, closed && lease.stopRenewing());
+    commits.allocator().clear();
     written.clear();
   }
 
   /// Commits, then shrinks or zero-extends the file.
   synchronized void truncate(long size) throws SkerryException {
     sync();
-    sticking(
+    runOrFail(
         () ->
-            commits.became(
+            commits.setStatus(
                 IncrementalExtentRemoval.truncate(
                     size,
-                    part -> context.calls().truncate(path, commits.inode(), hold.handle(), part),
-                    () -> context.calls().size(hold.byNumber()))));
+                    part -> context.calls().truncate(path, commits.inode(), lease.handle(), part),
+                    () -> context.calls().size(lease.inodePath()))));
   }
 
   /// Returns the locally known size, including uncommitted writes. Not for append mode.
   synchronized long size() {
-    return Math.max(commits.sizeBefore(), written.end());
+    return Math.max(commits.baseSize(), written.end());
   }
 
   /// Updates the attributes with changes by other clients.
-  synchronized void seen(FileStatus now) {
-    commits.became(now);
+  synchronized void updateStatus(FileStatus current) {
+    commits.setStatus(current);
   }
 
   /// Returns whether a commit would change the file.
-  synchronized boolean dirty() {
+  synchronized boolean isDirty() {
     return commits.replaces() || !written.isEmpty();
   }
 
   /// Returns whether a commit would change existing bytes in this range. Not for append mode.
-  synchronized boolean changes(long start, long end) {
-    return commits.replaces() || written.overlap(start, end);
+  synchronized boolean isRangeDirty(long start, long end) {
+    return commits.replaces() || written.overlaps(start, end);
   }
 
   /// Commits pending writes and closes the file. Idempotent.
@@ -211,8 +213,8 @@ public final class ContentWriter {
     }
     closed = true;
     try {
-      requireSound();
-      sticking(this::commitLast);
+      checkNotFailed();
+      runOrFail(this::commitLast);
     } finally {
       if (failure != null) {
         discard();
@@ -223,13 +225,13 @@ public final class ContentWriter {
   private void commitLast() throws SkerryException, InterruptedException {
     List<NewChunk> stored = chunks.takeAll();
     Optional<Instant> mtime = options.mtime();
-    if (!stored.isEmpty() || commits.due()) {
+    if (!stored.isEmpty() || commits.needsCommit()) {
       commit(stored, CommitAttributes.ofTimes(Optional.empty(), mtime));
     } else if (mtime.isPresent()) {
-      commits.became(context.calls().setMtime(path, commits.inode(), mtime.get()));
+      commits.setStatus(context.calls().setMtime(path, commits.inode(), mtime.get()));
     }
-    hold.endUntold();
-    commits.supply().end();
+    lease.release();
+    commits.allocator().recycleUnused();
   }
 
   /// Closes the file and discards uncommitted writes.
@@ -242,21 +244,21 @@ public final class ContentWriter {
 
   private void abandonChunks() {
     chunks.abandon();
-    commits.supply().clear();
+    commits.allocator().clear();
   }
 
   private void discard() {
-    commits.supply().end();
+    commits.allocator().recycleUnused();
     abandonChunks();
     if (commits.status().isEmpty()) {
-      context.leftovers().addKey(path.namespace(), handle);
+      context.allocationReleaser().addKey(path.namespace(), handle);
     }
-    if (!staysIfNew) {
+    if (!keepOnFailure) {
       // Remove before releasing the lease, so that the server can tell whether other clients have
       // the file open.
-      commits.removeIfNew(Optional.ofNullable(failure).map(this::told));
+      commits.removeIfNew(Optional.ofNullable(failure).map(this::toException));
     }
-    hold.endUntold();
+    lease.release();
   }
 
   /// @throws IllegalStateException if the file has not been created yet
@@ -264,32 +266,33 @@ public final class ContentWriter {
     return commits
         .status()
         .orElseThrow(
-            () -> new IllegalStateException(path + " does not exist until the first sync or close"));
+            () ->
+                new IllegalStateException(path + " does not exist until the first sync or close"));
   }
 
   public synchronized long position() {
     return position;
   }
 
-  WriteLease hold() {
-    return hold;
+  WriteLease lease() {
+    return lease;
   }
 
-  synchronized void usable() throws SkerryException {
-    requireSound();
+  synchronized void checkOpen() throws SkerryException {
+    checkNotFailed();
     if (closed) {
       throw new SkerryException(
           ErrorCode.INVALID_ARGUMENT, path.toString(), path + ": the file is closed");
     }
   }
 
-  private void requireSound() throws SkerryException {
+  private void checkNotFailed() throws SkerryException {
     if (failure != null) {
-      throw Failures.repeated(told(failure));
+      throw Failures.copyOf(toException(failure));
     }
   }
 
-  private SkerryException told(Throwable cause) {
+  private SkerryException toException(Throwable cause) {
     return cause instanceof SkerryException e ? e : Failures.internal(path, cause);
   }
 
@@ -299,7 +302,7 @@ public final class ContentWriter {
 
   /// Runs a step and makes any failure sticky, including `OutOfMemoryError`, because a later commit
   /// would be missing data.
-  private void sticking(Step step) throws SkerryException {
+  private void runOrFail(Step step) throws SkerryException {
     try {
       step.run();
     } catch (InterruptedException e) {

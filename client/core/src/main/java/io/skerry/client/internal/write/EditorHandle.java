@@ -20,21 +20,21 @@ public final class EditorHandle implements FileEditor {
 
   public EditorHandle(ContentEditor content, FileLocks locks) {
     this.content = content;
-    this.locks = new HandleLocks(locks, this::byNumber, content::sync);
+    this.locks = new HandleLocks(locks, this::inodePath, content::sync);
   }
 
   @Override
-  public Optional<FileLock> tryLock(LockSpec wanted) throws SkerryException {
-    Optional<FileLock> lock = locks.tryLock(wanted);
-    content.look();
+  public Optional<FileLock> tryLock(LockSpec spec) throws SkerryException {
+    Optional<FileLock> lock = locks.tryLock(spec);
+    content.refresh();
     return lock;
   }
 
   @Override
-  public Optional<FileLock> lock(LockSpec wanted, Duration timeout)
+  public Optional<FileLock> lock(LockSpec spec, Duration timeout)
       throws SkerryException, InterruptedException {
-    Optional<FileLock> lock = locks.lock(wanted, timeout);
-    content.look();
+    Optional<FileLock> lock = locks.lock(spec, timeout);
+    content.refresh();
     return lock;
   }
 
@@ -76,9 +76,9 @@ public final class EditorHandle implements FileEditor {
   }
 
   @Override
-  public void cut(long size) throws SkerryException {
+  public void shrink(long size) throws SkerryException {
     requirePosition(size);
-    content.cut(size);
+    content.shrink(size);
   }
 
   @Override
@@ -87,13 +87,13 @@ public final class EditorHandle implements FileEditor {
   }
 
   @Override
-  public void sync(CommitAttributes given) throws SkerryException {
-    content.sync(given);
+  public void sync(CommitAttributes attributes) throws SkerryException {
+    content.sync(attributes);
   }
 
   @Override
-  public String byNumber() {
-    return content.byNumber().text();
+  public String inodePath() {
+    return content.inodePath().text();
   }
 
   @Override
@@ -106,13 +106,13 @@ public final class EditorHandle implements FileEditor {
     try {
       content.close();
     } finally {
-      locks.end();
+      locks.close();
     }
   }
 
   @Override
   public void abort() {
     content.abort();
-    locks.end();
+    locks.close();
   }
 }

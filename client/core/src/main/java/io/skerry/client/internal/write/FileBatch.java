@@ -19,11 +19,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/// Creates many files concurrently, each with one ordinary create-with-data command (ADR 0101). The
+/// Creates many files concurrently, each with one ordinary create-with-data command (ADR 0016). The
 /// calling thread allocates keys and chunks while earlier files commit.
 public final class FileBatch {
   private final DataContext context;
-  private final Map<String, Supply> namespaces = new HashMap<>();
+  private final Map<String, HandlePool> namespaces = new HashMap<>();
 
   private FileBatch(DataContext context) {
     this.context = context;
@@ -41,22 +41,24 @@ public final class FileBatch {
       }
     }
     batch.namespaces.forEach(
-        (name, supply) -> supply.ready.forEach(handle -> context.leftovers().add(name, handle)));
+        (name, pool) ->
+            pool.ready.forEach(handle -> context.allocationReleaser().add(name, handle)));
     return outcomes.stream().map(CompletableFuture::join).toList();
   }
 
   /// @param remaining number of files left in the batch, including this one
-  private CompletableFuture<CreateOutcome> start(SmallFile file, int left) throws SkerryException {
+  private CompletableFuture<CreateOutcome> start(SmallFile file, int remaining)
+      throws SkerryException {
     RemotePath path = RemotePath.parse(file.path());
-    if (path.isTop() || path.isNamespaceRoot()) {
+    if (path.isClusterRoot() || path.isNamespaceRoot()) {
       throw SkerryException.of(ErrorCode.INVALID_ARGUMENT, file.path());
     }
     try {
       if (Thread.interrupted()) {
         throw new InterruptedException();
       }
-      Supply supply = namespaces.computeIfAbsent(path.namespace(), name -> new Supply());
-      WriteHandle handle = supply.take(path, left);
+      HandlePool pool = namespaces.computeIfAbsent(path.namespace(), name -> new HandlePool());
+      WriteHandle handle = pool.take(path, remaining);
       return context.batches().start(file.content().remaining(), () -> write(path, file, handle));
     } catch (InterruptedException e) {
       throw Failures.interrupted(path, e);
@@ -82,24 +84,24 @@ public final class FileBatch {
 
   /// Preallocated keys and chunks for one namespace. If an allocation fails, the namespace's
   /// remaining files fail immediately instead of each waiting for a timeout.
-  private final class Supply {
+  private final class HandlePool {
     private final Deque<WriteHandle> ready = new ArrayDeque<>();
     private Optional<SkerryException> failure = Optional.empty();
 
-    WriteHandle take(RemotePath path, int left) throws SkerryException {
-      while (!ready.isEmpty() && !context.prepared().usable(path, ready.element())) {
-        context.leftovers().add(path.namespace(), ready.remove());
+    WriteHandle take(RemotePath path, int remaining) throws SkerryException {
+      while (!ready.isEmpty() && !context.preallocated().isUsable(path, ready.element())) {
+        context.allocationReleaser().add(path.namespace(), ready.remove());
       }
       if (ready.isEmpty() && failure.isEmpty()) {
         try {
-          int files = Math.min(left, BatchWriters.FILES);
-          ready.addAll(context.calls().prepare(path, files, context.nodes().suspects()));
+          int files = Math.min(remaining, BatchWriters.MAX_CONCURRENT_FILES);
+          ready.addAll(context.calls().preallocate(path, files, context.nodes().suspects()));
         } catch (SkerryException e) {
           failure = Optional.of(e);
         }
       }
       if (failure.isPresent()) {
-        throw notBegun(path, failure.get());
+        throw notCreated(path, failure.get());
       }
       return ready.remove();
     }
@@ -107,7 +109,7 @@ public final class FileBatch {
 
   /// Maps OUTCOME_UNKNOWN to UNAVAILABLE: whatever happened to the allocation, the file was not
   /// created.
-  private static SkerryException notBegun(RemotePath path, SkerryException cause) {
+  private static SkerryException notCreated(RemotePath path, SkerryException cause) {
     ErrorCode code =
         cause.errorCode() == ErrorCode.OUTCOME_UNKNOWN ? ErrorCode.UNAVAILABLE : cause.errorCode();
     return new SkerryException(code, path.toString(), path + ": " + code.text(), cause);

@@ -13,7 +13,7 @@ import io.skerry.client.internal.storage.ChunkUpload;
 import io.skerry.client.internal.storage.EncryptedChunk;
 import io.skerry.client.internal.time.Backoff;
 import io.skerry.proto.rpc.ChunkId;
-import io.skerry.proto.rpc.Jump;
+import io.skerry.proto.rpc.ExtentMappingInfo;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.rpc.Receipt;
 import io.skerry.proto.types.ErrorCode;
@@ -37,18 +37,18 @@ public final class PendingChunk {
   private final DataContext context;
   private final RemotePath path;
   private final WriteHandle handle;
-  private final ChunkPreallocator supply;
+  private final ChunkPreallocator allocator;
   private final long offset;
   private final int frameBytes;
   private final ChunkReservation memory;
-  private final List<Jump> jumps = new ArrayList<>();
-  private byte[] open = new byte[0];
-  private int openBytes;
+  private final List<ExtentMappingInfo> extentMappings = new ArrayList<>();
+  private byte[] buffer = new byte[0];
+  private int bufferedBytes;
   private int limit;
   private boolean ended;
   private boolean inline;
   private Optional<EncryptedChunk> encrypted = Optional.empty();
-  private Optional<LocatedChunk> placed = Optional.empty();
+  private Optional<LocatedChunk> allocation = Optional.empty();
   private Optional<ChunkUpload> upload = Optional.empty();
   private Optional<NewChunk> result = Optional.empty();
 
@@ -56,12 +56,12 @@ public final class PendingChunk {
       DataContext context,
       RemotePath path,
       WriteHandle handle,
-      ChunkPreallocator supply,
+      ChunkPreallocator allocator,
       long offset) {
     this.context = context;
     this.path = path;
     this.handle = handle;
-    this.supply = supply;
+    this.allocator = allocator;
     this.offset = offset;
     this.memory = new ChunkReservation(context.budget());
     this.frameBytes = Math.max(1, FRAME_BYTES / handle.blockBytes()) * handle.blockBytes();
@@ -71,24 +71,28 @@ public final class PendingChunk {
   /// Returns the maximum chunk length: the namespace's setting, capped at half the memory budget.
   private int chunkLimit() {
     int affordable = (int) Math.min(Integer.MAX_VALUE, context.budget().bytes() / 2);
-    int wanted = Math.min(handle.chunkBytes(), affordable);
-    return Math.max(1, wanted / handle.blockBytes()) * handle.blockBytes();
+    int maxBytes = Math.min(handle.chunkBytes(), affordable);
+    return Math.max(1, maxBytes / handle.blockBytes()) * handle.blockBytes();
   }
 
-  public boolean full() {
+  public boolean isFull() {
     return length() >= limit;
   }
 
-  public boolean growable() {
-    return limit < chunkLimit() && jumps.isEmpty();
+  public boolean canGrow() {
+    return limit < chunkLimit() && extentMappings.isEmpty();
   }
 
   /// Maps the next `count` bytes to another file offset, if they fit in the first frame. The chunk
-  /// then stops growing, because one live byte prevents collecting all of it (ADR 0138).
-  boolean jump(long place, int count) {
-    boolean fits = encrypted.isEmpty() && count <= limit - openBytes;
+  /// then stops growing, because one live byte prevents collecting all of it (ADR 0015).
+  boolean tryStartExtent(long fileOffset, int count) {
+    boolean fits = encrypted.isEmpty() && count <= limit - bufferedBytes;
     if (fits) {
-      jumps.add(Jump.newBuilder().setChunkOffset(openBytes).setOffset(place).build());
+      extentMappings.add(
+          ExtentMappingInfo.newBuilder()
+              .setChunkOffset(bufferedBytes)
+              .setOffset(fileOffset)
+              .build());
     }
     return fits;
   }
@@ -99,18 +103,18 @@ public final class PendingChunk {
 
   /// Reserves memory for more frames without waiting.
   boolean tryGrow() {
-    return memory.tryTake(step()) && grown(step());
+    return memory.tryReserve(step()) && raiseLimit(step());
   }
 
   /// Like [#tryGrow], but waits for active writers. The caller must hold no reservation.
   boolean growWithin(long millis) throws InterruptedException {
-    return memory.takeFromWriters(step(), millis) && grown(step());
+    return memory.reserveWhileWritersActive(step(), millis) && raiseLimit(step());
   }
 
   /// Waits for enough memory for a full chunk. The caller must hold no reservation.
   public boolean growFullyWithin(long millis) throws InterruptedException {
     int rest = chunkLimit() - limit;
-    return memory.take(rest, millis) && grown(rest);
+    return memory.reserve(rest, millis) && raiseLimit(rest);
   }
 
   private int step() {
@@ -118,110 +122,110 @@ public final class PendingChunk {
     return (int) Math.min(frames * frameBytes, chunkLimit() - limit);
   }
 
-  private boolean grown(int more) {
+  private boolean raiseLimit(int more) {
     limit += more;
     return true;
   }
 
   /// Returns whether all receipts have arrived, so that [#awaitStored] will not block.
-  boolean received() {
+  boolean hasAllReceipts() {
     return upload.filter(ChunkUpload::allReceived).isPresent();
   }
 
   private int length() {
-    return encrypted.map(EncryptedChunk::length).orElse(0) + openBytes;
+    return encrypted.map(EncryptedChunk::length).orElse(0) + bufferedBytes;
   }
 
   /// Appends bytes up to the limit and returns their count. Whole frames are encrypted without
   /// copying.
   public int append(byte[] bytes, int from, int count)
       throws SkerryException, InterruptedException {
-    int wanted = Math.min(count, limit - length());
+    int accepted = Math.min(count, limit - length());
     memory.beginWork();
     try {
-      appendAll(bytes, from, wanted);
+      appendAll(bytes, from, accepted);
     } finally {
       memory.endWork();
     }
-    return wanted;
+    return accepted;
   }
 
-  private void appendAll(byte[] bytes, int from, int wanted)
+  private void appendAll(byte[] bytes, int from, int accepted)
       throws SkerryException, InterruptedException {
-    int taken = 0;
-    while (taken < wanted) {
-      if (openBytes == 0 && wanted - taken >= frameBytes) {
-        ship(bytes, from + taken, frameBytes);
-        taken += frameBytes;
+    int consumed = 0;
+    while (consumed < accepted) {
+      if (bufferedBytes == 0 && accepted - consumed >= frameBytes) {
+        encryptAndSend(bytes, from + consumed, frameBytes);
+        consumed += frameBytes;
       } else {
-        int piece = Math.min(wanted - taken, frameBytes - openBytes);
-        keep(bytes, from + taken, piece);
-        taken += piece;
+        int piece = Math.min(accepted - consumed, frameBytes - bufferedBytes);
+        appendToBuffer(bytes, from + consumed, piece);
+        consumed += piece;
       }
     }
   }
 
-  private void keep(byte[] bytes, int from, int count)
+  private void appendToBuffer(byte[] bytes, int from, int count)
       throws SkerryException, InterruptedException {
-    int needed = openBytes + count;
-    if (needed > open.length) {
-      open = Arrays.copyOf(open, Math.min(frameBytes, Math.max(needed, 2 * open.length)));
+    int needed = bufferedBytes + count;
+    if (needed > buffer.length) {
+      buffer = Arrays.copyOf(buffer, Math.min(frameBytes, Math.max(needed, 2 * buffer.length)));
     }
-    System.arraycopy(bytes, from, open, openBytes, count);
-    openBytes = needed;
-    if (openBytes == frameBytes) {
-      shipOpen();
+    System.arraycopy(bytes, from, buffer, bufferedBytes, count);
+    bufferedBytes = needed;
+    if (bufferedBytes == frameBytes) {
+      flushBuffer();
     }
   }
 
-  private void shipOpen() throws SkerryException, InterruptedException {
-    ship(open, 0, openBytes);
-    openBytes = 0;
+  private void flushBuffer() throws SkerryException, InterruptedException {
+    encryptAndSend(buffer, 0, bufferedBytes);
+    bufferedBytes = 0;
   }
 
   /// Encrypts and sends a frame. The first is deferred until the second, because single-frame
   /// chunks use a different RPC.
-  private void ship(byte[] plain, int from, int count)
+  private void encryptAndSend(byte[] plain, int from, int count)
       throws SkerryException, InterruptedException {
     if (encrypted.isEmpty()) {
-      LocatedChunk place = inline ? supply.takeInline() : supply.take(Set.of());
-      placed = Optional.of(place);
+      LocatedChunk target = inline ? allocator.takeInline() : allocator.take(Set.of());
+      allocation = Optional.of(target);
       // Inline chunks store no block lengths, so only a single-block chunk may be compressed.
-      boolean several = inline && count > handle.blockBytes();
+      boolean multiBlock = inline && count > handle.blockBytes();
       encrypted =
           Optional.of(
               new EncryptedChunk(
-                  handle.key().cipher(place.chunk()),
+                  handle.key().cipher(target.chunk()),
                   handle.blockBytes(),
                   context.frames(),
-                  several ? BlockCompressor.NONE : handle.compressor()));
+                  multiBlock ? BlockCompressor.NONE : handle.compressor()));
       encrypted.get().add(plain, from, count);
       return;
     }
     EncryptedChunk chunk = encrypted.get();
     if (upload.isEmpty()) {
-      LocatedChunk place = placed.orElseThrow();
-      begun(
+      LocatedChunk target = allocation.orElseThrow();
+      trackUpload(
           ChunkUpload.start(
-              place,
+              target,
               context.nodes(),
-              handle.terms(place),
-              context.nodes().routes(place.members())));
-      sendOn(chunk.frames().get(0));
+              handle.requirements(target),
+              context.nodes().routes(target.members())));
+      sendFrame(chunk.frames().get(0));
     }
-    sendOn(chunk.add(plain, from, count));
+    sendFrame(chunk.add(plain, from, count));
     memory.frameFilled();
   }
 
-  private void begun(ChunkUpload attempt) {
+  private void trackUpload(ChunkUpload attempt) {
     upload = Optional.of(attempt);
-    supply.uploads().add(attempt);
+    allocator.uploads().add(attempt);
   }
 
   /// Ignores failures: [#awaitStored] uploads the whole chunk again.
-  private void sendOn(BlockRun frame) throws InterruptedException {
+  private void sendFrame(BlockRun frame) throws InterruptedException {
     ChunkUpload current = upload.orElseThrow();
-    if (current.viable()) {
+    if (current.canReachQuorum()) {
       boolean unused = current.send(frame);
     }
   }
@@ -229,13 +233,13 @@ public final class PendingChunk {
   /// Finishes the chunk for inline storage, sending nothing before the commit. Falls back to [#end]
   /// if it already has a full frame or several extents.
   public void endInline() throws SkerryException, InterruptedException {
-    if (ended || encrypted.isPresent() || !jumps.isEmpty()) {
+    if (ended || encrypted.isPresent() || !extentMappings.isEmpty()) {
       end();
       return;
     }
     ended = true;
     inline = true;
-    shipOpen();
+    flushBuffer();
   }
 
   /// Finishes the chunk and sends the rest without waiting for receipts.
@@ -244,22 +248,25 @@ public final class PendingChunk {
       return;
     }
     ended = true;
-    if (openBytes > 0) {
-      shipOpen();
+    if (bufferedBytes > 0) {
+      flushBuffer();
     }
     EncryptedChunk chunk = encrypted.orElseThrow();
     if (upload.isEmpty()) {
-      begun(
+      trackUpload(
           ChunkUpload.put(
-              placed.orElseThrow(), context.nodes(), handle.terms(placed.orElseThrow()), chunk));
-    } else if (upload.get().viable()) {
-      upload.get().end(chunk.sum());
+              allocation.orElseThrow(),
+              context.nodes(),
+              handle.requirements(allocation.orElseThrow()),
+              chunk));
+    } else if (upload.get().canReachQuorum()) {
+      upload.get().end(chunk.summary());
     }
   }
 
   /// Waits until the chunk is durable, retrying on other nodes if necessary, and releases its
   /// memory.
-  public NewChunk settle() throws SkerryException, InterruptedException {
+  public NewChunk awaitStored() throws SkerryException, InterruptedException {
     try {
       return result.isPresent() ? result.get() : store();
     } finally {
@@ -284,74 +291,76 @@ public final class PendingChunk {
     memory.beginWork();
     end();
     if (inline) {
-      return withBytes();
+      return withInlineData();
     }
     ChunkUpload last = upload.orElseThrow();
-    if (last.placed().session() != 0 && !context.calls().lives(path, last.placed())) {
+    if (last.located().session() != 0 && !context.calls().isSessionAlive(path, last.located())) {
       last.cancel(); // the allocation ended with its session; upload the data again
-      last = again(Set.of());
-      begun(last);
+      last = retryUpload(Set.of());
+      trackUpload(last);
     }
-    Optional<List<Receipt>> receipts = last.receipts();
+    Optional<List<Receipt>> receipts = last.awaitReceipts();
     Set<Integer> failed = new TreeSet<>();
     Deadline deadline = Deadline.after(context.callTimeout().toNanos(), TimeUnit.NANOSECONDS);
-    Backoff pause = new Backoff();
+    Backoff backoff = new Backoff();
     while (receipts.isEmpty()) {
-      failed.addAll(last.blamedNodes());
+      failed.addAll(last.faultyNodes());
       String reason = last.failures();
       last.cancel();
       if (deadline.isExpired()) {
         throw new SkerryException(
-            ErrorCode.NOT_ENOUGH_COPIES,
+            ErrorCode.NOT_ENOUGH_REPLICAS,
             path.toString(),
             path + ": too few storage nodes accepted the data (" + reason + ')');
       }
-      pause.take(deadline);
-      last = again(failed);
-      begun(last);
-      receipts = last.receipts();
+      backoff.sleep(deadline);
+      last = retryUpload(failed);
+      trackUpload(last);
+      receipts = last.awaitReceipts();
     }
-    return stored(last.placed(), receipts.get());
+    return withReceipts(last.located(), receipts.get());
   }
 
-  private ChunkUpload again(Set<Integer> failed) throws SkerryException, InterruptedException {
-    LocatedChunk place = supply.take(failed);
+  private ChunkUpload retryUpload(Set<Integer> failed)
+      throws SkerryException, InterruptedException {
+    LocatedChunk target = allocator.take(failed);
     EncryptedChunk chunk = encrypted.orElseThrow();
-    chunk.encryptAgain(handle.key().cipher(place.chunk()));
+    chunk.reencrypt(handle.key().cipher(target.chunk()));
     if (chunk.frames().size() == 1) {
-      return ChunkUpload.put(place, context.nodes(), handle.terms(place), chunk);
+      return ChunkUpload.put(target, context.nodes(), handle.requirements(target), chunk);
     }
     // Retries go directly to each replica, without relays.
-    ChunkUpload attempt = ChunkUpload.start(place, context.nodes(), handle.terms(place));
+    ChunkUpload attempt = ChunkUpload.start(target, context.nodes(), handle.requirements(target));
     for (BlockRun frame : chunk.frames()) {
       if (!attempt.send(frame)) {
         return attempt;
       }
     }
-    attempt.end(chunk.sum());
+    attempt.end(chunk.summary());
     return attempt;
   }
 
-  private NewChunk stored(LocatedChunk place, List<Receipt> receipts) throws SkerryException {
-    supply.stored(place);
-    return named(place).addAllReceipts(receipts).build();
+  private NewChunk withReceipts(LocatedChunk target, List<Receipt> receipts)
+      throws SkerryException {
+    allocator.recordStored(target);
+    return describe(target).addAllReceipts(receipts).build();
   }
 
-  private NewChunk withBytes() {
+  private NewChunk withInlineData() {
     EncryptedChunk chunk = encrypted.orElseThrow();
     BlockRun frame = chunk.frames().get(0);
-    return named(placed.orElseThrow())
-        .setSealed(ByteString.copyFrom(frame.bytes(), frame.offset(), frame.length()))
+    return describe(allocation.orElseThrow())
+        .setCiphertext(ByteString.copyFrom(frame.bytes(), frame.offset(), frame.length()))
         .setChecksum(chunk.checksum())
         .build();
   }
 
-  private NewChunk.Builder named(LocatedChunk place) {
+  private NewChunk.Builder describe(LocatedChunk target) {
     return NewChunk.newBuilder()
         .setOffset(offset)
-        .setChunk(ChunkId.newBuilder().setHigh(place.chunk().high()).setLow(place.chunk().low()))
+        .setChunk(ChunkId.newBuilder().setHigh(target.chunk().high()).setLow(target.chunk().low()))
         .setLength(length())
-        .addAllJumps(jumps);
+        .addAllMappings(extentMappings);
   }
 
   /// Cancels the upload and releases the memory.
@@ -361,8 +370,8 @@ public final class PendingChunk {
   }
 
   private void release() {
-    memory.giveBack();
-    boolean nobodyHolds = inline || received();
-    encrypted.ifPresent(chunk -> chunk.release(nobodyHolds));
+    memory.release();
+    boolean buffersUnused = inline || hasAllReceipts();
+    encrypted.ifPresent(chunk -> chunk.release(buffersUnused));
   }
 }

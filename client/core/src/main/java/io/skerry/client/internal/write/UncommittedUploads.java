@@ -2,7 +2,7 @@ package io.skerry.client.internal.write;
 
 import io.skerry.client.internal.session.ActiveWriters;
 import io.skerry.client.internal.storage.ChunkUpload;
-import io.skerry.proto.rpc.UncommittedCopies;
+import io.skerry.proto.rpc.UncommittedReplicaSet;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -13,8 +13,8 @@ import java.util.Set;
 final class UncommittedUploads implements ActiveWriters.Writer {
   private final ActiveWriters writers;
   private final String namespace;
-  private final List<ChunkUpload> underWay = new ArrayList<>();
-  private final Set<UncommittedCopies> stored = new HashSet<>();
+  private final List<ChunkUpload> inFlight = new ArrayList<>();
+  private final Set<UncommittedReplicaSet> stored = new HashSet<>();
 
   UncommittedUploads(ActiveWriters writers, String namespace) {
     this.writers = writers;
@@ -22,28 +22,28 @@ final class UncommittedUploads implements ActiveWriters.Writer {
   }
 
   synchronized void add(ChunkUpload upload) {
-    for (Iterator<ChunkUpload> all = underWay.iterator(); all.hasNext(); ) {
-      ChunkUpload earlier = all.next();
-      if (earlier.over()) {
+    for (Iterator<ChunkUpload> iterator = inFlight.iterator(); iterator.hasNext(); ) {
+      ChunkUpload earlier = iterator.next();
+      if (earlier.isDone()) {
         earlier.replicas().ifPresent(stored::add);
-        all.remove();
+        iterator.remove();
       }
     }
-    underWay.add(upload);
+    inFlight.add(upload);
     writers.add(namespace, this);
   }
 
   /// Clears the state after the chunks were committed or abandoned.
   synchronized void clear() {
-    underWay.clear();
+    inFlight.clear();
     stored.clear();
     writers.remove(namespace, this);
   }
 
   @Override
-  public synchronized List<UncommittedCopies> uncommitted() {
-    List<UncommittedCopies> all = new ArrayList<>(stored);
-    underWay.forEach(upload -> upload.replicas().ifPresent(all::add));
+  public synchronized List<UncommittedReplicaSet> uncommitted() {
+    List<UncommittedReplicaSet> all = new ArrayList<>(stored);
+    inFlight.forEach(upload -> upload.replicas().ifPresent(all::add));
     return all;
   }
 }

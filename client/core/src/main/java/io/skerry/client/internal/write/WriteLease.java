@@ -8,30 +8,30 @@ import io.skerry.client.internal.content.OpenFileLeaseRenewer;
 import io.skerry.client.internal.content.WriteHandle;
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.path.StartInode;
-import io.skerry.proto.rpc.HeldFile;
+import io.skerry.proto.rpc.FileLeaseInfo;
 
 /// A writer's open-file lease, which keeps the file alive even if it is unlinked.
-final class WriteLease implements OpenFileLeaseRenewer.Open {
-  private final OpenFileLeaseRenewer open;
+final class WriteLease implements OpenFileLeaseRenewer.OpenFile {
+  private final OpenFileLeaseRenewer renewer;
   private final RemotePath path;
   private final WriteHandle handle;
-  private boolean done;
+  private boolean released;
 
   /// The session that counted this writer; 0 if none.
-  private long countedIn;
+  private long writerSession;
 
-  private WriteLease(OpenFileLeaseRenewer open, RemotePath path, WriteHandle handle) {
-    this.open = open;
+  private WriteLease(OpenFileLeaseRenewer renewer, RemotePath path, WriteHandle handle) {
+    this.renewer = renewer;
     this.path = path;
     this.handle = handle;
-    this.countedIn = handle.countedIn();
+    this.writerSession = handle.writerSession();
   }
 
   /// Starts renewing the lease. Has no effect for a file that does not exist yet.
-  static WriteLease begin(OpenFileLeaseRenewer open, RemotePath path, WriteHandle handle) {
-    WriteLease hold = new WriteLease(open, path, handle);
-    open.add(hold, handle.holdMillis(), /* alreadyLeased= */ false);
-    return hold;
+  static WriteLease begin(OpenFileLeaseRenewer renewer, RemotePath path, WriteHandle handle) {
+    WriteLease lease = new WriteLease(renewer, path, handle);
+    renewer.add(lease, handle.leaseMillis(), /* alreadyLeased= */ false);
+    return lease;
   }
 
   @Override
@@ -40,7 +40,7 @@ final class WriteLease implements OpenFileLeaseRenewer.Open {
   }
 
   /// Returns a path that survives renames and unlinks while the file is open.
-  RemotePath byNumber() {
+  RemotePath inodePath() {
     return path.from(new StartInode(inode(), handle()));
   }
 
@@ -51,11 +51,11 @@ final class WriteLease implements OpenFileLeaseRenewer.Open {
 
   @Override
   public ByteString handle() {
-    return handle.hold();
+    return handle.leaseHandle();
   }
 
   @Override
-  public void told(HeldFile held) {
+  public void onRenewed(FileLeaseInfo state) {
     // The writer detects concurrent changes when it commits.
   }
 
@@ -63,39 +63,39 @@ final class WriteLease implements OpenFileLeaseRenewer.Open {
   /// file's owner, so these lose write access when the owner changes.
   ///
   /// @return whether a rejected commit should be retried
-  boolean openAgain(ContentCalls calls) throws SkerryException {
-    if (countedIn != 0 || handle().isEmpty()) {
+  boolean reopen(ContentCalls calls) throws SkerryException {
+    if (writerSession != 0 || handle().isEmpty()) {
       return false;
     }
-    WriteHandle again =
-        calls.openForWrite(byNumber(), CreateOptions.defaults().updating().withoutCreating());
-    calls.keep(path, again.chunks());
-    countedIn = again.countedIn();
-    return again.keyId() == handle.keyId();
+    WriteHandle reopened =
+        calls.openForWrite(inodePath(), CreateOptions.defaults().updating().withoutCreating());
+    calls.recycleChunks(path, reopened.chunks());
+    writerSession = reopened.writerSession();
+    return reopened.keyId() == handle.keyId();
   }
 
   /// Stops renewing the lease.
   ///
   /// @return whether this was the client's last handle on the file, so that the final commit can
   ///   release the lease
-  boolean end() {
-    return open.remove(this);
+  boolean stopRenewing() {
+    return renewer.remove(this);
   }
 
   /// Releases the lease when no further commit will do so.
-  void endUntold() {
-    if (!done && countedIn != 0) {
-      open.takeBack(this, countedIn);
+  void release() {
+    if (!released && writerSession != 0) {
+      renewer.unregisterWriter(this, writerSession);
     }
-    done = true;
-    if (end()) {
-      open.tellClosed(this);
+    released = true;
+    if (stopRenewing()) {
+      renewer.reportClosed(this);
     }
   }
 
   /// Returns a read handle for an unlinked file; empty if the file is still linked or the caller
   /// may not read it.
-  ByteString fresh() throws SkerryException {
-    return handle().isEmpty() ? ByteString.EMPTY : open.tell(this).getReadHandle();
+  ByteString fetchReadHandle() throws SkerryException {
+    return handle().isEmpty() ? ByteString.EMPTY : renewer.renew(this).getReadHandle();
   }
 }

@@ -9,7 +9,7 @@ import java.util.Objects;
 /// stream does not block the background flush of idle chunks.
 public final class WriterStream extends FileWriter {
   private final ContentWriter content;
-  private final byte[] one = new byte[1];
+  private final byte[] singleByte = new byte[1];
 
   public WriterStream(ContentWriter content) {
     this.content = content;
@@ -17,8 +17,8 @@ public final class WriterStream extends FileWriter {
 
   @Override
   public synchronized void write(int b) throws SkerryException {
-    one[0] = (byte) b;
-    content.write(one, 0, 1);
+    singleByte[0] = (byte) b;
+    content.write(singleByte, 0, 1);
   }
 
   @Override

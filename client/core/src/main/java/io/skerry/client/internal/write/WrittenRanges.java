@@ -8,7 +8,7 @@ import java.util.TreeMap;
 final class WrittenRanges {
   private final TreeMap<Long, Long> ends = new TreeMap<>();
 
-  boolean overlap(long start, long end) {
+  boolean overlaps(long start, long end) {
     Map.Entry<Long, Long> before = ends.lowerEntry(end);
     return before != null && before.getValue() > start && start < end;
   }
@@ -24,9 +24,9 @@ final class WrittenRanges {
     if (before != null && before.getValue() == start) {
       from = before.getKey();
     }
-    Long behind = ends.remove(end);
-    if (behind != null) {
-      to = behind;
+    Long nextEnd = ends.remove(end);
+    if (nextEnd != null) {
+      to = nextEnd;
     }
     ends.put(from, to);
   }

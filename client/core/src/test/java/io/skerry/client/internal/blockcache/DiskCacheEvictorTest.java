@@ -29,7 +29,7 @@ final class DiskCacheEvictorTest {
     Path foreign = Files.createFile(directory.resolve("notes.txt"));
     DiskCacheEvictor room = new DiskCacheEvictor(directory, ".blocks", BOUND, () -> 1L << 40);
     for (int i = 0; i < 300; i++) {
-      room.before(FILE);
+      room.reserve(FILE);
       Path file = Files.write(directory.resolve(i + ".blocks"), new byte[FILE]);
       boolean usedAgain = i == 0;
       Files.setLastModifiedTime(file, FileTime.fromMillis(usedAgain ? 1_000_000 : i));
@@ -47,7 +47,7 @@ final class DiskCacheEvictorTest {
     AtomicLong spare = new AtomicLong(1L << 40);
     DiskCacheEvictor room = new DiskCacheEvictor(directory, ".blocks", BOUND, spare::get);
     for (int i = 0; i < 50; i++) {
-      room.before(FILE);
+      room.reserve(FILE);
       Files.write(directory.resolve(i + ".blocks"), new byte[FILE]);
     }
     spare.set(-BOUND); // more than all of it is missing
@@ -64,7 +64,7 @@ final class DiskCacheEvictorTest {
 
   private static boolean writes(DiskCacheEvictor room) {
     try {
-      room.before(FILE);
+      room.reserve(FILE);
       return true;
     } catch (IOException e) {
       return false;

@@ -17,7 +17,7 @@ import io.skerry.client.fake.FakeFiles;
 import io.skerry.client.fake.FakeStorage;
 import io.skerry.client.fake.FakeStorage.Mood;
 import io.skerry.client.internal.crypto.ContentKey;
-import io.skerry.client.internal.layout.ExtentPage.PlacedExtent;
+import io.skerry.client.internal.layout.ExtentPage.LocatedExtent;
 import io.skerry.client.internal.layout.FileRange;
 import io.skerry.client.internal.layout.LocatedChunk;
 import io.skerry.client.internal.time.SuspendAwareClock;
@@ -122,7 +122,7 @@ final class MemoryBlockCacheTest {
         new LocatedChunk(
             0, new ChunkId(1, 1), 1, 1, List.of(), granted, Optional.empty(), Optional.empty(), 0);
     ContentKey key = new ContentKey(ByteString.EMPTY);
-    PlacedExtent extent = new PlacedExtent(0, 1 << 20, 0, 1 << 20, placed, key, BLOCK);
+    LocatedExtent extent = new LocatedExtent(0, 1 << 20, 0, 1 << 20, placed, key, BLOCK);
     return new FileRange((long) number * BLOCK, BLOCK, Optional.of(extent));
   }
 
@@ -130,7 +130,7 @@ final class MemoryBlockCacheTest {
   void itKeepsItsBoundAndGivesNothingForAnOldGrant() {
     MemoryBlockCache memory = MemoryBlockCache.of(20L * BLOCK).orElseThrow();
     for (int i = 0; i < 100; i++) {
-      memory.keep(block(i, Duration.ZERO), List.of(ByteBuffer.allocate(BLOCK)));
+      memory.put(block(i, Duration.ZERO), List.of(ByteBuffer.allocate(BLOCK)));
     }
     int[] kept =
         IntStream.range(0, 100)

@@ -19,44 +19,45 @@ final class MemoryBudgetTest {
     MemoryBudget budget = new MemoryBudget(4 * CHUNK);
     long begin = System.nanoTime();
     long late = begin + TimeUnit.SECONDS.toNanos(9);
-    assertTrue(budget.left(begin, QUIET, late) < 0, "nothing has ended for 9 s");
-    assertTrue(budget.tryTake(CHUNK));
+    assertTrue(budget.remainingNanos(begin, QUIET, late) < 0, "nothing has ended for 9 s");
+    assertTrue(budget.tryAcquire(CHUNK));
 
     long before = System.nanoTime();
-    budget.giveBack(CHUNK);
+    budget.release(CHUNK);
 
-    assertTrue(budget.left(begin, QUIET, before) >= QUIET, "from now on");
+    assertTrue(budget.remainingNanos(begin, QUIET, before) >= QUIET, "from now on");
     long forEver = begin + TimeUnit.SECONDS.toNanos(60);
-    assertTrue(budget.left(begin, TimeUnit.HOURS.toNanos(1), forEver) <= 0, "not without end");
+    assertTrue(
+        budget.remainingNanos(begin, TimeUnit.HOURS.toNanos(1), forEver) <= 0, "not without end");
   }
 
   @Test
   void whatReadersGiveBackIsNoReasonToWait() {
     MemoryBudget budget = new MemoryBudget(4 * CHUNK);
     long begin = System.nanoTime();
-    assertTrue(budget.tryTake(2 << 20));
+    assertTrue(budget.tryAcquire(2 << 20));
 
-    budget.giveBack(2 << 20);
+    budget.release(2 << 20);
 
-    assertEquals(QUIET, budget.left(begin, QUIET, begin));
+    assertEquals(QUIET, budget.remainingNanos(begin, QUIET, begin));
   }
 
   @Test
   void noMoreThanThereIs() throws Exception {
     MemoryBudget budget = new MemoryBudget(CHUNK);
-    assertTrue(budget.take(CHUNK, 1));
-    assertFalse(budget.take(1, 1));
-    budget.giveBack(CHUNK);
-    assertTrue(budget.take(1, 1));
+    assertTrue(budget.acquire(CHUNK, 1));
+    assertFalse(budget.acquire(1, 1));
+    budget.release(CHUNK);
+    assertTrue(budget.acquire(1, 1));
   }
 
   @Test
   @Timeout(30)
   void nobodyWaitsForAWriterThatIsNotAtWork() throws Exception {
     MemoryBudget budget = new MemoryBudget(CHUNK);
-    assertTrue(new ChunkReservation(budget).tryTake(CHUNK));
+    assertTrue(new ChunkReservation(budget).tryReserve(CHUNK));
 
-    assertFalse(budget.takeFromWriters(1, TimeUnit.HOURS.toMillis(1)));
+    assertFalse(budget.acquireWhileWritersActive(1, TimeUnit.HOURS.toMillis(1)));
   }
 
   @Test
@@ -64,14 +65,14 @@ final class MemoryBudgetTest {
   void oneThatIsAtWorkIsWaitedFor() throws Exception {
     MemoryBudget budget = new MemoryBudget(CHUNK);
     ChunkReservation other = new ChunkReservation(budget);
-    assertTrue(other.tryTake(CHUNK));
+    assertTrue(other.tryReserve(CHUNK));
     other.beginWork();
-    FutureTask<Boolean> taken = new FutureTask<>(() -> budget.takeFromWriters(1, 30_000));
+    FutureTask<Boolean> taken = new FutureTask<>(() -> budget.acquireWhileWritersActive(1, 30_000));
     Thread waiter = new Thread(taken);
     waiter.start();
     await().until(() -> waiter.getState() == Thread.State.TIMED_WAITING);
 
-    other.giveBack();
+    other.release();
 
     assertTrue(taken.get());
   }

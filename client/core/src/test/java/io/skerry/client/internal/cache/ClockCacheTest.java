@@ -1,6 +1,6 @@
 package io.skerry.client.internal.cache;
 
-import static io.skerry.client.internal.cache.Principal.OWN;
+import static io.skerry.client.internal.cache.Principal.SELF;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -36,35 +36,40 @@ final class ClockCacheTest {
           model.values().removeIf(on -> on.contains(mark));
         }
         case 1 -> {
-          responses.get(OWN.key(question)).ifPresent(responses::remove);
+          responses.get(SELF.key(question)).ifPresent(responses::remove);
           model.remove(question);
         }
         default -> {
           List<Long> on = random.longs(3, 0, MARKS).boxed().toList();
-          responses.put(OWN.key(question), question, on, new ClockCache.Term(1, step, 0, 0));
+          responses.put(SELF.key(question), question, on, new ClockCache.Validity(1, step, 0, 0));
           model.put(question, on);
         }
       }
       Map<Message, List<Long>> kept = new HashMap<>();
-      responses.all().forEach(one -> kept.put(one.answer(), one.marks()));
+      responses.all().forEach(one -> kept.put(one.response(), one.invalidationKeys()));
       assertEquals(model, kept, "step " + step);
-      assertEquals(model.containsKey(question), responses.get(OWN.key(question)).isPresent());
+      assertEquals(model.containsKey(question), responses.get(SELF.key(question)).isPresent());
       before.removeAll(marks(model));
-      assertEquals(before, responses.marks().takeForgotten().keySet(), "step " + step);
+      assertEquals(before, responses.invalidationKeys().takeUnused().keySet(), "step " + step);
     }
   }
 
   @Test
   void namesThatAllCollideTakeFewPlaces() {
     ClockCache responses = new ClockCache(1 << 20);
-    for (int number = 0; number <= ClockCache.MAX_TOPIC; number++) {
+    for (int number = 0; number <= ClockCache.MAX_BUCKET_SIZE; number++) {
       Message question = colliding(number, 0);
       responses.put(
-          OWN.key(question), question, List.of((long) number), new ClockCache.Term(1, 1, 0, 0));
+          SELF.key(question),
+          question,
+          List.of((long) number),
+          new ClockCache.Validity(1, 1, 0, 0));
     }
-    assertEquals(ClockCache.MAX_TOPIC, responses.about(CacheKeys.topic(colliding(0, 0))).size());
-    assertTrue(responses.get(OWN.key(colliding(0, 0))).isEmpty());
-    assertEquals(Set.of(0L), responses.marks().takeForgotten().keySet());
+    assertEquals(
+        ClockCache.MAX_BUCKET_SIZE,
+        responses.entriesIn(CacheKeys.fileHash(colliding(0, 0))).size());
+    assertTrue(responses.get(SELF.key(colliding(0, 0))).isEmpty());
+    assertEquals(Set.of(0L), responses.invalidationKeys().takeUnused().keySet());
   }
 
   @Test
@@ -73,10 +78,10 @@ final class ClockCacheTest {
     ClockCache apart = new ClockCache(1 << 20);
     for (long number = 0; number < 5_000; number++) {
       Message question = FileRef.newBuilder().setBase(number).build();
-      ClockCache.Term term = new ClockCache.Term(1, 1, 0, 0);
-      shared.put(OWN.key(question), question, LongStream.range(0, 10).boxed().toList(), term);
+      ClockCache.Validity term = new ClockCache.Validity(1, 1, 0, 0);
+      shared.put(SELF.key(question), question, LongStream.range(0, 10).boxed().toList(), term);
       List<Long> own = LongStream.range(10 * number, 10 * number + 10).boxed().toList();
-      apart.put(OWN.key(question), question, own, term);
+      apart.put(SELF.key(question), question, own, term);
       assertTrue(Math.max(shared.bytes(), apart.bytes()) <= 1 << 20);
     }
     assertTrue(shared.all().size() > 3 * apart.all().size() / 2);

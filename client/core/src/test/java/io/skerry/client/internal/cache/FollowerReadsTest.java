@@ -99,7 +99,7 @@ final class FollowerReadsTest {
       look(client);
       assertEquals(far, leaderNames.asked().size());
       assertEquals(STALENESS.toMillis() / 2, lastNear().getStalenessMillis());
-      assertEquals(nearNames.asked().size(), client.metadataCache().nearby());
+      assertEquals(nearNames.asked().size(), client.metadataCache().followerReads());
     }
   }
 
@@ -108,7 +108,7 @@ final class FollowerReadsTest {
     try (Skerry client = settled()) {
       look(client);
       long beforeNanos = System.nanoTime();
-      client.files().makeDirectory("/demo/own", 0755);
+      client.files().createDirectory("/demo/own", 0755);
       look(client);
       long passed = (System.nanoTime() - beforeNanos) / 1_000_000;
       assertTrue(lastNear().hasStalenessMillis());
@@ -145,7 +145,7 @@ final class FollowerReadsTest {
   @Test
   void withoutLeaveToBeOldEverythingIsAskedOfTheLeader() throws SkerryException {
     try (Skerry client = Skerry.connect(config())) {
-      client.files().makeDirectory("/demo/session", 0755); // tells of the servers
+      client.files().createDirectory("/demo/session", 0755); // tells of the servers
       look(client);
       look(client);
       assertEquals(0, nearNames.asked().size());

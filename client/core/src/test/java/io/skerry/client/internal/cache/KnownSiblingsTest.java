@@ -1,16 +1,16 @@
 package io.skerry.client.internal.cache;
 
-import static io.skerry.client.internal.cache.Principal.OWN;
+import static io.skerry.client.internal.cache.Principal.SELF;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.proto.rpc.Attributes;
-import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.FileRef;
-import io.skerry.proto.rpc.Foreseen;
-import io.skerry.proto.rpc.Siblings;
+import io.skerry.proto.rpc.SelfInvalidationInfo;
+import io.skerry.proto.rpc.SiblingDigests;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
 import io.skerry.proto.types.Name;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /// P2: when a client may say by itself that a name is free.
 class KnownSiblingsTest {
-  private static final Duration LIFE = CacheableQuery.PLACE.life();
+  private static final Duration LIFE = CacheableQuery.LOOKUP.ttl();
   private static final long LEASE = 7;
   private static final long MARK = -5;
 
@@ -31,33 +31,34 @@ class KnownSiblingsTest {
 
   @BeforeEach
   void lease() {
-    cache.begun(LEASE, now + Duration.ofHours(1).toNanos());
+    cache.startLease(LEASE, now + Duration.ofHours(1).toNanos());
   }
 
   private static RemotePath path(String name) {
     return new RemotePath("demo", List.of("d", name));
   }
 
-  private MetadataCache.Question ask() {
-    return cache.ask(OWN.key(stat(path("any").reference())));
+  private MetadataCache.PendingRequest ask() {
+    return cache.beginRequest(SELF.key(stat(path("any").reference())));
   }
 
   /// The directory had the name "old" only.
-  private void answer(MetadataCache.Question asked) {
-    Delegated granted = Delegated.newBuilder().setNumber(1).addInodes(MARK).build();
-    Siblings all =
-        Siblings.newBuilder().setDirectory(5).addDigests(new Name("old").digest()).build();
-    cache.placed(
-        asked, CacheKeys.siblings(path("any").reference()).orElseThrow(), all, granted, LIFE);
-    cache.failed(asked);
+  private void answer(MetadataCache.PendingRequest asked) {
+    DelegationInfo granted =
+        DelegationInfo.newBuilder().setSequence(1).addInvalidationKeys(MARK).build();
+    SiblingDigests all =
+        SiblingDigests.newBuilder().setDirectory(5).addDigests(new Name("old").digest()).build();
+    cache.putAuxiliary(
+        asked, CacheKeys.siblingsKey(path("any").reference()).orElseThrow(), all, granted, LIFE);
+    cache.abandon(asked);
   }
 
   private boolean free(String name) {
-    return cache.find(OWN.key(stat(path(name).reference())), Optional.empty()).isPresent();
+    return cache.lookup(SELF.key(stat(path(name).reference())), Optional.empty()).isPresent();
   }
 
-  private Foreseen make(String name) {
-    return cache.foresee(OWN, path(name), SelfInvalidation.Kind.ADDING);
+  private SelfInvalidationInfo make(String name) {
+    return cache.selfInvalidate(SELF, path(name), SelfInvalidation.Kind.ADDING);
   }
 
   @Test
@@ -69,7 +70,7 @@ class KnownSiblingsTest {
     cache.recall(List.of(MARK));
     assertFalse(free("new"));
 
-    cache.begun(LEASE + 1, now + 10);
+    cache.startLease(LEASE + 1, now + 10);
     answer(ask());
     assertTrue(free("new"));
     now += 10;
@@ -79,13 +80,13 @@ class KnownSiblingsTest {
   @Test
   void anOwnNameOutlastsEveryAnswerThatWasAskedForBeforeItWasMade() {
     answer(ask());
-    Foreseen foreseen = make("new");
+    SelfInvalidationInfo foreseen = make("new");
     assertEquals(5, foreseen.getDirectory());
     assertFalse(free("new"));
     assertEquals(0, make("new").getDirectory(), "the first one would end it for both");
     now += LIFE.toNanos() / 2;
-    MetadataCache.Question slow = ask();
-    cache.decided(foreseen);
+    MetadataCache.PendingRequest slow = ask();
+    cache.completeSelfInvalidation(foreseen);
 
     now += LIFE.toNanos() - 1;
     answer(slow);
@@ -104,17 +105,18 @@ class KnownSiblingsTest {
   void aNameThatIsTakenForAnotherIsNotForeseenSoTheServiceAsksBack() {
     answer(ask());
     StatRequest other = stat(path("Aa").reference());
-    assertEquals(CacheKeys.topic(other), CacheKeys.topic(path("BB")));
+    assertEquals(CacheKeys.fileHash(other), CacheKeys.fileHash(path("BB")));
     StatReply found =
         StatReply.newBuilder().setAttributes(Attributes.newBuilder().setInode(9)).build();
-    Delegated granted = Delegated.newBuilder().setNumber(2).addInodes(9).build();
-    cache.answered(cache.ask(OWN.key(other)), found, Optional.of(granted), LIFE);
+    DelegationInfo granted =
+        DelegationInfo.newBuilder().setSequence(2).addInvalidationKeys(9).build();
+    cache.complete(cache.beginRequest(SELF.key(other)), found, Optional.of(granted), LIFE);
 
     StatRequest missing = stat(path("BB").reference());
     assertTrue(
-        ((StatReply) cache.find(OWN.key(missing), Optional.empty()).orElseThrow()).getAbsent());
-    assertEquals(Foreseen.getDefaultInstance(), make("BB"));
-    assertEquals(Optional.of(found), cache.find(OWN.key(other), Optional.empty()));
+        ((StatReply) cache.lookup(SELF.key(missing), Optional.empty()).orElseThrow()).getAbsent());
+    assertEquals(SelfInvalidationInfo.getDefaultInstance(), make("BB"));
+    assertEquals(Optional.of(found), cache.lookup(SELF.key(other), Optional.empty()));
   }
 
   private static StatRequest stat(FileRef file) {

@@ -1,17 +1,17 @@
 package io.skerry.client.internal.cache;
 
-import static io.skerry.client.internal.cache.Principal.OWN;
+import static io.skerry.client.internal.cache.Principal.SELF;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.skerry.client.internal.path.RemotePath;
 import io.skerry.client.internal.path.StartInode;
-import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.FileType;
-import io.skerry.proto.rpc.Foreseen;
 import io.skerry.proto.rpc.ListReply;
 import io.skerry.proto.rpc.ListRequest;
+import io.skerry.proto.rpc.SelfInvalidationInfo;
 import io.skerry.proto.rpc.StatRequest;
 import java.time.Duration;
 import java.util.List;
@@ -22,29 +22,33 @@ import org.junit.jupiter.api.Test;
 /// P2 for what a listing of directory 2, with the files 5 and 6, says of single entries.
 class ListedEntriesTest {
   private static final long WAY = 1L << 62;
-  private static final Duration LIFE = CacheableQuery.LIST.life();
+  private static final Duration LIFE = CacheableQuery.LIST.ttl();
 
   private long now;
   private final MetadataCache cache = new MetadataCache(1 << 20, Duration.ZERO, () -> now);
   private final RemotePath directory = new RemotePath("demo", List.of()).from(new StartInode(2));
-  private final MetadataCache.Question asked;
+  private final MetadataCache.PendingRequest asked;
 
   ListedEntriesTest() {
-    cache.begun(7, Long.MAX_VALUE);
+    cache.startLease(7, Long.MAX_VALUE);
     asked =
-        cache.ask(OWN.key(ListRequest.newBuilder().setDirectory(directory.reference()).build()));
+        cache.beginRequest(
+            SELF.key(ListRequest.newBuilder().setDirectory(directory.reference()).build()));
   }
 
-  private static Delegated on(Long... marks) {
-    return Delegated.newBuilder().setNumber(1).addAllInodes(List.of(marks)).build();
+  private static DelegationInfo on(Long... marks) {
+    return DelegationInfo.newBuilder()
+        .setSequence(1)
+        .addAllInvalidationKeys(List.of(marks))
+        .build();
   }
 
   private void answer(ListReply.Builder page) {
     for (long inode : List.of(5L, 6L)) {
       page.addEntriesBuilder().setName("f" + inode).getAttributesBuilder().setInode(inode);
     }
-    cache.listed(asked, page.build());
-    cache.answered(asked, page.build(), CacheableQuery.LIST.delegated().apply(page.build()), LIFE);
+    cache.putListedEntries(asked, page.build());
+    cache.complete(asked, page.build(), CacheableQuery.LIST.delegated().apply(page.build()), LIFE);
   }
 
   private List<String> known() {
@@ -53,20 +57,21 @@ class ListedEntriesTest {
 
   private boolean known(String name) {
     return cache
-        .find(OWN.key(StatRequest.newBuilder().setFile(directory.child(name).reference()).build()))
+        .lookup(
+            SELF.key(StatRequest.newBuilder().setFile(directory.child(name).reference()).build()))
         .isPresent();
   }
 
   @Test
   void whoIsGivenAnOldPageHasTimeToLookAtItsEntries() {
-    answer(ListReply.newBuilder().setDelegated(on(2L, 5L, 6L)));
+    answer(ListReply.newBuilder().setDelegation(on(2L, 5L, 6L)));
     now += LIFE.plusSeconds(9).toNanos();
     assertEquals(List.of("f5", "f6"), known());
   }
 
   @Test
   void anEntryAnswersWhoFollowsLinksUnlessItIsOne() {
-    ListReply.Builder page = ListReply.newBuilder().setDelegated(on(2L, 4L, 5L, 6L));
+    ListReply.Builder page = ListReply.newBuilder().setDelegation(on(2L, 4L, 5L, 6L));
     page.addEntriesBuilder()
         .setName("link")
         .getAttributesBuilder()
@@ -74,9 +79,10 @@ class ListedEntriesTest {
         .setType(FileType.SYMBOLIC_LINK);
     answer(page);
     assertTrue(known("link"));
-    assertFalse(cache.find(OWN.key(following("link").build())).isPresent());
-    assertTrue(cache.find(OWN.key(following("f5").build())).isPresent());
-    assertFalse(cache.find(OWN.key(following("f5").setRights(2).build())).isPresent());
+    assertFalse(cache.lookup(SELF.key(following("link").build())).isPresent());
+    assertTrue(cache.lookup(SELF.key(following("f5").build())).isPresent());
+    assertFalse(
+        cache.lookup(SELF.key(following("f5").setRequiredPermissions(2).build())).isPresent());
   }
 
   private StatRequest.Builder following(String name) {
@@ -86,7 +92,7 @@ class ListedEntriesTest {
 
   @Test
   void eachHangsOnItselfAndOnTheWay() {
-    answer(ListReply.newBuilder().setDelegated(on(WAY, 2L, 5L, 6L)).setDirectory(2));
+    answer(ListReply.newBuilder().setDelegation(on(WAY, 2L, 5L, 6L)).setListingKey(2));
     cache.recall(List.of(2L));
     assertEquals(List.of("f5", "f6"), known());
     cache.recall(List.of(5L));
@@ -97,7 +103,7 @@ class ListedEntriesTest {
 
   @Test
   void entriesDependOnTheDirectoryUnlessTheResponseExemptsIt() {
-    answer(ListReply.newBuilder().setDelegated(on(2L, 5L, 6L)));
+    answer(ListReply.newBuilder().setDelegation(on(2L, 5L, 6L)));
     cache.recall(List.of(5L));
     assertEquals(List.of("f6"), known());
     cache.recall(List.of(2L));
@@ -106,7 +112,7 @@ class ListedEntriesTest {
 
   @Test
   void onlyThoseAtRestAreKept() {
-    answer(ListReply.newBuilder().setResting(on(WAY, 6L)));
+    answer(ListReply.newBuilder().setEntryDelegation(on(WAY, 6L)));
     assertEquals(List.of("f6"), known());
   }
 
@@ -119,15 +125,16 @@ class ListedEntriesTest {
   @Test
   void norIfARecallHasCrossedThePage() {
     cache.recall(List.of(6L));
-    answer(ListReply.newBuilder().setResting(on(WAY, 6L)));
+    answer(ListReply.newBuilder().setEntryDelegation(on(WAY, 6L)));
     assertEquals(List.of(), known());
   }
 
   @Test
   void whoRemovesOneGivesItBackWithTheDirectory() {
-    answer(ListReply.newBuilder().setDelegated(on(WAY, 2L, 5L, 6L)).setDirectory(2));
-    Foreseen foreseen = cache.foresee(OWN, directory.child("f5"), SelfInvalidation.Kind.REMOVING);
-    assertEquals(Set.of(2L, 5L), Set.copyOf(foreseen.getReturned(0).getInodesList()));
+    answer(ListReply.newBuilder().setDelegation(on(WAY, 2L, 5L, 6L)).setListingKey(2));
+    SelfInvalidationInfo foreseen =
+        cache.selfInvalidate(SELF, directory.child("f5"), SelfInvalidation.Kind.REMOVING);
+    assertEquals(Set.of(2L, 5L), Set.copyOf(foreseen.getReleased(0).getInvalidationKeysList()));
     assertEquals(List.of("f6"), known());
   }
 }

@@ -1,14 +1,14 @@
 package io.skerry.client.internal.cache;
 
-import static io.skerry.client.internal.cache.Principal.OWN;
+import static io.skerry.client.internal.cache.Principal.SELF;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.Message;
-import io.skerry.client.internal.cache.Principal.AnswerKey;
+import io.skerry.client.internal.cache.Principal.CacheKey;
 import io.skerry.proto.rpc.Attributes;
-import io.skerry.proto.rpc.Delegated;
+import io.skerry.proto.rpc.DelegationInfo;
 import io.skerry.proto.rpc.FileRef;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
@@ -29,17 +29,20 @@ class MetadataCacheTest {
   private long now = Long.MAX_VALUE - 5; // the clock overflows on its way
   private final MetadataCache cache = new MetadataCache(MAX_BYTES, Duration.ZERO, () -> now);
 
-  private static AnswerKey question(String name) {
-    return OWN.key(StatRequest.newBuilder().setFile(FileRef.newBuilder().addNames(name)).build());
+  private static CacheKey question(String name) {
+    return SELF.key(StatRequest.newBuilder().setFile(FileRef.newBuilder().addNames(name)).build());
   }
 
   private static Message answer(long inode) {
     return StatReply.newBuilder().setAttributes(Attributes.newBuilder().setInode(inode)).build();
   }
 
-  private static Optional<Delegated> on(long grant, Long... inodes) {
+  private static Optional<DelegationInfo> on(long grant, Long... inodes) {
     return Optional.of(
-        Delegated.newBuilder().setNumber(grant).addAllInodes(List.of(inodes)).build());
+        DelegationInfo.newBuilder()
+            .setSequence(grant)
+            .addAllInvalidationKeys(List.of(inodes))
+            .build());
   }
 
   private void pass(Duration duration) {
@@ -47,21 +50,21 @@ class MetadataCacheTest {
   }
 
   private void lease(Duration usable) {
-    cache.begun(LEASE, now + usable.toNanos());
+    cache.startLease(LEASE, now + usable.toNanos());
   }
 
   private void keep(String name, long inode, long grant) {
-    MetadataCache.Question asked = cache.ask(question(name));
-    cache.answered(asked, answer(inode), on(grant, 1L, inode), LIFE);
+    MetadataCache.PendingRequest asked = cache.beginRequest(question(name));
+    cache.complete(asked, answer(inode), on(grant, 1L, inode), LIFE);
   }
 
-  private Optional<Message> found(AnswerKey question) {
-    return cache.find(question, Optional.empty());
+  private Optional<Message> found(CacheKey question) {
+    return cache.lookup(question, Optional.empty());
   }
 
-  private static AnswerKey questionOf(int uid, int gid, Integer... groups) {
+  private static CacheKey questionOf(int uid, int gid, Integer... groups) {
     return new Principal(Optional.of(new Impersonation(uid, gid, List.of(groups))))
-        .key(question("a").question());
+        .key(question("a").request());
   }
 
   @Test
@@ -72,7 +75,7 @@ class MetadataCacheTest {
     keep("young", 6, 2);
     pass(LIFE.dividedBy(2));
 
-    assertEquals(on(1, 5L).stream().toList(), cache.takeForgotten());
+    assertEquals(on(1, 5L).stream().toList(), cache.takeUnusedKeys());
     assertEquals(Optional.of(answer(6)), found(question("young")));
   }
 
@@ -80,12 +83,12 @@ class MetadataCacheTest {
   void eachOfManyUsersHasHisOwnAnswerAndOneRecallEndsAll() {
     lease(Duration.ofMillis(300));
     for (int uid = 1; uid <= 100; uid++) {
-      cache.answered(cache.ask(questionOf(uid, 7, 8)), answer(uid), on(uid, 5L), LIFE);
+      cache.complete(cache.beginRequest(questionOf(uid, 7, 8)), answer(uid), on(uid, 5L), LIFE);
     }
     for (int uid = 1; uid <= 100; uid++) {
       assertEquals(Optional.of(answer(uid)), found(questionOf(uid, 7, 8)));
     }
-    for (AnswerKey other :
+    for (CacheKey other :
         List.of(question("a"), questionOf(101, 7, 8), questionOf(1, 7), questionOf(1, 9, 8))) {
       assertEquals(Optional.empty(), found(other));
     }
@@ -106,9 +109,9 @@ class MetadataCacheTest {
     pass(Duration.ofMillis(1));
     assertTrue(found(question("a")).isEmpty());
 
-    cache.renewed(LEASE, now + 1_000_000);
+    cache.renewLease(LEASE, now + 1_000_000);
     assertEquals(Optional.of(answer(5)), found(question("a")), "it was never asked back");
-    cache.renewed(LEASE + 1, now + 1_000_000_000);
+    cache.renewLease(LEASE + 1, now + 1_000_000_000);
     pass(Duration.ofMillis(1));
     assertTrue(found(question("a")).isEmpty(), "another lease");
   }
@@ -116,22 +119,23 @@ class MetadataCacheTest {
   @Test
   void aLateAnswerIsNotKeptIfWhatItHangsOnWasGivenBackMeanwhile() {
     lease(Duration.ofMillis(300));
-    MetadataCache.Question slow = cache.ask(question("a"));
+    MetadataCache.PendingRequest slow = cache.beginRequest(question("a"));
     keep("b", 6, 2);
     cache.recall(List.of(6L));
-    assertTrue(cache.takeForgotten().get(0).getInodesList().contains(1L), "their directory");
+    assertTrue(
+        cache.takeUnusedKeys().get(0).getInvalidationKeysList().contains(1L), "their directory");
 
-    cache.answered(slow, answer(5), on(1, 1L, 5L), LIFE);
+    cache.complete(slow, answer(5), on(1, 1L, 5L), LIFE);
 
     assertTrue(found(question("a")).isEmpty(), "nobody would ask it back");
   }
 
   /// Of a directory whose times change all the time.
   private void place(String name, long inode, long grant) {
-    MetadataCache.Question asked = cache.ask(question(name));
-    Delegated granted = on(grant, 1L, inode).orElseThrow();
-    cache.placed(asked, placeOf(name), answer(inode), granted, LIFE);
-    cache.answered(asked, answer(inode), Optional.empty(), LIFE);
+    MetadataCache.PendingRequest asked = cache.beginRequest(question(name));
+    DelegationInfo granted = on(grant, 1L, inode).orElseThrow();
+    cache.putAuxiliary(asked, placeOf(name), answer(inode), granted, LIFE);
+    cache.complete(asked, answer(inode), Optional.empty(), LIFE);
   }
 
   private static Message placeOf(String name) {
@@ -142,10 +146,10 @@ class MetadataCacheTest {
   void aPlaceIsGivenToWhoIsContentWithIt() {
     lease(Duration.ofMillis(300));
     place("a", 5, 1);
-    assertEquals(Optional.of(answer(5)), cache.find(question("a"), Optional.of(placeOf("a"))));
+    assertEquals(Optional.of(answer(5)), cache.lookup(question("a"), Optional.of(placeOf("a"))));
     assertTrue(found(question("a")).isEmpty(), "its times may have changed");
     cache.recall(List.of(5L));
-    assertTrue(cache.find(question("a"), Optional.of(placeOf("a"))).isEmpty());
+    assertTrue(cache.lookup(question("a"), Optional.of(placeOf("a"))).isEmpty());
   }
 
   @Test
@@ -164,30 +168,31 @@ class MetadataCacheTest {
     keep("a", 5, 1);
     Message given = found(question("a")).orElseThrow();
     assertEquals(
-        Duration.ofMillis(300).toNanos(), cache.keptUntilNanos(question("a"), given) - now);
+        Duration.ofMillis(300).toNanos(), cache.leasedUntilNanos(question("a"), given) - now);
     pass(Duration.ofMillis(100));
     assertEquals(
-        Duration.ofMillis(200).toNanos(), cache.keptUntilNanos(question("a"), given) - now);
-    assertEquals(now, cache.keptUntilNanos(question("b"), given));
+        Duration.ofMillis(200).toNanos(), cache.leasedUntilNanos(question("a"), given) - now);
+    assertEquals(now, cache.leasedUntilNanos(question("b"), given));
 
     cache.recall(List.of(5L));
-    assertEquals(now, cache.keptUntilNanos(question("a"), given));
+    assertEquals(now, cache.leasedUntilNanos(question("a"), given));
     keep("a", 6, 2);
-    assertEquals(now, cache.keptUntilNanos(question("a"), given), "a later answer is another one");
+    assertEquals(
+        now, cache.leasedUntilNanos(question("a"), given), "a later answer is another one");
     Message later = found(question("a")).orElseThrow();
     pass(Duration.ofMillis(200));
-    assertEquals(now, cache.keptUntilNanos(question("a"), later));
+    assertEquals(now, cache.leasedUntilNanos(question("a"), later));
   }
 
   @Test
   void aLeaseIsNotGivenBackWhileSomebodyElseMayGiveAnAnswerAgain() {
     lease(Duration.ofMillis(300));
     keep("a", 5, 1);
-    now = cache.keptUntilNanos(question("a"), answer(5)) - 1;
-    cache.renewed(LEASE, now + 1_000_000);
-    assertFalse(cache.overUnlessLent());
+    now = cache.leasedUntilNanos(question("a"), answer(5)) - 1;
+    cache.renewLease(LEASE, now + 1_000_000);
+    assertFalse(cache.tryEndLease());
     pass(Duration.ofNanos(1));
-    assertTrue(cache.overUnlessLent());
+    assertTrue(cache.tryEndLease());
     assertTrue(found(question("a")).isEmpty());
   }
 
@@ -206,11 +211,11 @@ class MetadataCacheTest {
   @Test
   void anAnswerThatARecallHasOvertakenIsNotKept() {
     lease(Duration.ofMillis(300));
-    MetadataCache.Question asked = cache.ask(question("a"));
-    MetadataCache.Question other = cache.ask(question("b"));
+    MetadataCache.PendingRequest asked = cache.beginRequest(question("a"));
+    MetadataCache.PendingRequest other = cache.beginRequest(question("b"));
     cache.recall(List.of(5L));
-    cache.answered(asked, answer(5), on(1, 1L, 5L), LIFE);
-    cache.answered(other, answer(6), on(2, 1L, 6L), LIFE);
+    cache.complete(asked, answer(5), on(1, 1L, 5L), LIFE);
+    cache.complete(other, answer(6), on(2, 1L, 6L), LIFE);
     assertTrue(found(question("a")).isEmpty());
     assertEquals(Optional.of(answer(6)), found(question("b")));
   }
@@ -227,48 +232,48 @@ class MetadataCacheTest {
               Optional.ofNullable(meanwhile.poll()).ifPresent(Runnable::run);
               return now;
             });
-    raced.begun(LEASE, now + 1);
-    raced.answered(raced.ask(question("a")), answer(2), on(1, 2L), LIFE);
-    assertTrue(raced.find(question("a"), Optional.empty()).isPresent());
+    raced.startLease(LEASE, now + 1);
+    raced.complete(raced.beginRequest(question("a")), answer(2), on(1, 2L), LIFE);
+    assertTrue(raced.lookup(question("a"), Optional.empty()).isPresent());
     pass(Duration.ofSeconds(1));
-    meanwhile.add(() -> raced.begun(LEASE + 1, now + 1));
+    meanwhile.add(() -> raced.startLease(LEASE + 1, now + 1));
 
-    assertEquals(Optional.empty(), raced.find(question("a"), Optional.empty()));
+    assertEquals(Optional.empty(), raced.lookup(question("a"), Optional.empty()));
   }
 
   @Test
   void anAnswerOfAnEarlierLeaseIsNotKept() {
     lease(Duration.ofMillis(300));
-    MetadataCache.Question asked = cache.ask(question("a"));
-    cache.begun(LEASE + 1, now + 1_000_000_000);
-    cache.answered(asked, answer(5), on(1, 1L, 5L), LIFE);
+    MetadataCache.PendingRequest asked = cache.beginRequest(question("a"));
+    cache.startLease(LEASE + 1, now + 1_000_000_000);
+    cache.complete(asked, answer(5), on(1, 1L, 5L), LIFE);
     assertTrue(found(question("a")).isEmpty());
   }
 
   @Test
   void whoAsksForItGetsAnswersThatAreALittleOld() {
     MetadataCache lazy = new MetadataCache(1 << 20, Duration.ofSeconds(3), () -> now);
-    lazy.answered(lazy.ask(question("a")), answer(5), Optional.empty(), LIFE);
+    lazy.complete(lazy.beginRequest(question("a")), answer(5), Optional.empty(), LIFE);
     pass(Duration.ofMillis(2_999));
-    assertEquals(Optional.of(answer(5)), lazy.find(question("a"), Optional.empty()));
+    assertEquals(Optional.of(answer(5)), lazy.lookup(question("a"), Optional.empty()));
     pass(Duration.ofMillis(1));
-    assertTrue(lazy.find(question("a"), Optional.empty()).isEmpty());
+    assertTrue(lazy.lookup(question("a"), Optional.empty()).isEmpty());
 
-    lazy.answered(lazy.ask(question("a")), answer(5), Optional.empty(), LIFE);
-    MetadataCache.Question open = lazy.ask(question("b"));
-    lazy.changed();
-    lazy.answered(open, answer(6), Optional.empty(), LIFE);
-    assertTrue(lazy.find(question("a"), Optional.empty()).isEmpty(), "it sees its own changes");
+    lazy.complete(lazy.beginRequest(question("a")), answer(5), Optional.empty(), LIFE);
+    MetadataCache.PendingRequest open = lazy.beginRequest(question("b"));
+    lazy.afterMutation();
+    lazy.complete(open, answer(6), Optional.empty(), LIFE);
+    assertTrue(lazy.lookup(question("a"), Optional.empty()).isEmpty(), "it sees its own changes");
     assertTrue(
-        lazy.find(question("b"), Optional.empty()).isEmpty(), "it may have been read before");
+        lazy.lookup(question("b"), Optional.empty()).isEmpty(), "it may have been read before");
   }
 
   @Test
   void rightsAreAskedForAgainInTime() {
     lease(Duration.ofMinutes(1));
-    MetadataCache.Question asked = cache.ask(question("a"));
+    MetadataCache.PendingRequest asked = cache.beginRequest(question("a"));
     pass(Duration.ofSeconds(1));
-    cache.answered(asked, answer(5), on(1, 1L, 5L), LIFE);
+    cache.complete(asked, answer(5), on(1, 1L, 5L), LIFE);
     pass(LIFE.minusSeconds(1).minusNanos(1));
     assertEquals(Optional.of(answer(5)), found(question("a")));
     pass(Duration.ofNanos(1));
@@ -291,9 +296,10 @@ class MetadataCacheTest {
     assertTrue(cache.counts().bytes() <= 1 << 20);
     assertTrue(found(question("first")).isPresent());
     assertTrue(found(question("n3")).isEmpty());
-    List<Delegated> told = cache.takeForgotten();
+    List<DelegationInfo> told = cache.takeUnusedKeys();
     assertTrue(
-        told.contains(Delegated.newBuilder().setNumber(3).addInodes(3).build()), told::toString);
-    assertEquals(List.of(), cache.takeForgotten());
+        told.contains(DelegationInfo.newBuilder().setSequence(3).addInvalidationKeys(3).build()),
+        told::toString);
+    assertEquals(List.of(), cache.takeUnusedKeys());
   }
 }

@@ -14,7 +14,7 @@ class RoundTripEstimatorTest {
 
   private void took(int times, long millis) {
     for (int i = 0; i < times; i++) {
-      trips.took(millis * MILLI, USABLE);
+      trips.addSample(millis * MILLI, USABLE);
     }
   }
 
@@ -22,9 +22,9 @@ class RoundTripEstimatorTest {
   void oneQuickAnswerAmongTheLastShowsThatTheLeaderIsNear() {
     for (int round = 0; round < 2; round++) {
       took(RoundTripEstimator.SAMPLES - 1, 80);
-      assertFalse(trips.far());
+      assertFalse(trips.isHighLatency());
       took(1, 80);
-      assertTrue(trips.far());
+      assertTrue(trips.isHighLatency());
       took(1, 1);
     }
   }
@@ -33,15 +33,15 @@ class RoundTripEstimatorTest {
   void theNextRenewalIsAnsweredBeforeTheLastIsUsedUp() {
     for (long millis = 0; millis < 280; millis++) {
       took(RoundTripEstimator.SAMPLES, millis);
-      assertTrue(trips.pauseNanos(USABLE) + millis * MILLI < USABLE, millis + " ms");
+      assertTrue(trips.renewalIntervalNanos(USABLE) + millis * MILLI < USABLE, millis + " ms");
     }
   }
 
   @Test
   void nobodyHurriesWhoIsNearOrTooFar() {
-    assertEquals(USABLE / 2, trips.pauseNanos(USABLE));
+    assertEquals(USABLE / 2, trips.renewalIntervalNanos(USABLE));
     took(RoundTripEstimator.SAMPLES, 300);
-    assertFalse(trips.far(), "nothing that is asked ahead could be used");
-    assertEquals(USABLE / 2, trips.pauseNanos(USABLE));
+    assertFalse(trips.isHighLatency(), "nothing that is asked ahead could be used");
+    assertEquals(USABLE / 2, trips.renewalIntervalNanos(USABLE));
   }
 }

@@ -17,8 +17,8 @@ class SequentialLookupDetectorTest {
   private boolean lists(String path, long second) throws SkerryException {
     FileRef file = RemotePath.parse("/demo/" + path).reference();
     long nanos = Duration.ofSeconds(second).toNanos();
-    boolean lists = runs.instead(Principal.OWN, file, nanos).isPresent();
-    runs.found(Principal.OWN, file, nanos);
+    boolean lists = runs.suggestListing(Principal.SELF, file, nanos).isPresent();
+    runs.recordLookup(Principal.SELF, file, nanos);
     return lists;
   }
 

@@ -10,7 +10,7 @@ import io.skerry.client.FileReader;
 import io.skerry.client.FileWriter;
 import io.skerry.client.fake.FakeCluster;
 import io.skerry.client.fake.FakeFiles;
-import io.skerry.proto.rpc.HoldFilesRequest;
+import io.skerry.proto.rpc.LeaseFilesRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -34,7 +34,7 @@ final class OpenFileLeaseRenewerTest {
           cluster.skerry().files().create(PATH, CreateOptions.defaults().overwriting())) {
         writer.write(new byte[1_000]);
       }
-      List<HoldFilesRequest> holds = cluster.sessions().holds();
+      List<LeaseFilesRequest> holds = cluster.sessions().holds();
       long inode;
       try (FileReader first = cluster.skerry().files().open(PATH)) {
         inode = first.status().inode();
@@ -58,7 +58,7 @@ final class OpenFileLeaseRenewerTest {
   void anEditorHoldsOnlyTheVersionThatItReads() throws Exception {
     try (FakeCluster cluster = new FakeCluster()) {
       cluster.files().holdFor(200);
-      List<HoldFilesRequest> holds = cluster.sessions().holds();
+      List<LeaseFilesRequest> holds = cluster.sessions().holds();
       try (FileEditor editor = cluster.skerry().files().edit(PATH, CreateOptions.defaults())) {
         for (int i = 0; i < 20; i++) {
           editor.write(i, new byte[1], 0, 1);
@@ -125,7 +125,7 @@ final class OpenFileLeaseRenewerTest {
     cluster.files().readByStrangers();
   }
 
-  private static HoldFilesRequest last(List<HoldFilesRequest> holds) {
+  private static LeaseFilesRequest last(List<LeaseFilesRequest> holds) {
     return holds.get(holds.size() - 1);
   }
 

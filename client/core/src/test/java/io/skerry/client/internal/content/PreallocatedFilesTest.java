@@ -27,7 +27,7 @@ final class PreallocatedFilesTest {
     try (FakeCluster cluster = new FakeCluster();
         Skerry client = Skerry.connect(cluster.config().withCallTimeout(Duration.ofMillis(500)))) {
       cluster.servers().forEach(FakeServer::close);
-      CreateOptions options = CreateOptions.defaults().appearingAtCommit();
+      CreateOptions options = CreateOptions.defaults().creatingOnCommit();
       Callable<SkerryException> writer =
           () ->
               assertThrows(

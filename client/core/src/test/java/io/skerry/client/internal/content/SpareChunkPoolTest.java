@@ -49,31 +49,36 @@ final class SpareChunkPoolTest {
   @Test
   void whatIsNotKeptIsGivenBack() {
     List<LocatedChunk> many = LongStream.range(0, 40).mapToObj(i -> chunk(7, i)).toList();
-    spares.keep(NAMESPACE, many);
+    spares.addAll(NAMESPACE, many);
     assertEquals(many.subList(32, 40), left);
   }
 
   @Test
   void anotherSessionGetsChunksOfItsOwn() {
-    spares.keep(NAMESPACE, List.of(chunk(7, 1), chunk(7, 2)));
-    SpareChunkPool.Taking taking = spares.taking(NAMESPACE);
-    assertEquals(0, taking.missing(request(7)));
-    assertEquals(1, taking.missing(request(8)), "the request was made again in a new session");
+    spares.addAll(NAMESPACE, List.of(chunk(7, 1), chunk(7, 2)));
+    SpareChunkPool.Checkout taking = spares.checkout(NAMESPACE);
+    assertEquals(0, taking.chunksToAllocate(request(7)));
+    assertEquals(
+        1, taking.chunksToAllocate(request(8)), "the request was made again in a new session");
     LocatedChunk granted = chunk(8, 3);
     assertEquals(List.of(granted), taking.with(List.of(granted)));
-    assertEquals(1, spares.taking(NAMESPACE).missing(request(7)), "those of the old one are gone");
+    assertEquals(
+        1,
+        spares.checkout(NAMESPACE).chunksToAllocate(request(7)),
+        "those of the old one are gone");
   }
 
   @Test
   void aRefusedRequestGivesItsChunkBack() {
     LocatedChunk spare = chunk(7, 1);
-    spares.keep(NAMESPACE, List.of(spare));
-    SpareChunkPool.Taking refused = spares.taking(NAMESPACE);
-    assertEquals(0, refused.missing(request(7)));
-    assertEquals(1, spares.taking(NAMESPACE).missing(request(7)), "nobody else has it meanwhile");
-    refused.failed();
-    SpareChunkPool.Taking next = spares.taking(NAMESPACE);
-    assertEquals(0, next.missing(request(7)));
+    spares.addAll(NAMESPACE, List.of(spare));
+    SpareChunkPool.Checkout refused = spares.checkout(NAMESPACE);
+    assertEquals(0, refused.chunksToAllocate(request(7)));
+    assertEquals(
+        1, spares.checkout(NAMESPACE).chunksToAllocate(request(7)), "nobody else has it meanwhile");
+    refused.cancel();
+    SpareChunkPool.Checkout next = spares.checkout(NAMESPACE);
+    assertEquals(0, next.chunksToAllocate(request(7)));
     assertEquals(List.of(spare), next.with(List.of()));
   }
 }

@@ -13,7 +13,7 @@ class CipherWarmupTest {
   private static final long FAST = 40_000;
 
   private static long rounds(CipherWarmup practice, int blocks, int bytes, long nanos) {
-    return IntStream.range(0, blocks).filter(i -> practice.took(bytes, nanos)).count();
+    return IntStream.range(0, blocks).filter(i -> practice.recordBlock(bytes, nanos)).count();
   }
 
   @Test

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.skerry.client.internal.crypto.ContentKey;
 import io.skerry.client.internal.crypto.InlineBlocks;
-import io.skerry.client.internal.layout.ExtentPage.PlacedExtent;
+import io.skerry.client.internal.layout.ExtentPage.LocatedExtent;
 import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.proto.types.ChunkId;
 import java.util.List;
@@ -22,21 +22,21 @@ final class ExtentPageTest {
 
   @Test
   void onlyWhatStorageNodesHaveIsAskedForAgainBeforeGrantsExpire() {
-    assertTrue(aged(0).covers(STORED));
+    assertTrue(aged(0).canRead(STORED));
 
-    assertFalse(aged(21).covers(STORED));
-    assertTrue(aged(21).covers(INLINE));
-    assertTrue(aged(21).covers(HOLE));
-    assertFalse(aged(0).expired().covers(INLINE));
+    assertFalse(aged(21).canRead(STORED));
+    assertTrue(aged(21).canRead(INLINE));
+    assertTrue(aged(21).canRead(HOLE));
+    assertFalse(aged(0).expired().canRead(INLINE));
   }
 
   private static ExtentPage aged(int seconds) {
-    LocatedChunk stored = LocatedChunk.nowhere(ChunkId.of(1, 1, 1));
+    LocatedChunk stored = LocatedChunk.unavailable(ChunkId.of(1, 1, 1));
     LocatedChunk inline = stored.with(new InlineBlocks(ByteString.EMPTY));
     ContentKey key = new ContentKey(ByteString.copyFrom(new byte[32]));
-    NavigableMap<Long, PlacedExtent> extents = new TreeMap<>();
-    extents.put(STORED, new PlacedExtent(STORED, 10, 0, 10, stored, key, 4096));
-    extents.put(INLINE, new PlacedExtent(INLINE, 10, 0, 10, inline, key, 4096));
+    NavigableMap<Long, LocatedExtent> extents = new TreeMap<>();
+    extents.put(STORED, new LocatedExtent(STORED, 10, 0, 10, stored, key, 4096));
+    extents.put(INLINE, new LocatedExtent(INLINE, 10, 0, 10, inline, key, 4096));
     long granted = SuspendAwareClock.nanos() - TimeUnit.SECONDS.toNanos(seconds);
     return new ExtentPage(0, 30, extents, granted, List.of(), ByteString.EMPTY, 0);
   }

@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.skerry.client.internal.crypto.ContentKey;
-import io.skerry.client.internal.layout.ExtentPage.PlacedExtent;
+import io.skerry.client.internal.layout.ExtentPage.LocatedExtent;
 import io.skerry.proto.types.ChunkId;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,16 +18,16 @@ class ExtentPagesTest {
   private final ExtentPages pages = new ExtentPages();
 
   private ExtentPage load(long from) {
-    int count = pages.wantedAt(from);
-    LocatedChunk chunk = LocatedChunk.nowhere(new ChunkId(1, 1));
+    int count = pages.pageSizeAt(from);
+    LocatedChunk chunk = LocatedChunk.unavailable(new ChunkId(1, 1));
     ContentKey key = new ContentKey(ByteString.copyFrom(new byte[32]));
-    NavigableMap<Long, PlacedExtent> extents = new TreeMap<>();
+    NavigableMap<Long, LocatedExtent> extents = new TreeMap<>();
     for (long at = from; at < from + count; at++) {
-      extents.put(at, new PlacedExtent(at, 1, 0, 1, chunk, key, 1));
+      extents.put(at, new LocatedExtent(at, 1, 0, 1, chunk, key, 1));
     }
     ExtentPage page =
         new ExtentPage(from, from + count, extents, 0, List.of(), ByteString.EMPTY, 0);
-    pages.keep(page);
+    pages.put(page);
     return page;
   }
 
@@ -38,7 +38,7 @@ class ExtentPagesTest {
       sizes.add(load(at).extents().size());
     }
     assertEquals(List.of(64, 256, 1_024, 1_024), sizes);
-    assertEquals(64, pages.wantedAt(0));
+    assertEquals(64, pages.pageSizeAt(0));
   }
 
   @Test
@@ -50,6 +50,6 @@ class ExtentPagesTest {
     pages.replace(oldest, oldest.expired());
 
     assertEquals(64, pages.all(page -> true).size());
-    assertTrue(pages.first(page -> page.reaches(0)).isEmpty());
+    assertTrue(pages.first(page -> page.contains(0)).isEmpty());
   }
 }

@@ -43,20 +43,20 @@ final class LostLockAnswerTest {
               .withCallTimeout(Duration.ofSeconds(5)); // the first call connects
       try (Skerry skerry = Skerry.connect(config)) {
         FileLocks files = skerry.files().locks();
-        LockSpec wanted = LockSpec.exclusive(0, 10).ownedBy(5);
+        LockSpec wanted = LockSpec.exclusive(0, 10).withOwner(5);
         SkerryException unknown =
-            assertThrows(SkerryException.class, () -> files.tryTake("/demo/f", wanted));
+            assertThrows(SkerryException.class, () -> files.tryAcquire("/demo/f", wanted));
         assertEquals(ErrorCode.OUTCOME_UNKNOWN, unknown.errorCode());
-        assertTrue(files.has("/demo/f", LockSpec.Kind.RANGE, 5));
+        assertTrue(files.mayHold("/demo/f", LockSpec.Kind.RANGE, 5));
         files.release("/demo/f", wanted);
         assertEquals(1, locks.released().size());
         assertEquals(5, locks.released().get(0).getLock().getOwner());
-        assertFalse(files.has("/demo/f", LockSpec.Kind.RANGE, 5));
+        assertFalse(files.mayHold("/demo/f", LockSpec.Kind.RANGE, 5));
 
         locks.grant(/* releasesFailing= */ 1);
-        assertTrue(files.tryTake("/demo/f", wanted).isPresent());
+        assertTrue(files.tryAcquire("/demo/f", wanted).isPresent());
         assertThrows(SkerryException.class, () -> files.release("/demo/f", wanted));
-        assertTrue(files.tryTake("/demo/f", wanted).isPresent());
+        assertTrue(files.tryAcquire("/demo/f", wanted).isPresent());
         assertEquals(2, locks.released().size(), "what was owed came before the new lock");
       }
     }

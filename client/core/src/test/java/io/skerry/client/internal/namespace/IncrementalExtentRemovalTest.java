@@ -70,7 +70,7 @@ final class IncrementalExtentRemovalTest {
 
   @Test
   void aSizeThatNoFileHasIsRefused() {
-    IncrementalExtentRemoval.Cut refused =
+    IncrementalExtentRemoval.Truncate refused =
         to -> {
           changes++;
           throw SkerryException.of(ErrorCode.FILE_TOO_LARGE, "/demo/f");

@@ -74,7 +74,7 @@ final class TreeWalkTest {
   void p7FewLargePagesAreHeldAndNoneThatWerePassedOver() throws Exception {
     Iterator<TreeEntry> top = walk(2, queued::add, 500, 1_000);
     enter(top, 50);
-    assertTrue(asked.size() <= 1 + 50 + TreeWalk.MAX_HELD / 1_000 + TreeWalk.MAX_CALLS);
+    assertTrue(asked.size() <= 1 + 50 + TreeWalk.MAX_BUFFERED / 1_000 + TreeWalk.MAX_CALLS);
     IntStream.range(0, 200).forEach(i -> top.next());
     enter(top, 1);
     assertTrue(asked.contains("/265") && !asked.contains("/200"), asked.toString());

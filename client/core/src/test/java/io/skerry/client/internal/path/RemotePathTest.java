@@ -64,7 +64,7 @@ final class RemotePathTest {
     RemotePath path = RemotePath.parse("/demo/a/b");
     assertEquals(new RemotePath("demo", List.of("a")), path.parent());
     assertTrue(path.parent().parent().isNamespaceRoot());
-    assertTrue(path.parent().parent().parent().isTop());
+    assertTrue(path.parent().parent().parent().isClusterRoot());
     assertEquals("b", path.name());
   }
 }

@@ -12,35 +12,35 @@ final class ReadRateTrackerTest {
 
   private void stretch(long nanos) {
     clock.addAndGet(nanos);
-    pace.took(ReadRateTracker.STRETCH_BYTES);
+    pace.recordBytes(ReadRateTracker.WINDOW_BYTES);
   }
 
   @Test
   void aShortStreamIsNotFast() {
-    pace.took(ReadRateTracker.STRETCH_BYTES - 1);
-    assertFalse(pace.fast());
-    pace.took(1);
-    assertTrue(pace.fast());
+    pace.recordBytes(ReadRateTracker.WINDOW_BYTES - 1);
+    assertFalse(pace.isFast());
+    pace.recordBytes(1);
+    assertTrue(pace.isFast());
   }
 
   @Test
   void theLastStretchDecides() {
-    stretch(ReadRateTracker.STRETCH_NANOS + 1);
-    assertFalse(pace.fast());
-    stretch(ReadRateTracker.STRETCH_NANOS);
-    assertTrue(pace.fast());
-    stretch(ReadRateTracker.STRETCH_NANOS + 1);
-    assertFalse(pace.fast());
+    stretch(ReadRateTracker.WINDOW_NANOS + 1);
+    assertFalse(pace.isFast());
+    stretch(ReadRateTracker.WINDOW_NANOS);
+    assertTrue(pace.isFast());
+    stretch(ReadRateTracker.WINDOW_NANOS + 1);
+    assertFalse(pace.isFast());
   }
 
   @Test
   void aPauseOrAJumpEndsItAtOnce() {
     stretch(0);
-    clock.addAndGet(ReadRateTracker.STRETCH_NANOS + 1);
-    assertFalse(pace.fast());
+    clock.addAndGet(ReadRateTracker.WINDOW_NANOS + 1);
+    assertFalse(pace.isFast());
     stretch(0);
     stretch(0);
     pace.restart();
-    assertFalse(pace.fast());
+    assertFalse(pace.isFast());
   }
 }

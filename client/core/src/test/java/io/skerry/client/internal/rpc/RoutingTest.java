@@ -76,7 +76,7 @@ final class RoutingTest {
     names.refuseNext(ErrorTrailer.exception(ErrorCode.NOT_LEADER, "no", other.address()));
     LeaderHints hints = LeaderHints.inMemory();
     try (Skerry skerry = Skerry.connect(config(server.address()).withLeaderHints(hints))) {
-      assertEquals(7, skerry.files().makeDirectory("/demo/d", 0755).inode());
+      assertEquals(7, skerry.files().createDirectory("/demo/d", 0755).inode());
     }
     assertEquals(Optional.of(other.address()), hints.leader("demo"));
     assertEquals(1, otherNames.seen().size());
@@ -85,7 +85,7 @@ final class RoutingTest {
   @Test
   void onlyABusyClientConnectsToTheNextLeaderAhead() throws Exception {
     try (Skerry skerry = Skerry.connect(config(server.address(), other.address()))) {
-      for (int call = 0; call < StandbyConnections.CALLS / 2; call++) {
+      for (int call = 0; call < StandbyConnections.CALLS_PER_CHECK / 2; call++) {
         skerry.files().stat("/demo/d");
       }
       assertEquals(0, other.connections());
@@ -105,7 +105,7 @@ final class RoutingTest {
   @Test
   void goesOnAtServersThatItWasToldOfWhenItsOwnAreGone() throws Exception {
     StatusRuntimeException elsewhere = ErrorTrailer.exception(ErrorCode.NOT_LEADER, "starting");
-    ErrorTrailer.name(
+    ErrorTrailer.addServerList(
         requireNonNull(elsewhere.getTrailers()), servers(2, "no port", other.address()));
     names.refuseNext(elsewhere);
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
@@ -130,7 +130,7 @@ final class RoutingTest {
           }
 
           @Override
-          public void remember(String scope, String address) {}
+          public void saveLeader(String scope, String address) {}
 
           @Override
           public Servers servers() {
@@ -138,20 +138,20 @@ final class RoutingTest {
           }
 
           @Override
-          public void rememberServers(Servers servers) {
+          public void saveServers(Servers servers) {
             kept.add(servers);
           }
         };
     ServerDiscovery servers = new ServerDiscovery(List.of("first:1"), hints);
     assertEquals(List.of("old:1", "first:1"), servers.all());
-    servers.learn(ServerList.getDefaultInstance());
-    servers.learn(servers(9, "old:1"));
-    servers.learn(servers(8, "older:1")); // of a server that is behind
+    servers.update(ServerList.getDefaultInstance());
+    servers.update(servers(9, "old:1"));
+    servers.update(servers(8, "older:1")); // of a server that is behind
     assertEquals(List.of(), kept);
-    servers.learn(servers(10, "new:1", "old:1"));
+    servers.update(servers(10, "new:1", "old:1"));
     assertEquals(List.of("new:1", "old:1", "first:1"), servers.all());
     assertEquals(List.of(new LeaderHints.Servers(10, List.of("new:1", "old:1"))), kept);
-    assertFalse(servers.stale());
+    assertFalse(servers.tryClaimRefresh());
   }
 
   @Test
@@ -160,13 +160,13 @@ final class RoutingTest {
     names.refuseNext(refused(ErrorCode.RETRY));
     names.refuseNext(refused(ErrorCode.BUSY));
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
-      assertEquals(7, skerry.files().makeDirectory("/demo/d", 0755).inode());
-      assertEquals(7, skerry.files().makeDirectory("/demo/e", 0755).inode());
+      assertEquals(7, skerry.files().createDirectory("/demo/d", 0755).inode());
+      assertEquals(7, skerry.files().createDirectory("/demo/e", 0755).inode());
     }
     assertEquals(5, names.seen().size());
     assertEquals(1, names.seen().stream().limit(4).distinct().count());
     assertEquals(2, names.seen().get(4).getNumber());
-    assertEquals(2, names.seen().get(4).getAnsweredBelow());
+    assertEquals(2, names.seen().get(4).getAcknowledgedBelow());
   }
 
   @Test
@@ -192,7 +192,8 @@ final class RoutingTest {
     names.refuseNext(refused(ErrorCode.NOT_FOUND));
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
       SkerryException e =
-          assertThrows(SkerryException.class, () -> skerry.files().makeDirectory("/demo/a", 0755));
+          assertThrows(
+              SkerryException.class, () -> skerry.files().createDirectory("/demo/a", 0755));
       assertEquals(ErrorCode.NOT_FOUND, e.errorCode());
       assertEquals("/demo/a: No such file or directory", e.getMessage());
     }
@@ -228,10 +229,11 @@ final class RoutingTest {
   void p8AChangeThatMayHaveBeenMadeIsNotCalledUnavailable() throws Exception {
     ClientConfig config = config(server.address()).withCallTimeout(Duration.ofSeconds(5));
     try (Skerry skerry = Skerry.connect(config)) {
-      assertEquals(7, skerry.files().makeDirectory("/demo/first", 0755).inode());
+      assertEquals(7, skerry.files().createDirectory("/demo/first", 0755).inode());
       names.fallSilent();
       SkerryException e =
-          assertThrows(SkerryException.class, () -> skerry.files().makeDirectory("/demo/a", 0755));
+          assertThrows(
+              SkerryException.class, () -> skerry.files().createDirectory("/demo/a", 0755));
       assertEquals(ErrorCode.OUTCOME_UNKNOWN, e.errorCode());
     }
   }
@@ -240,7 +242,7 @@ final class RoutingTest {
   void aLostSessionThatSawNothingIsReplaced() throws Exception {
     names.refuseNext(refused(ErrorCode.SESSION_LOST));
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
-      assertEquals(7, skerry.files().makeDirectory("/demo/d", 0755).inode());
+      assertEquals(7, skerry.files().createDirectory("/demo/d", 0755).inode());
     }
     assertEquals(List.of(1L, 2L), names.seen().stream().map(id -> id.getSession()).toList());
   }
@@ -251,7 +253,8 @@ final class RoutingTest {
     names.refuseNext(refused(ErrorCode.SESSION_LOST));
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
       SkerryException e =
-          assertThrows(SkerryException.class, () -> skerry.files().makeDirectory("/demo/d", 0755));
+          assertThrows(
+              SkerryException.class, () -> skerry.files().createDirectory("/demo/d", 0755));
       assertEquals(ErrorCode.OUTCOME_UNKNOWN, e.errorCode());
     }
     assertEquals(2, names.seen().size());
@@ -276,7 +279,7 @@ final class RoutingTest {
     List.of(failures).forEach(names::refuseNext);
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
       return assertThrows(
-              SkerryException.class, () -> skerry.files().makeDirectory("/demo/d", 0755))
+              SkerryException.class, () -> skerry.files().createDirectory("/demo/d", 0755))
           .errorCode();
     }
   }
@@ -284,10 +287,10 @@ final class RoutingTest {
   @Test
   void sessionsAreRenewedWhileTheClientLivesAndEndedWithIt() throws Exception {
     try (Skerry skerry = Skerry.connect(config(server.address()))) {
-      assertEquals(7, skerry.files().makeDirectory("/demo/d", 0755).inode());
+      assertEquals(7, skerry.files().createDirectory("/demo/d", 0755).inode());
       await().until(() -> sessions.renewed() >= 2);
       assertEquals(0, sessions.ended());
-      assertEquals(30_000, sessions.renewals().get(0).getPatienceMillis());
+      assertEquals(30_000, sessions.renewals().get(0).getRequestTimeoutMillis());
     }
     assertEquals(1, sessions.opened());
     assertEquals(1, sessions.ended());
@@ -315,10 +318,10 @@ final class RoutingTest {
       String asked = search.next();
       Throwable failure =
           asked.equals("dead") ? lost() : ErrorTrailer.exception(ErrorCode.NOT_LEADER, "", "dead");
-      search.failed(asked, RetryDecision.of(failure));
+      search.recordFailure(asked, RetryDecision.of(failure));
     }
     assertEquals("leader", search.next());
-    assertEquals(Optional.of("dead"), search.silentLeader());
+    assertEquals(Optional.of("dead"), search.unreachableLeader());
   }
 
   @Test

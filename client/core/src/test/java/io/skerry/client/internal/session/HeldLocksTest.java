@@ -15,45 +15,45 @@ import org.junit.jupiter.api.Test;
 /// What a client believes of its locks.
 final class HeldLocksTest {
   private static final HeldLocks.FileId FILE = new HeldLocks.FileId("demo", 7);
-  private static final LockSpec FIRST = LockSpec.exclusive(0, 10).ownedBy(5);
-  private static final LockSpec SECOND = LockSpec.exclusive(20, 10).ownedBy(5);
+  private static final LockSpec FIRST = LockSpec.exclusive(0, 10).withOwner(5);
+  private static final LockSpec SECOND = LockSpec.exclusive(20, 10).withOwner(5);
   private static final HeldLocks.Owner OWNER = HeldLocks.Owner.of(FIRST);
 
   private final HeldLocks held = new HeldLocks();
 
   private void ask(boolean first, boolean second) throws CallFailedException {
-    try (HeldLocks.Use use = held.enter(FILE, /* exclusively= */ false)) {
-      held.asks(use, OWNER);
-      held.asks(use, OWNER);
-      held.answered(use, SECOND, second);
-      held.answered(use, FIRST, first);
+    try (HeldLocks.Pin use = held.pin(FILE, /* exclusively= */ false)) {
+      held.beginAcquire(use, OWNER);
+      held.beginAcquire(use, OWNER);
+      held.endAcquire(use, SECOND, second);
+      held.endAcquire(use, FIRST, first);
     }
   }
 
   private void release(LockSpec spec) throws CallFailedException {
-    try (HeldLocks.Use use = held.enter(FILE, /* exclusively= */ true)) {
-      held.released(use, spec, /* all= */ false);
+    try (HeldLocks.Pin use = held.pin(FILE, /* exclusively= */ true)) {
+      held.recordRelease(use, spec, /* all= */ false);
     }
   }
 
   @Test
   void aRefusalOfOneThreadLeavesWhatAnotherWasGranted() throws CallFailedException {
     ask(/* first= */ false, /* second= */ false);
-    assertFalse(held.has(FILE, OWNER));
+    assertFalse(held.mayHold(FILE, OWNER));
     ask(/* first= */ false, /* second= */ true);
-    assertTrue(held.has(FILE, OWNER));
+    assertTrue(held.mayHold(FILE, OWNER));
   }
 
   @Test
   void aFileIsFencedUntilEveryLostRangeIsGivenUp() throws CallFailedException {
     ask(/* first= */ true, /* second= */ true);
-    try (HeldLocks.Use use = held.enter(FILE, /* exclusively= */ false)) {
-      use.lost();
+    try (HeldLocks.Pin use = held.pin(FILE, /* exclusively= */ false)) {
+      use.markLost();
     }
     release(FIRST);
-    assertThrows(CallFailedException.class, () -> held.use("demo", 7));
+    assertThrows(CallFailedException.class, () -> held.pinIfLocked("demo", 7));
     release(SECOND);
-    assertEquals(Optional.empty(), held.use("demo", 7));
+    assertEquals(Optional.empty(), held.pinIfLocked("demo", 7));
   }
 
   @Test

@@ -29,29 +29,29 @@ final class SessionRestTest {
 
   @Test
   void aRestEndsByItself() {
-    assertFalse(session.idle(now));
+    assertFalse(session.isIdle(now));
     pass(20);
-    session.renewed(now, REST_MILLIS);
+    session.recordRenewal(now, REST_MILLIS);
     pass(199);
-    assertTrue(session.rests());
+    assertTrue(session.canSkipRenewal());
     pass(2);
-    assertFalse(session.rests());
-    assertTrue(session.trusted());
+    assertFalse(session.canSkipRenewal());
+    assertTrue(session.isLeaseSafe());
     pass(10);
-    session.answered(session.begin());
-    assertFalse(session.trusted());
+    session.complete(session.begin());
+    assertFalse(session.isLeaseSafe());
   }
 
   @Test
   void aLockThatIsTakenInARestHasTheUsualLease() {
     pass(20);
-    session.renewed(now, REST_MILLIS);
+    session.recordRenewal(now, REST_MILLIS);
     pass(50);
-    session.answered(session.begin());
-    assertFalse(session.rests());
-    assertTrue(session.trusted());
+    session.complete(session.begin());
+    assertFalse(session.canSkipRenewal());
+    assertTrue(session.isLeaseSafe());
     pass(10);
-    assertFalse(session.trusted());
+    assertFalse(session.isLeaseSafe());
   }
 
   @Test
@@ -59,11 +59,11 @@ final class SessionRestTest {
     pass(20);
     long sent = now;
     RequestId request = session.begin();
-    session.renewed(sent, REST_MILLIS);
-    assertFalse(session.rests());
-    session.answered(request);
-    session.renewed(sent, REST_MILLIS);
-    assertFalse(session.rests());
+    session.recordRenewal(sent, REST_MILLIS);
+    assertFalse(session.canSkipRenewal());
+    session.complete(request);
+    session.recordRenewal(sent, REST_MILLIS);
+    assertFalse(session.canSkipRenewal());
   }
 
   @Test
@@ -73,9 +73,9 @@ final class SessionRestTest {
     for (int i = 0; i < 5_000; i++) {
       RequestId next = session.begin();
       open.add(next);
-      assertEquals(open.get(0).getNumber(), next.getAnsweredBelow());
+      assertEquals(open.get(0).getNumber(), next.getAcknowledgedBelow());
       while (!open.isEmpty() && (open.size() > 20 || random.nextInt(3) == 0)) {
-        session.answered(open.remove(random.nextInt(open.size())));
+        session.complete(open.remove(random.nextInt(open.size())));
       }
     }
   }
@@ -84,13 +84,13 @@ final class SessionRestTest {
   void nobodyGetsANumberThatTheServerWouldRefuseForEver() throws Exception {
     RequestId slow = session.begin();
     for (int i = 1; i < 1_024; i++) {
-      session.answered(session.begin());
+      session.complete(session.begin());
     }
     FutureTask<RequestId> next = new FutureTask<>(session::begin);
     Thread thread = new Thread(next);
     thread.start();
     await().until(() -> next.isDone() || thread.getState() == Thread.State.WAITING);
-    session.answered(slow);
-    assertEquals(1_025, next.get().getAnsweredBelow());
+    session.complete(slow);
+    assertEquals(1_025, next.get().getAcknowledgedBelow());
   }
 }

@@ -20,7 +20,7 @@ import io.skerry.client.internal.rpc.RoutedCall;
 import io.skerry.client.internal.time.SuspendAwareClock;
 import io.skerry.client.internal.transport.CertificateRenewal;
 import io.skerry.client.internal.transport.ChannelPool;
-import io.skerry.proto.rpc.MakeDirectoryRequest;
+import io.skerry.proto.rpc.CreateDirectoryRequest;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.types.ErrorCode;
 import io.skerry.proto.types.ErrorTrailer;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// The first calls of a client that has slept or stood still (ADR 0135).
+/// The first calls of a client that has slept or stood still (ADR 0027).
 @Timeout(60)
 final class WakingTest {
   private final TestAuthority authority = new TestAuthority();
@@ -68,8 +68,8 @@ final class WakingTest {
         .call(
             new RoutedCall<>(
                 "demo",
-                NamespaceServiceGrpc.getMakeDirectoryMethod(),
-                MakeDirectoryRequest.getDefaultInstance(),
+                NamespaceServiceGrpc.getCreateDirectoryMethod(),
+                CreateDirectoryRequest.getDefaultInstance(),
                 /* mutation= */ true,
                 deadline))
         .getAttributes()
@@ -80,12 +80,12 @@ final class WakingTest {
   void p8NoChangeIsSentInASessionThatMayHaveEnded() throws Exception {
     try (Sessions sessions = new Sessions(router(Optional.empty()))) {
       Session old = sessions.current("demo");
-      old.renewed(SuspendAwareClock.nanos() - TimeUnit.HOURS.toNanos(8), 0);
+      old.recordRenewal(SuspendAwareClock.nanos() - TimeUnit.HOURS.toNanos(8), 0);
       played.expire();
       sessions.mutate(
           "demo",
-          NamespaceServiceGrpc.getMakeDirectoryMethod(),
-          id -> MakeDirectoryRequest.newBuilder().setId(id).build());
+          NamespaceServiceGrpc.getCreateDirectoryMethod(),
+          id -> CreateDirectoryRequest.newBuilder().setId(id).build());
       assertNotEquals(old.id(), names.seen().get(0).getSession());
     }
   }
@@ -112,7 +112,8 @@ final class WakingTest {
 
     CallFailedException failure =
         assertThrows(
-            CallFailedException.class, () -> router(Optional.empty()).awaitTurn(turn, deadline));
+            CallFailedException.class,
+            () -> router(Optional.empty()).lockWithDeadline(turn, deadline));
 
     assertEquals(ErrorCode.UNAVAILABLE, failure.code());
     assertFalse(failure.mayHaveRun());

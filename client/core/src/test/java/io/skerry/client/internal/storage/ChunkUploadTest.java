@@ -57,8 +57,8 @@ final class ChunkUploadTest {
   /// @return the nodes whose receipts count
   private List<Integer> store(ChunkUpload upload) throws InterruptedException {
     send(upload, 0);
-    upload.end(new ChunkUpload.Sum(BLOCK_BYTES, checksum, block.length));
-    return upload.receipts().orElseThrow().stream().map(Receipt::getNode).toList();
+    upload.end(new ChunkUpload.Summary(BLOCK_BYTES, checksum, block.length));
+    return upload.awaitReceipts().orElseThrow().stream().map(Receipt::getNode).toList();
   }
 
   /// @return why the second node was given up

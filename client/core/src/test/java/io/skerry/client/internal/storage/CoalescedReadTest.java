@@ -56,7 +56,7 @@ final class CoalescedReadTest {
     skerry =
         Skerry.connect(
             cluster.config().withMemoryBytes(128 << 20).withCallTimeout(Duration.ofSeconds(30)));
-    CreateOptions options = CreateOptions.defaults().withAllReceipts();
+    CreateOptions options = CreateOptions.defaults().waitingForAllReplicas();
     try (FileWriter writer = skerry.files().create(PATH, options)) {
       writer.write(CONTENT);
     }
@@ -111,14 +111,14 @@ final class CoalescedReadTest {
   @Test
   void aShortStreamMakesNoLongCall() throws Exception {
     try (FileReader reader = skerry.files().open(PATH)) {
-      reader.stream().readNBytes(ReadRateTracker.STRETCH_BYTES - RANGE);
+      reader.stream().readNBytes(ReadRateTracker.WINDOW_BYTES - RANGE);
     }
     assertEquals(0, longReads());
   }
 
   @Test
   void fastStreamsFetchFarAheadOnlyWhileMemoryIsPlenty() throws Exception {
-    CreateOptions options = CreateOptions.defaults().overwriting().withAllReceipts();
+    CreateOptions options = CreateOptions.defaults().overwriting().waitingForAllReplicas();
     try (FileWriter writer = skerry.files().create(PATH, options)) {
       for (int i = 0; i < 36; i++) {
         writer.write(CONTENT, 0, RANGE);
@@ -126,15 +126,15 @@ final class CoalescedReadTest {
     }
     try (FileReader reader = skerry.files().open(PATH)) {
       ReadCursor far = pausedAfter(reader, 20);
-      while (far.waiting() < 12) {
+      while (far.queuedRanges() < 12) {
         far.close(); // the machine was busy
         far = pausedAfter(reader, 20);
       }
       List<ReadCursor> others = new ArrayList<>(List.of(far));
-      while (others.stream().mapToInt(it -> it.waiting() + 1).sum() < 28) {
+      while (others.stream().mapToInt(it -> it.queuedRanges() + 1).sum() < 28) {
         others.add(pausedAfter(reader, 3));
       }
-      assertTrue(pausedAfter(reader, 20).waiting() < 10);
+      assertTrue(pausedAfter(reader, 20).queuedRanges() < 10);
       others.forEach(ReadCursor::close);
     }
   }
@@ -172,10 +172,10 @@ final class CoalescedReadTest {
     for (FakeStorage silent : cluster.storages()) {
       try (FileReader reader = skerry.files().open(PATH)) {
         InputStream stream = reader.stream();
-        stream.readNBytes(ReadRateTracker.STRETCH_BYTES);
+        stream.readNBytes(ReadRateTracker.WINDOW_BYTES);
         silent.mood(Mood.SILENT);
         assertArrayEquals(
-            Arrays.copyOfRange(CONTENT, ReadRateTracker.STRETCH_BYTES, CONTENT.length),
+            Arrays.copyOfRange(CONTENT, ReadRateTracker.WINDOW_BYTES, CONTENT.length),
             stream.readAllBytes());
       }
       silent.mood(Mood.WELL);

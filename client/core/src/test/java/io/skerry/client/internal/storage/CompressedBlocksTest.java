@@ -72,7 +72,7 @@ final class CompressedBlocksTest {
       for (int i = 0; i < frame.blocks(); i++) {
         int block = frame.firstBlock() + i;
         int bytes = BlockLayout.plainBytes(chunk.length(), BLOCK, block);
-        int size = frame.measured() ? frame.length(i) : bytes + BlockLayout.TAG_BYTES;
+        int size = frame.hasLengths() ? frame.length(i) : bytes + BlockLayout.TAG_BYTES;
         assertTrue(plain.add(block, ByteBuffer.wrap(frame.bytes(), at, size), bytes));
         at += size;
       }
@@ -101,11 +101,11 @@ final class CompressedBlocksTest {
       if (first < content.length) {
         chunk.add(around, 3 + first, content.length - first);
       }
-      long encryptedBytes = chunk.sum().encryptedBytes();
+      long encryptedBytes = chunk.summary().encryptedBytes();
       assertArrayEquals(content, opened(chunk, CHUNK));
-      chunk.encryptAgain(new ChunkCipher(KEY, OTHER));
+      chunk.reencrypt(new ChunkCipher(KEY, OTHER));
       assertArrayEquals(content, opened(chunk, OTHER));
-      assertEquals(encryptedBytes, chunk.sum().encryptedBytes());
+      assertEquals(encryptedBytes, chunk.summary().encryptedBytes());
     }
   }
 

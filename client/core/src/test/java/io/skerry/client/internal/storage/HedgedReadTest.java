@@ -83,7 +83,7 @@ final class HedgedReadTest {
   private static void race(BlockRequest request, StorageNodeTracker nodes)
       throws InterruptedException {
     HedgedRead race = HedgedRead.start(request, nodes);
-    race.wonBy(race.next(System.nanoTime()).orElseThrow());
+    race.finishWith(race.next(System.nanoTime()).orElseThrow());
   }
 
   @Test
@@ -91,17 +91,17 @@ final class HedgedReadTest {
   void aLongSilenceGetsOneRivalThoughTheBudgetIsSpent() throws Exception {
     try (DirectNodes direct = new DirectNodes()) {
       HedgeBudget hedges = direct.nodes().hedges();
-      while (hedges.trySpend()) {
+      while (hedges.tryAcquire()) {
         // As many readers would.
       }
-      long before = hedges.hedged();
+      long before = hedges.hedgedReads();
       direct.storage(1).mood(Mood.SILENT);
       direct.storage(2).mood(Mood.SLOW);
       direct.storage(3).mood(Mood.SLOW);
 
       race(nearestFirst(direct), direct.nodes());
 
-      assertEquals(before + 1, hedges.hedged());
+      assertEquals(before + 1, hedges.hedgedReads());
     }
   }
 
@@ -112,11 +112,11 @@ final class HedgedReadTest {
       ChunkReplica member = request.members().get(0);
       ReadAttempt silent = new ReadAttempt(member, direct.nodes(), request, new Object());
       long since = System.nanoTime();
-      await().until(() -> silent.hangs(since));
+      await().until(() -> silent.isHung(since));
 
-      direct.nodes().read(member, 1);
+      direct.nodes().recordRead(member, 1);
 
-      assertFalse(silent.hangs(since));
+      assertFalse(silent.isHung(since));
     }
   }
 
@@ -134,7 +134,7 @@ final class HedgedReadTest {
       }
 
       assertTrue(direct.storage(2).reads() > 0);
-      assertFalse(direct.nodes().suspect(2));
+      assertFalse(direct.nodes().isSuspect(2));
     }
   }
 
@@ -150,7 +150,7 @@ final class HedgedReadTest {
           .until(
               () -> {
                 race(request, direct.nodes());
-                return direct.nodes().suspect(1);
+                return direct.nodes().isSuspect(1);
               });
     }
   }
@@ -158,15 +158,15 @@ final class HedgedReadTest {
   @Test
   void oneReadInTenMayGoToASecondNode() {
     HedgeBudget budget = new HedgeBudget();
-    while (budget.trySpend()) {
+    while (budget.tryAcquire()) {
       // Until all that was there at the beginning is spent.
     }
-    long before = budget.hedged();
+    long before = budget.hedgedReads();
     for (int i = 0; i < 1_000; i++) {
-      budget.earn();
-      budget.trySpend();
+      budget.recordRead();
+      budget.tryAcquire();
     }
-    assertEquals(100, budget.hedged() - before);
+    assertEquals(100, budget.hedgedReads() - before);
   }
 
   @Test
@@ -176,10 +176,10 @@ final class HedgedReadTest {
     int slow = 0;
     for (int i = 0; i < 30_000; i++) {
       long nanos = (long) (TimeUnit.MILLISECONDS.toNanos(60) * Math.exp(random.nextGaussian() / 2));
-      if (i >= 10_000 && nanos > times.timeout()) {
+      if (i >= 10_000 && nanos > times.hedgeDelayNanos()) {
         slow++;
       }
-      times.answered(nanos);
+      times.recordFirstByte(nanos);
     }
     assertEquals(0.05, slow / 20_000.0, 0.01);
   }
@@ -188,9 +188,9 @@ final class HedgedReadTest {
   void aNodeThatWasSlowIsTriedAgain() {
     AtomicLong now = new AtomicLong();
     LatencyTracker times = new LatencyTracker(now::get);
-    times.unanswered(TimeUnit.MILLISECONDS.toNanos(500));
-    assertFalse(times.level() == 0);
+    times.recordAbandoned(TimeUnit.MILLISECONDS.toNanos(500));
+    assertFalse(times.latencyClass() == 0);
     now.addAndGet(TimeUnit.SECONDS.toNanos(11));
-    assertEquals(0, times.level());
+    assertEquals(0, times.latencyClass());
   }
 }

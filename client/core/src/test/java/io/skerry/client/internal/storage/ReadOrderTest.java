@@ -59,18 +59,18 @@ final class ReadOrderTest {
     assertEquals(Set.of(BESIDE, ABOVE), firstOf(BESIDE, ABOVE, OTHER_RACK, FAR));
     assertEquals(Set.of(FAR, FAR_TOO), firstOf(FAR, FAR_TOO));
 
-    nodes.answered(BESIDE, Duration.ofMillis(5).toNanos());
-    nodes.answered(ABOVE, Duration.ofMillis(9).toNanos());
+    nodes.recordFirstByte(BESIDE, Duration.ofMillis(5).toNanos());
+    nodes.recordFirstByte(ABOVE, Duration.ofMillis(9).toNanos());
     assertEquals(Set.of(BESIDE), firstOf(BESIDE, OTHER_RACK, FAR));
     assertEquals(Set.of(OTHER_RACK), firstOf(ABOVE, OTHER_RACK, FAR));
 
-    nodes.failed(BESIDE);
+    nodes.markSuspect(BESIDE);
     assertEquals(Set.of(OTHER_RACK), firstOf(BESIDE, OTHER_RACK, FAR));
   }
 
   @Test
   void theRackThatIsNamedWithTheSiteIsAskedFirstAndNotWaitedFor() throws Exception {
-    CreateOptions everywhere = CreateOptions.defaults().withAllReceipts();
+    CreateOptions everywhere = CreateOptions.defaults().waitingForAllReplicas();
     try (FileWriter writer = cluster.skerry().files().create("/demo/file", everywhere)) {
       writer.write(new byte[10]);
     }

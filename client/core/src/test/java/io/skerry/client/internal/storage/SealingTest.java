@@ -35,7 +35,7 @@ final class SealingTest {
 
   private static boolean opens(ChunkId chunk, int block, byte[] encrypted) {
     byte[] plain = new byte[encrypted.length - BlockLayout.TAG_BYTES];
-    return new ChunkCipher(KEY, chunk).open(block, ByteBuffer.wrap(encrypted), plain, 0);
+    return new ChunkCipher(KEY, chunk).decrypt(block, ByteBuffer.wrap(encrypted), plain, 0);
   }
 
   @Test
@@ -53,7 +53,7 @@ final class SealingTest {
       random.nextBytes(plain);
       byte[] encrypted = encrypt(CHUNK, length, plain);
       byte[] back = new byte[length];
-      assertTrue(new ChunkCipher(KEY, CHUNK).open(length, ByteBuffer.wrap(encrypted), back, 0));
+      assertTrue(new ChunkCipher(KEY, CHUNK).decrypt(length, ByteBuffer.wrap(encrypted), back, 0));
       assertArrayEquals(plain, back);
     }
   }

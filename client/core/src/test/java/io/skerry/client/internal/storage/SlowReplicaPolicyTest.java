@@ -40,9 +40,9 @@ final class SlowReplicaPolicyTest {
   private static long lag(SlowReplicaPolicy timeout, long maxMillis) {
     timeout.beginWait();
     long nanos = 0;
-    while (millis(nanos) < maxMillis && !timeout.spent(NEAR)) {
-      timeout.lagged(NEAR, SlowReplicaPolicy.LOOK_NANOS);
-      nanos += SlowReplicaPolicy.LOOK_NANOS;
+    while (millis(nanos) < maxMillis && !timeout.hasExceededLag(NEAR)) {
+      timeout.recordLag(NEAR, SlowReplicaPolicy.POLL_NANOS);
+      nanos += SlowReplicaPolicy.POLL_NANOS;
     }
     return millis(nanos);
   }
@@ -64,8 +64,8 @@ final class SlowReplicaPolicyTest {
   @Test
   void aMemberThatIsDownGetsNoTime() {
     assertEquals(0, timeout.stragglerNanos(DOWN));
-    assertTrue(timeout.dispensable(DOWN));
-    assertTrue(timeout.spent(DOWN));
+    assertTrue(timeout.isDroppable(DOWN));
+    assertTrue(timeout.hasExceededLag(DOWN));
   }
 
   @Test
@@ -95,23 +95,23 @@ final class SlowReplicaPolicyTest {
 
   @Test
   void aPauseOfTheClientIsNotHeldAgainstAMember() {
-    timeout.lagged(NEAR, Duration.ofMinutes(1).toNanos());
-    assertFalse(timeout.spent(NEAR));
+    timeout.recordLag(NEAR, Duration.ofMinutes(1).toNanos());
+    assertFalse(timeout.hasExceededLag(NEAR));
   }
 
   @Test
   void longLinesAndWhoWantsAllReceiptsKeepTheirTime() {
-    assertTrue(timeout.dispensable(NEAR));
-    assertFalse(timeout.dispensable(FAR));
+    assertTrue(timeout.isDroppable(NEAR));
+    assertFalse(timeout.isDroppable(FAR));
     assertEquals(2_000, millis(timeout.stragglerNanos(FAR)));
     assertTrue(
         MEMBERS.stream()
-            .noneMatch(new SlowReplicaPolicy(MEMBERS, ALL, Set.of(), "a")::dispensable));
+            .noneMatch(new SlowReplicaPolicy(MEMBERS, ALL, Set.of(), "a")::isDroppable));
   }
 
   @Test
   void forAClientWithoutASiteMembersAreNearIfTheyAreAllAtOne() {
-    assertTrue(new SlowReplicaPolicy(List.of(NEAR, OTHER), TWO, Set.of(), "").dispensable(NEAR));
-    assertFalse(new SlowReplicaPolicy(MEMBERS, TWO, Set.of(), "").dispensable(NEAR));
+    assertTrue(new SlowReplicaPolicy(List.of(NEAR, OTHER), TWO, Set.of(), "").isDroppable(NEAR));
+    assertFalse(new SlowReplicaPolicy(MEMBERS, TWO, Set.of(), "").isDroppable(NEAR));
   }
 }

@@ -9,10 +9,11 @@ final class SuspendAwareClockTest {
 
   @Test
   void sleepCountsAfterTheClockWasSetBackAndJitterDoesNotAddUp() {
-    SuspendAwareClock.Sleep sleep = new SuspendAwareClock.Sleep(0, 0).seeing(-3_600 * SECOND);
+    SuspendAwareClock.SuspendTime sleep =
+        new SuspendAwareClock.SuspendTime(0, 0).observe(-3_600 * SECOND);
     for (int i = 0; i < 100; i++) {
-      sleep = sleep.seeing(-3_600 * SECOND - SECOND / 100).seeing(-3_600 * SECOND);
+      sleep = sleep.observe(-3_600 * SECOND - SECOND / 100).observe(-3_600 * SECOND);
     }
-    assertEquals(60 * SECOND, sleep.seeing(-3_540 * SECOND).nanos());
+    assertEquals(60 * SECOND, sleep.observe(-3_540 * SECOND).nanos());
   }
 }

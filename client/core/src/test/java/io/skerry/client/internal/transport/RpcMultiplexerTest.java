@@ -13,7 +13,7 @@ import io.skerry.client.fake.FakeServer;
 import io.skerry.client.fake.TestAuthority;
 import io.skerry.proto.rpc.Attributes;
 import io.skerry.proto.rpc.Call;
-import io.skerry.proto.rpc.CallAnswer;
+import io.skerry.proto.rpc.CallReply;
 import io.skerry.proto.rpc.NamespaceServiceGrpc;
 import io.skerry.proto.rpc.StatReply;
 import io.skerry.proto.rpc.StatRequest;
@@ -77,16 +77,16 @@ final class RpcMultiplexerTest {
         .metadata(at.address())
         .call(
             NamespaceServiceGrpc.getStatMethod(),
-            StatRequest.newBuilder().setRights(rights).build(),
+            StatRequest.newBuilder().setRequiredPermissions(rights).build(),
             Optional.empty(),
             timeoutMillis)
         .getAttributes()
         .getInode();
   }
 
-  private static CallAnswer answer(Call call, long inode) {
-    return CallAnswer.newBuilder()
-        .setNumber(call.getNumber())
+  private static CallReply answer(Call call, long inode) {
+    return CallReply.newBuilder()
+        .setCallId(call.getCallId())
         .setReply(
             StatReply.newBuilder()
                 .setAttributes(Attributes.newBuilder().setInode(inode))
@@ -110,7 +110,8 @@ final class RpcMultiplexerTest {
     List<Call> waiting = new ArrayList<>(awaitWaiting(5));
     Collections.reverse(waiting);
     for (Call call : waiting) {
-      calls.answer(answer(call, 100 + StatRequest.parseFrom(call.getRequest()).getRights()));
+      calls.answer(
+          answer(call, 100 + StatRequest.parseFrom(call.getRequest()).getRequiredPermissions()));
     }
     for (Map.Entry<Integer, Future<Long>> one : asked.entrySet()) {
       assertEquals(100L + one.getKey(), one.getValue().get());

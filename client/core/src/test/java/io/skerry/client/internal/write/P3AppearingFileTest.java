@@ -47,7 +47,7 @@ final class P3AppearingFileTest {
   }
 
   private FileWriter create() throws SkerryException {
-    CreateOptions options = CreateOptions.defaults().appearingAtCommit();
+    CreateOptions options = CreateOptions.defaults().creatingOnCommit();
     return cluster.skerry().files().create(PATH, options);
   }
 

@@ -62,7 +62,7 @@ final class ScatteredWritesTest {
   }
 
   private static int extents(CommitFileRequest commit) {
-    return commit.getChunksList().stream().mapToInt(chunk -> 1 + chunk.getJumpsCount()).sum();
+    return commit.getChunksList().stream().mapToInt(chunk -> 1 + chunk.getMappingsCount()).sum();
   }
 
   @Test
@@ -75,7 +75,7 @@ final class ScatteredWritesTest {
       assertReads(editor, 0, expected.length);
     }
 
-    assertEquals(List.of(31, 31, 5), chunks().stream().map(NewChunk::getJumpsCount).toList());
+    assertEquals(List.of(31, 31, 5), chunks().stream().map(NewChunk::getMappingsCount).toList());
   }
 
   @Test
@@ -108,7 +108,7 @@ final class ScatteredWritesTest {
       assertReads(editor, 0, expected.length);
     }
 
-    assertEquals(31, chunks().get(0).getJumpsCount());
+    assertEquals(31, chunks().get(0).getMappingsCount());
     assertTrue(chunks().get(0).getChunk().getLow() > 1);
   }
 
@@ -137,8 +137,8 @@ final class ScatteredWritesTest {
       assertReads(editor, 0, expected.length);
     }
 
-    assertEquals(List.of(0, 0, 1), chunks().stream().map(NewChunk::getJumpsCount).toList());
-    assertEquals(List.of(), chunks().stream().filter(it -> !it.getSealed().isEmpty()).toList());
+    assertEquals(List.of(0, 0, 1), chunks().stream().map(NewChunk::getMappingsCount).toList());
+    assertEquals(List.of(), chunks().stream().filter(it -> !it.getCiphertext().isEmpty()).toList());
   }
 
   @Test

@@ -18,7 +18,7 @@ import io.skerry.client.fake.FakeStorage.Mood;
 import io.skerry.proto.rpc.ChunkId;
 import io.skerry.proto.rpc.NewChunk;
 import io.skerry.proto.rpc.RenewSessionRequest;
-import io.skerry.proto.rpc.UncommittedCopies;
+import io.skerry.proto.rpc.UncommittedReplicaSet;
 import io.skerry.proto.types.ErrorCode;
 import java.util.List;
 import java.util.Random;
@@ -35,7 +35,7 @@ final class UncommittedUploadsTest {
   @Test
   void aSessionTellsWhereItsChunksLieUntilTheyAreCommittedEvenWhileItRests() throws Exception {
     sessions.rest(3_600_000);
-    CreateOptions options = CreateOptions.defaults().withAllReceipts();
+    CreateOptions options = CreateOptions.defaults().waitingForAllReplicas();
     try (FakeCluster cluster = new FakeCluster(sessions);
         FileWriter writer = cluster.skerry().files().create("/demo/file", options)) {
       cluster.storages().get(2).mood(Mood.FAILING);
@@ -114,7 +114,7 @@ final class UncommittedUploadsTest {
       cluster
           .skerry()
           .files()
-          .create("/demo/file", CreateOptions.defaults().appearingAtCommit())
+          .create("/demo/file", CreateOptions.defaults().creatingOnCommit())
           .abort();
 
       await().until(() -> !cluster.sessions().releases().isEmpty());
@@ -142,7 +142,7 @@ final class UncommittedUploadsTest {
 
   private Set<List<Integer>> told() {
     return sessions.renewals().get(sessions.renewed() - 1).getUncommittedList().stream()
-        .map(UncommittedCopies::getNodesList)
+        .map(UncommittedReplicaSet::getNodesList)
         .collect(toSet());
   }
 }

@@ -22,7 +22,7 @@ final class WrittenRangesTest {
       int start = random.nextInt(300);
       int end = start + random.nextInt(12);
       boolean overlap = !bits.get(start, end).isEmpty();
-      assertEquals(overlap, ranges.overlap(start, end), "step " + i);
+      assertEquals(overlap, ranges.overlaps(start, end), "step " + i);
       if (overlap && random.nextInt(20) == 0) {
         ranges.clear();
         bits.clear();

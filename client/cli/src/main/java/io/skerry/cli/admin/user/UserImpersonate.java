@@ -1,0 +1,102 @@
+package io.skerry.cli.admin.user;
+
+import io.skerry.cli.admin.AdminRunner;
+import io.skerry.cli.shell.CommandContext;
+import io.skerry.cli.shell.CommandException;
+import io.skerry.cli.shell.Json;
+import io.skerry.client.admin.ClusterAdmin;
+import io.skerry.client.admin.IdRange;
+import io.skerry.client.admin.UserAccount;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/// Sets the uids that a user may impersonate.
+@Command(
+    name = "impersonate",
+    header = "Allow a user to impersonate others, as a multi-user mount does.",
+    description = {
+      "The list replaces the previous one and takes effect immediately.",
+      "Impersonation applies to file operations, which run with the impersonated user's permissions"
+          + " and never with administrator privileges. Administrators can always impersonate."
+    },
+    footerHeading = "%nExamples:%n",
+    footer = {
+      "  skerry --as admin user impersonate gateway alice,bob",
+      "  skerry --as admin user impersonate gateway 1000-59999,65534",
+      "  skerry --as admin user impersonate gateway none"
+    })
+public final class UserImpersonate implements Callable<Integer> {
+  private static final Pattern RANGE = Pattern.compile("(\\d{1,10})(?:-(\\d{1,10}))?");
+  private static final IdRange ALL = new IdRange(1, Integer.MAX_VALUE);
+
+  @Option(names = "--json", description = "Print a JSON object.")
+  private boolean json;
+
+  @Parameters(index = "0", paramLabel = "NAME", description = "Name of the user.")
+  private String name = "";
+
+  @Parameters(
+      index = "1",
+      paramLabel = "USERS",
+      description =
+          "Users who may be impersonated: comma-separated names, uids and uid ranges, or none or"
+              + " all.")
+  private String users = "";
+
+  private final CommandContext context;
+
+  public UserImpersonate(CommandContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    return AdminRunner.run(
+        context,
+        cluster -> {
+          UserAccount user = cluster.setImpersonation(name, ranges(cluster));
+          String message =
+              user.name() + " may impersonate: " + UserList.formatImpersonation(user, "none");
+          context.terminal().line(json ? Json.text(UserList.json(user)) : message);
+        });
+  }
+
+  private List<IdRange> ranges(ClusterAdmin cluster) throws IOException {
+    if (users.equals("none")) {
+      return List.of();
+    }
+    if (users.equals("all")) {
+      return List.of(ALL);
+    }
+    List<UserAccount> accounts = cluster.users();
+    List<IdRange> ranges = new ArrayList<>();
+    for (String item : users.split(",", -1)) {
+      Optional<UserAccount> user = accounts.stream().filter(u -> u.name().equals(item)).findFirst();
+      ranges.add(
+          user.isPresent() ? new IdRange(user.get().uid(), user.get().uid()) : parseRange(item));
+    }
+    return ranges;
+  }
+
+  private static IdRange parseRange(String item) {
+    Matcher matcher = RANGE.matcher(item);
+    if (!matcher.matches()) {
+      throw CommandException.usage("\"" + item + "\" is not a user name, uid or uid range");
+    }
+    long first = Long.parseLong(matcher.group(1));
+    long last = matcher.group(2) == null ? first : Long.parseLong(matcher.group(2));
+    if (last < first || last > Integer.MAX_VALUE) {
+      throw CommandException.usage(
+          item + ": a uid range must be ascending and must not exceed 2147483647");
+    }
+    return new IdRange((int) first, (int) last);
+  }
+}

@@ -1,0 +1,197 @@
+package io.skerry.storage.heartbeat;
+
+import io.skerry.daemon.heartbeat.LeaderClient;
+import io.skerry.proto.rpc.ChunkRef;
+import io.skerry.proto.rpc.FailedTask;
+import io.skerry.proto.rpc.FetchTask;
+import io.skerry.proto.rpc.GroupHeartbeatReply;
+import io.skerry.proto.rpc.GroupHeartbeatRequest;
+import io.skerry.proto.types.ChunkId;
+import io.skerry.proto.types.ErrorTrailer;
+import io.skerry.storage.chunk.ChunkKey;
+import io.skerry.storage.chunk.Membership;
+import io.skerry.storage.chunk.MembershipView;
+import io.skerry.storage.codec.ChunkMessages;
+import io.skerry.storage.codec.MembershipMessages;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Sends heartbeats to the leader of one metadata group, reporting task results and receiving new
+/// tasks.
+final class GroupHeartbeatLoop implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(GroupHeartbeatLoop.class);
+  private static final long INTERVAL_MILLIS = 1_000;
+  private static final long MIN_INTERVAL_MILLIS = 100;
+  private static final long MAX_INTERVAL_MILLIS = 5_000;
+  private static final int BACKLOG_HEARTBEATS = 8;
+  private static final int MAX_REASON_CHARS = 500;
+
+  /// Maximum number of corrupt replicas that the leader accepts per heartbeat.
+  private static final int MAX_CORRUPT_REPLICAS = 256;
+
+  private final int group;
+  private final LeaderClient leader;
+  private final MembershipView membership;
+  private final TaskExecutor executor;
+  private final DigestResponder digests;
+  private final ProgressTokenFile progressToken;
+  private final TaskResults results = new TaskResults();
+  private final StopSignal stopSignal = new StopSignal();
+  private long newestIndex;
+  private long newestIncarnation;
+  private boolean lastSucceeded = true;
+  private long busyIntervalMillis = MIN_INTERVAL_MILLIS;
+
+  GroupHeartbeatLoop(
+      int group,
+      LeaderClient leader,
+      MembershipView membership,
+      TaskExecutor executor,
+      ProgressTokenFile progressToken) {
+    this.group = group;
+    this.leader = leader;
+    this.membership = membership;
+    this.executor = executor;
+    this.digests = new DigestResponder(group, executor.store());
+    this.progressToken = progressToken;
+  }
+
+  void start() {
+    Thread.ofVirtual().name("group-heartbeat-" + group).start(this::run);
+  }
+
+  private void run() {
+    progressToken.load();
+    long millis = INTERVAL_MILLIS;
+    while (stopSignal.sleep(millis)) {
+      try {
+        millis = membership.serving().map(this::sendHeartbeat).orElse(INTERVAL_MILLIS);
+        lastSucceeded = true;
+      } catch (RuntimeException e) { // nothing would restart this loop
+        logFailure(ErrorTrailer.reason(e));
+        millis = INTERVAL_MILLIS;
+      }
+    }
+  }
+
+  private void logFailure(String reason) {
+    if (lastSucceeded) {
+      log.atWarn()
+          .addKeyValue("group", group)
+          .addKeyValue("error", reason)
+          .log("group heartbeat failed");
+    }
+    lastSucceeded = false;
+  }
+
+  private long sendHeartbeat(Membership member) {
+    Map<ChunkId, TaskResults.Result> batch = results.nextBatch();
+    List<ChunkKey> corrupt = executor.corruptReplicas().dueReports(group, MAX_CORRUPT_REPLICAS);
+    GroupHeartbeatRequest request = request(member, batch, corrupt);
+    GroupHeartbeatReply reply = leader.call(stub -> stub.groupHeartbeat(request));
+    results.acknowledge(batch);
+    executor.corruptReplicas().markReported(corrupt);
+    busyIntervalMillis =
+        nextBusyIntervalMillis(busyIntervalMillis, executor.queued(), batch.size());
+    digests.setRequests(reply.getDigestQueriesList());
+    if (acceptIndex(member, reply)) {
+      reply.getDeleteList().forEach(this::delete);
+      reply.getFetchList().forEach(this::fetch);
+      progressToken.update(reply.getProgressToken());
+    }
+    long requestedMillis =
+        reply.getNextHeartbeatMillis() == 0 ? INTERVAL_MILLIS : reply.getNextHeartbeatMillis();
+    return Math.clamp(
+        requestedMillis,
+        reply.getFetchCount() > 0 ? busyIntervalMillis : MIN_INTERVAL_MILLIS,
+        MAX_INTERVAL_MILLIS);
+  }
+
+  /// Returns the minimum heartbeat interval while fetches are pending. It grows while the backlog
+  /// lasts for many heartbeats, because resent tasks take bandwidth from the fetches.
+  ///
+  /// @param done number of tasks completed in the last interval
+  static long nextBusyIntervalMillis(long lastMillis, int queued, int done) {
+    boolean backlogged = queued > BACKLOG_HEARTBEATS * (done + 1);
+    return Math.clamp(
+        backlogged ? lastMillis * 2 : lastMillis / 2, MIN_INTERVAL_MILLIS, INTERVAL_MILLIS);
+  }
+
+  private GroupHeartbeatRequest request(
+      Membership member, Map<ChunkId, TaskResults.Result> batch, List<ChunkKey> corrupt) {
+    GroupHeartbeatRequest.Builder request =
+        GroupHeartbeatRequest.newBuilder()
+            .setGroup(group)
+            .setProgressToken(progressToken.get())
+            .setNode(member.node())
+            .setIncarnation(member.incarnation());
+    batch.forEach(
+        (chunk, result) -> {
+          switch (result) {
+            case TaskResults.Deleted _ -> request.addDeleted(ChunkMessages.chunk(chunk));
+            case TaskResults.Fetched(var receipt) ->
+                request.addFetched(ChunkMessages.receipt(receipt));
+            case TaskResults.Failed(var reason) ->
+                request.addFailed(
+                    FailedTask.newBuilder()
+                        .setChunk(ChunkMessages.chunk(chunk))
+                        .setReason(
+                            reason.substring(0, Math.min(reason.length(), MAX_REASON_CHARS))));
+          }
+        });
+    corrupt.forEach(
+        replica ->
+            request.addCorrupt(
+                ChunkRef.newBuilder()
+                    .setChunk(ChunkMessages.chunk(replica.chunk()))
+                    .setPg(replica.pg())));
+    digests.addDigests(request);
+    return request.build();
+  }
+
+  /// Returns false for a response with an older Raft index than one already seen. Its tasks must be
+  /// ignored.
+  private boolean acceptIndex(Membership member, GroupHeartbeatReply reply) {
+    if (member.incarnation() != newestIncarnation) {
+      newestIncarnation = member.incarnation();
+      newestIndex = 0;
+    }
+    if (reply.getIndex() < newestIndex) {
+      return false;
+    }
+    newestIndex = reply.getIndex();
+    return true;
+  }
+
+  private void delete(ChunkRef task) {
+    ChunkId chunk = ChunkMessages.chunk(task.getChunk());
+    checkOwnership(chunk).ifPresent(id -> executor.delete(new ChunkKey(task.getPg(), id), results));
+  }
+
+  private void fetch(FetchTask task) {
+    checkOwnership(ChunkMessages.chunk(task.getChunk()))
+        .ifPresent(id -> executor.fetch(MembershipMessages.replicationTask(task), results));
+  }
+
+  /// Fails a task for another group's chunk: a metadata group may manage only its own.
+  private Optional<ChunkId> checkOwnership(ChunkId chunk) {
+    if (chunk.group() == group) {
+      return Optional.of(chunk);
+    }
+    results.add(
+        chunk, new TaskResults.Failed("the chunk belongs to metadata group " + chunk.group()));
+    return Optional.empty();
+  }
+
+  int unreported() {
+    return results.size();
+  }
+
+  @Override
+  public void close() {
+    stopSignal.stop();
+  }
+}

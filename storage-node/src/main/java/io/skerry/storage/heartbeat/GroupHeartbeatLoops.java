@@ -1,0 +1,77 @@
+package io.skerry.storage.heartbeat;
+
+import io.skerry.daemon.heartbeat.LeaderClient;
+import io.skerry.daemon.heartbeat.PersistedServerList;
+import io.skerry.storage.chunk.Membership;
+import io.skerry.storage.chunk.MembershipView;
+import io.skerry.storage.store.DataDirectory;
+import io.skerry.storage.transfer.PeerChannels;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/// Runs one {@link GroupHeartbeatLoop} for each metadata group in the membership.
+public final class GroupHeartbeatLoops implements AutoCloseable {
+  private static final Logger log = LoggerFactory.getLogger(GroupHeartbeatLoops.class);
+  private static final int MAX_GROUPS = 1_024;
+
+  private final PeerChannels channels;
+  private final PersistedServerList metadataServers;
+  private final MembershipView membership;
+  private final TaskExecutor executor;
+  private final DataDirectory stateDirectory;
+  private final Map<Integer, GroupHeartbeatLoop> loops = new ConcurrentHashMap<>();
+
+  public GroupHeartbeatLoops(
+      PeerChannels channels,
+      PersistedServerList metadataServers,
+      MembershipView membership,
+      TaskExecutor executor,
+      DataDirectory stateDirectory) {
+    this.channels = channels;
+    this.metadataServers = metadataServers;
+    this.membership = membership;
+    this.executor = executor;
+    this.stateDirectory = stateDirectory;
+  }
+
+  /// Starts and stops loops to match the membership's groups.
+  public void update(Membership member) {
+    for (int group : member.groups()) {
+      if (loops.size() < MAX_GROUPS && !loops.containsKey(group)) {
+        GroupHeartbeatLoop loop =
+            new GroupHeartbeatLoop(
+                group,
+                new LeaderClient(channels::metadataChannel, metadataServers),
+                membership,
+                executor,
+                new ProgressTokenFile(stateDirectory, group));
+        loops.put(group, loop);
+        loop.start();
+        log.atInfo().addKeyValue("group", group).log("group heartbeats started");
+      }
+    }
+    loops
+        .entrySet()
+        .removeIf(
+            entry -> {
+              boolean removed = !member.groups().contains(entry.getKey());
+              if (removed) {
+                entry.getValue().close();
+              }
+              return removed;
+            });
+  }
+
+  /// Returns the number of task results not yet acknowledged by a leader.
+  public int unreported() {
+    return loops.values().stream().mapToInt(GroupHeartbeatLoop::unreported).sum();
+  }
+
+  @Override
+  public void close() {
+    loops.values().forEach(GroupHeartbeatLoop::close);
+    loops.clear();
+  }
+}

@@ -1,0 +1,72 @@
+package io.skerry.storage.rpc;
+
+import io.skerry.proto.rpc.CapabilityProof;
+import io.skerry.proto.types.ChunkOperation;
+import io.skerry.proto.types.ErrorCode;
+import io.skerry.proto.types.Role;
+import io.skerry.storage.chunk.ChunkRefusedException;
+import io.skerry.storage.chunk.ChunkStore;
+import io.skerry.storage.chunk.DiskSpace;
+import io.skerry.storage.chunk.Membership;
+import io.skerry.storage.chunk.MembershipView;
+import io.skerry.storage.chunk.PresentedCapability;
+import io.skerry.storage.codec.ChunkMessages;
+import io.skerry.storage.scrub.PriorityScrubQueue;
+import io.skerry.storage.traffic.StalledStreamMonitor;
+import io.skerry.storage.traffic.StreamLimiter;
+import io.skerry.storage.traffic.TrafficCounters;
+import io.skerry.transport.security.PeerIdentity;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/// The dependencies and checks shared by all chunk service calls.
+///
+/// @param writes permits for streaming writes, held for as long as the sender takes
+/// @param puts separate permits for single-message writes, so that slow streams do not delay them
+/// @param workers a bounded pool of platform threads; calls access the store only on these
+public record ChunkCallContext(
+    ChunkStore store,
+    MembershipView membership,
+    Supplier<DiskSpace> space,
+    StreamLimiter writes,
+    StreamLimiter puts,
+    StreamLimiter reads,
+    StalledStreamMonitor stalls,
+    TrafficCounters counters,
+    PriorityScrubQueue suspects,
+    Executor workers,
+    LongSupplier nanoClock) {
+
+  /// Returns the current membership.
+  ///
+  /// @throws ChunkRefusedException `NOT_SERVING` if the node has no valid lease or all disks have
+  ///   failed
+  Membership requireServing() {
+    if (store.failure().isPresent()) {
+      throw new ChunkRefusedException(ErrorCode.NOT_SERVING, "the node's disk has failed");
+    }
+    return membership
+        .serving()
+        .orElseThrow(
+            () ->
+                new ChunkRefusedException(
+                    ErrorCode.NOT_SERVING, "the node cannot confirm its membership"));
+  }
+
+  /// Verifies that the capability permits the caller to perform the operation, and returns it.
+  PresentedCapability authorize(
+      Membership member, CapabilityProof proof, ChunkOperation operation, PeerIdentity caller) {
+    PresentedCapability presented = ChunkMessages.capability(proof, member.node());
+    // A forwarding node presents the original writer's capability.
+    boolean relayed = operation == ChunkOperation.WRITE && caller.role() == Role.STORAGE;
+    String principal = relayed ? presented.capability().principal() : caller.principal();
+    member
+        .checkCapability(presented, operation, principal, nanoClock.getAsLong())
+        .ifPresent(
+            refusal -> {
+              throw refusal;
+            });
+    return presented;
+  }
+}
