@@ -16,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
-/// A HashiCorp Vault of a test, set up by the commands of docs/keys.md. It keeps everything in
+/// A HashiCorp Vault of a test, set up by the commands of docs/operations/keys.md. It keeps everything in
 /// memory. Tests that need it are skipped where no `vault` is on the path.
 public final class Vault implements AutoCloseable {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
